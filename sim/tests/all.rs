@@ -1,5 +1,6 @@
 //! Integration tests for the simulator, built as one binary so that shared helpers compile once.
 
+mod add_server;
 mod api_usage;
 mod causes;
 mod chaos;

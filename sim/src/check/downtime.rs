@@ -152,6 +152,10 @@ impl Downtime {
             EventKind::Acted { action, skipped: None, .. }
                 if !action.is_request() && *action != Action::TakeOver
         );
+        if intervened {
+            let servers = world.hosts().len();
+            self.progress.resize(servers, LeaderProgress::default());
+        }
         let is_commit = |(_, note): &(ServerId, Note)| {
             matches!(
                 note,

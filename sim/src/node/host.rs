@@ -72,14 +72,14 @@ pub struct Host {
 }
 
 impl Host {
-    /// Creates a running host without faults.
-    pub(crate) fn new(id: ServerId, node: SimNode, disk: Disk) -> Host {
+    /// Creates a host without faults that starts running at `now`.
+    pub(crate) fn new(id: ServerId, node: SimNode, disk: Disk, now: Time) -> Host {
         Host {
             id,
             up: true,
             paused: false,
             incarnation: 0,
-            monitor: Monitor::new(&node, &disk, Time(0)),
+            monitor: Monitor::new(&node, &disk, now),
             node,
             disk,
             store: Store::default(),

@@ -140,6 +140,23 @@ impl SimNode {
     pub fn follower(&self, id: ServerId) -> Option<FollowerProgress> {
         self.followers().find(|follower| follower.id == id)
     }
+
+    /// Returns whether the node is leader and considers follower `id` close enough to its log to
+    /// become a voter (dissertation §4.2.1).
+    pub fn has_caught_up(&self, id: ServerId) -> bool {
+        let mut followers = self.server.followers().iter();
+        followers.any(|follower| follower.id() == id && follower.catch_up().done)
+    }
+
+    /// Returns whether the node is a leader that can start a membership change: it has committed an
+    /// entry of its term, and no other change or leadership transfer is in progress.
+    pub fn accepts_membership_change(&self) -> bool {
+        self.is_leader()
+            && self.log().term_at(self.commit_index()) == Some(self.term())
+            && self.configuration_index() <= self.commit_index()
+            && !self.configuration().is_joint()
+            && self.transfer_target().is_none()
+    }
 }
 
 /// Settings and timers.

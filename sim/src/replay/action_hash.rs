@@ -75,6 +75,7 @@ pub(super) fn add_action(digest: &mut Digest, action: &Action) {
         Action::Fault(fault) => add_fault(tagged(digest, 29), fault),
         Action::Attack(attack) => add_attack(tagged(digest, 30), attack),
         Action::TakeOver => digest.add(31),
+        Action::AddServer => digest.add(32),
     }
 }
 

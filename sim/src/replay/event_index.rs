@@ -142,9 +142,20 @@ impl EventSummary {
     }
 
     /// Returns the participant at which the event happened. Lanes number the servers from 0,
-    /// followed by the clients.
+    /// followed by the clients. They include every server up to the run's frontier, so use
+    /// [`Run::server_lanes`](crate::Run::server_lanes) to tell the two apart.
     pub fn lane(&self) -> Option<usize> {
         (self.lane != NONE_8).then_some(self.lane as usize)
+    }
+
+    /// Returns the summary as it would be with `to` server lanes instead of `from`.
+    fn with_server_lanes(mut self, from: usize, to: usize) -> EventSummary {
+        for lane in [&mut self.lane, &mut self.sender_lane] {
+            if *lane != NONE_8 && usize::from(*lane) >= from {
+                *lane = (usize::from(*lane) - from + to) as u8;
+            }
+        }
+        self
     }
 
     /// Returns the lane of the message's sender.
@@ -210,6 +221,8 @@ pub struct EventIndex {
     role_changes: ChunkedVec<RoleChange>,
     /// Most recent role change of each server.
     latest: Vec<RoleChange>,
+    /// Number of servers at the start of the run.
+    initial_servers: usize,
     metrics: CommitMetrics,
 }
 
@@ -218,6 +231,7 @@ impl EventIndex {
     pub(crate) fn new(world: &World) -> EventIndex {
         let mut event_index = EventIndex {
             metrics: CommitMetrics::new(world),
+            initial_servers: world.hosts().len(),
             ..EventIndex::default()
         };
         for host in world.hosts() {
@@ -254,7 +268,12 @@ impl EventIndex {
     /// prefix of the other.
     pub fn first_difference(&self, other: &EventIndex) -> Option<u64> {
         let pairs = self.summaries.iter().zip(other.summaries.iter());
-        let same = pairs.take_while(|(a, b)| a == b).count();
+        let (ours, theirs) = (self.latest.len(), other.latest.len());
+        let common = ours.max(theirs);
+        let is_same = |(a, b): &(&EventSummary, &EventSummary)| {
+            a.with_server_lanes(ours, common) == b.with_server_lanes(theirs, common)
+        };
+        let same = pairs.take_while(is_same).count();
         let shorter = self.summaries.len().min(other.summaries.len());
         (same < shorter).then_some(same as u64)
     }
@@ -266,6 +285,12 @@ impl EventIndex {
             return;
         };
         debug_assert_eq!(event.number, self.summaries.len() as u64, "no gaps");
+        if let Some(added) = world.hosts().get(self.latest.len()) {
+            self.move_client_lanes(self.latest.len() + 1);
+            let change = role_change_of(added, event.number, event.time);
+            self.latest.push(change);
+            self.role_changes.push(change);
+        }
         let mut summary = summarize(event, world);
         if world.violations().len() > violations {
             summary.flags |= EventFlags::VIOLATION;
@@ -289,11 +314,26 @@ impl EventIndex {
             .observe(world, self.role_changes.len() > role_changes);
     }
 
-    /// Discards all events from index `moment` onwards.
-    pub(crate) fn truncate(&mut self, moment: u64) {
+    /// Renumbers the clients' lanes so that they follow this many servers.
+    fn move_client_lanes(&mut self, servers: usize) {
+        if servers == self.latest.len() {
+            return;
+        }
+        for number in 0..self.summaries.len() {
+            if let Some(summary) = self.summaries.get_mut(number) {
+                *summary = summary.with_server_lanes(self.latest.len(), servers);
+            }
+        }
+    }
+
+    /// Discards all events after those of `world`.
+    pub(crate) fn truncate(&mut self, world: &World) {
+        let moment = world.events();
         self.summaries.truncate(moment as usize);
         self.metrics.truncate(moment);
-        let initial = self.latest.len();
+        self.move_client_lanes(world.hosts().len());
+        self.latest.truncate(world.hosts().len());
+        let initial = self.initial_servers;
         let later = self.role_changes.iter().skip(initial);
         let kept = later.take_while(|change| change.number < moment).count();
         self.role_changes.truncate(initial + kept);

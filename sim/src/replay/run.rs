@@ -190,6 +190,12 @@ impl Run {
         self.latest.as_deref().unwrap_or(&self.world)
     }
 
+    /// Returns the number of lanes that the [`EventIndex`] assigns to servers. This includes the
+    /// servers that are added after the playhead.
+    pub fn server_lanes(&self) -> usize {
+        self.latest().hosts().len()
+    }
+
     /// Returns the cluster state at the playhead.
     pub fn world(&self) -> &World {
         &self.world
@@ -352,7 +358,7 @@ impl Run {
             self.marks.truncate(self.marks.len() - 1);
         }
         if let Some(index) = &mut self.event_index {
-            index.truncate(moment);
+            index.truncate(&self.world);
         }
         self.latest = None;
         self.frontier = moment;

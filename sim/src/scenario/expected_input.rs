@@ -62,7 +62,7 @@ syntax_elements! {
     ServerCount: "the number of servers",
     ElectionQuorum: "the election quorum size",
     CommitQuorum: "the commit quorum size",
-    MemberKind: "voter, learner or witness",
+    MemberKind: "server, voter, learner or witness",
     // Times and percentages.
     PositiveTime: "a time greater than zero",
     HeartbeatTime: "a time greater than zero, such as 50ms",

@@ -9,10 +9,11 @@ use raftworks_core::{ServerId, Time};
 use super::error::{ParseError, nearest, shorten};
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::SELECTORS;
-use super::{Directive, Scenario};
+use super::{Directive, Scenario, Schedule};
 use crate::client::ClientId;
 use crate::security::attack::Attack;
 use crate::world::action::{Action, Selector};
+use crate::world::settings::MAX_SERVERS;
 
 /// Maximum number of messages per millisecond that a repeating attack may send.
 const MAX_MESSAGES_PER_MS: u64 = 100;
@@ -72,7 +73,9 @@ pub(super) fn validate(
     references.iter().filter_map(move |reference| {
         let mismatch = match reference.kind {
             ReferenceKind::Name => check_name(reference, &names),
-            ReferenceKind::Server(id) if parsed(&["servers"]) => check_server(id, scenario),
+            ReferenceKind::Server(id) if parsed(&["servers"]) => {
+                check_server(reference.line, id, scenario)
+            }
             ReferenceKind::Client(id) if parsed(&["client"]) => check_client(id, scenario),
             ReferenceKind::Every(every_us) if parsed(&["servers"]) => {
                 check_attack_rate(reference.line, every_us, scenario)
@@ -111,9 +114,28 @@ fn check_name(reference: &Reference, names: &[&str]) -> Mismatch {
     Some((SyntaxElement::NamedServers.into(), nearest))
 }
 
-fn check_server(id: ServerId, scenario: &Scenario) -> Mismatch {
-    let servers = scenario.cluster.servers;
+/// Checks that a server exists. Steps and expectations may also name one that is added later.
+fn check_server(line: u32, id: ServerId, scenario: &Scenario) -> Mismatch {
+    let mut servers = scenario.cluster.servers;
+    let steps = scenario.steps.iter().map(|step| step.line);
+    let mut lines = steps.chain(scenario.expectations.iter().map(|it| it.line));
+    if id.0 > servers && lines.any(|other| other == line) {
+        servers = max_servers(scenario);
+    }
     (id.0 > servers).then(|| ((InputLimit::Server, servers).into(), None))
+}
+
+/// Returns an upper bound on the number of servers, including those that steps add.
+fn max_servers(scenario: &Scenario) -> u64 {
+    let (mut servers, mut repeats) = (scenario.cluster.servers, false);
+    for step in &scenario.steps {
+        // A step that follows a repeating one with `then` repeats too.
+        repeats = matches!(step.when, Schedule::Every { .. }) || (repeats && step.then);
+        if step.directive.action() == Some(&Action::AddServer) {
+            servers = if repeats { MAX_SERVERS } else { servers + 1 };
+        }
+    }
+    servers.min(MAX_SERVERS)
 }
 
 fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
@@ -133,15 +155,16 @@ fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Mismatch 
     else {
         return None;
     };
-    let messages = max_matches(&message.from, scenario) * max_matches(&message.to, scenario);
+    let servers = max_servers(scenario);
+    let matches = |selector| max_matches(selector, scenario, servers);
+    let messages = matches(&message.from) * matches(&message.to);
     let min_interval_ms = messages.div_ceil(MAX_MESSAGES_PER_MS);
     (every_us < min_interval_ms * 1_000 && messages > 1)
         .then(|| ((InputLimit::AttackInterval, min_interval_ms).into(), None))
 }
 
-/// Returns an upper bound on the number of servers that `selector` matches.
-fn max_matches(selector: &Selector, scenario: &Scenario) -> u64 {
-    let servers = scenario.cluster.servers;
+/// Returns an upper bound on the number of servers that `selector` matches, out of `servers`.
+fn max_matches(selector: &Selector, scenario: &Scenario, servers: u64) -> u64 {
     let max = match selector {
         Selector::Server(_)
         | Selector::Leader
@@ -150,7 +173,7 @@ fn max_matches(selector: &Selector, scenario: &Scenario) -> u64 {
         | Selector::Oldest => 1,
         Selector::Several(all) => all
             .iter()
-            .map(|selector| max_matches(selector, scenario))
+            .map(|selector| max_matches(selector, scenario, servers))
             .sum(),
         Selector::Named(name) => {
             let bindings = scenario
@@ -165,7 +188,7 @@ fn max_matches(selector: &Selector, scenario: &Scenario) -> u64 {
                 });
             let sizes = bindings.map(|selector| match selector {
                 Selector::Named(_) | Selector::Several(_) => servers,
-                selector => max_matches(selector, scenario),
+                selector => max_matches(selector, scenario, servers),
             });
             sizes.max().unwrap_or(servers)
         }

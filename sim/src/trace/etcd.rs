@@ -70,6 +70,11 @@ impl EtcdTrace {
                 shadow.emit(host, event, world, &mut out);
             }
         }
+        for added in world.hosts().iter().skip(self.servers.len()) {
+            let shadow = ShadowServer::from_host(added);
+            out.extend(shadow.started());
+            self.servers.push(shadow);
+        }
         out
     }
 }

@@ -41,15 +41,24 @@ struct ServerState {
 impl ClusterObserver {
     /// Creates an observer. Also returns an observation of each server's initial state.
     pub fn new(world: &World) -> (ClusterObserver, Vec<Observation>) {
-        let mut first = Vec::new();
-        let state = world.hosts().iter().map(|host| {
+        let mut observer = ClusterObserver {
+            servers: Vec::new(),
+        };
+        let first = observer.observe_new_servers(world);
+        (observer, first)
+    }
+
+    /// Starts to observe the servers that are not known yet, and returns their initial states.
+    fn observe_new_servers(&mut self, world: &World) -> Vec<Observation> {
+        let hosts = world.hosts().iter().skip(self.servers.len());
+        let observations = hosts.map(|host| {
             let members = voter_sets(host.node().configuration());
-            let state = ServerState::from_host(host, Arc::from(host.id().to_string()), members);
-            first.push(started(host, &state, world));
-            state
+            let state = ServerState::from_host(host, name_of(host.id()), members);
+            let observation = started(host, &state, world);
+            self.servers.push(state);
+            observation
         });
-        let state = state.collect();
-        (ClusterObserver { servers: state }, first)
+        observations.collect()
     }
 
     /// Returns an observation for each server that the latest event changed, ordered by server ID.
@@ -77,7 +86,9 @@ impl ClusterObserver {
             *before = now;
             observed
         });
-        changes.collect()
+        let mut changes: Vec<Observation> = changes.collect();
+        changes.extend(self.observe_new_servers(world));
+        changes
     }
 }
 

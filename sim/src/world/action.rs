@@ -131,6 +131,9 @@ pub enum Action {
         /// The server that receives the request. Defaults to the leader.
         by: Option<Selector>,
     },
+    /// Starts a new server with the next free ID. A simulated operator then adds it as a learner,
+    /// and promotes it to voter once it has caught up (dissertation §4.2.1).
+    AddServer,
     /// Restarts a server with a new configuration, bypassing consensus.
     ///
     /// This is an operator's last resort after a quorum is permanently lost. It can lose committed
@@ -204,6 +207,7 @@ macro_rules! selectors_of {
             | Action::SettleAll
             | Action::Abandon
             | Action::Switch(_)
+            | Action::AddServer
             | Action::Drop(_)
             | Action::Duplicate(_)
             | Action::Hold(_)
@@ -379,6 +383,8 @@ pub enum Author {
     Scenario,
     /// The user.
     User,
+    /// The simulated operator that completes an [`Action::AddServer`].
+    Operator,
 }
 
 /// An unmet precondition that prevents an action from being performed.
@@ -408,6 +414,8 @@ pub enum FailedPrecondition {
     NoSuchMessage,
     /// The membership change lacks an administrator's signature.
     NotSigned,
+    /// There are already this many servers, which is the simulator's limit.
+    ServerLimit(u64),
 }
 
 /// The reason why an action was skipped. A skipped action is recorded as an event but has no

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_core::{Change, Leave, ServerId, Term};
+use raftworks_core::{Change, ChangeRefusal, Leave, ServerId, Term};
 
 use super::World;
 use crate::node::disk::{Disk, PendingWrite};
@@ -40,7 +40,21 @@ impl World {
         };
         let by = self.first_running(recipients)?;
         let change = to_core_change(change, target)?;
-        self.run_operator_request(by, NodeInput::ChangeMembership(change))
+        let removed = match change {
+            Change::Remove(id) => Some(id),
+            _ => None,
+        };
+        let before = self.hosts[by].node.configuration().all();
+        match self.run_operator_request(by, NodeInput::ChangeMembership(change)) {
+            // Removing a joining server that is not a member yet only calls off its addition.
+            Err(SkipReason::Refused(AdminRefusal::Change(ChangeRefusal::NoEffect)))
+                if self.operator.cancel(|id| Some(id) == removed) => {}
+            result => result?,
+        }
+        let after = self.hosts[by].node.configuration().members();
+        let has_left = |id| before.contains(&id) && !after.is_some_and(|it| it.contains(id));
+        self.operator.cancel(has_left);
+        Ok(())
     }
 
     /// Crashes a server and restarts it with `members` as its configuration, bypassing consensus.
@@ -77,6 +91,7 @@ impl World {
         let disk = &mut self.hosts[host_index].disk;
         let (write, entry) = force(disk).map_err(refused)?;
         self.forced_terms.push(entry.term);
+        self.operator.cancel(|_| true);
         disk.begin(PendingWrite {
             id: write.id,
             hard_state: write.hard_state,

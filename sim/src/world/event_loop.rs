@@ -14,6 +14,8 @@ use crate::node::host::TimerKind;
 enum NextEvent {
     /// The scenario's next step.
     Script,
+    /// The next membership change for a joining server.
+    Operator,
     Host(TimerKind, usize),
     Message(u32),
     Client(usize),
@@ -96,6 +98,7 @@ impl World {
         let messages = messages.filter(|(slot, _)| !self.arrives_at_paused_server(*slot));
         let times = [
             self.script.next_time(),
+            self.operator.next_time(),
             self.timers.first_host().map(|(time, ..)| time),
             self.timers.first_client().map(|(time, _)| time),
             messages.map(|(_, time)| time).min(),
@@ -121,6 +124,9 @@ impl World {
         if let Some(time) = script {
             consider(time, NextEvent::Script);
         }
+        if let Some(time) = self.operator.next_time() {
+            consider(time, NextEvent::Operator);
+        }
         if let Some((time, kind, index)) = self.timers.first_host() {
             consider(time, NextEvent::Host(kind, index));
         }
@@ -145,6 +151,7 @@ impl World {
         self.begin_event();
         match next {
             NextEvent::Script => self.run_script_step(),
+            NextEvent::Operator => self.run_operator_step(),
             NextEvent::Host(TimerKind::Write, index) => self.finish_write(index),
             NextEvent::Host(TimerKind::Deadline, index) => self.on_deadline(index),
             NextEvent::Message(slot) => self.deliver_or_drop(slot),
@@ -157,7 +164,9 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn refresh_timers(&mut self, source: NextEvent) {
         let endpoint = match source {
-            NextEvent::Script => return self.timers.refresh_all(&self.hosts, &self.clients),
+            NextEvent::Script | NextEvent::Operator => {
+                return self.timers.refresh_all(&self.hosts, &self.clients);
+            }
             NextEvent::Host(_, index) => index,
             NextEvent::Client(index) => self.hosts.len() + index,
             NextEvent::Message(_) => match &self.event.kind {
@@ -207,6 +216,9 @@ impl World {
         if let Some(mut downtime) = self.downtime.take() {
             downtime.observe(self);
             self.downtime = Some(downtime);
+        }
+        if !self.operator.is_idle() {
+            self.plan_operator_step();
         }
         if self.security.is_some() {
             self.rotate_keys_on_membership_change();

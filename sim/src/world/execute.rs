@@ -67,6 +67,7 @@ impl World {
                 }
                 Ok(vec![target.unwrap_or_default(), recipient])
             }
+            Action::AddServer => Ok(vec![vec![self.next_server_id()?]]),
             Action::Partition(groups) => self.resolve_groups(groups),
             Action::Settle => Ok(vec![self.choose_healed_quorum()?]),
             Action::SettleAll => Ok(vec![self.resolve(&Selector::All)]),
@@ -176,6 +177,7 @@ impl World {
             Action::Abandon => require_change(self.abandon_user_request()),
             Action::Transfer { .. } => self.transfer(groups),
             Action::Change { change, .. } => self.change_members(change, groups),
+            Action::AddServer => self.add_server(),
             Action::ForceMembers { members, on } => self.force_members(members, on, first),
             Action::Snapshot(_) => self.for_each_host(first, World::snapshot_now),
             Action::Wipe(_) => self.for_each_host(first, World::wipe),

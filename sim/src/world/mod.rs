@@ -1,9 +1,9 @@
 //! A simulated cluster: its servers, network and clients, and the events that change them.
 //!
 //! Each call to [`World::step`] advances virtual time to the earliest pending event and processes
-//! it atomically. Simultaneous events run in a fixed order: scenario steps, disk writes, server
-//! deadlines, messages, then client timers. After each event, the world updates its digest and
-//! checks the safety properties.
+//! it atomically. Simultaneous events run in a fixed order: scenario steps, the operator's
+//! requests, disk writes, server deadlines, messages, then client timers. After each event, the
+//! world updates its digest and checks the safety properties.
 //!
 //! This module holds the state and the types that describe its inputs and outputs. The methods
 //! of [`World`] that simulate servers, the network, clients, faults and attacks are in the modules
@@ -15,6 +15,7 @@
 //! - [`action`]: the actions that a user or scenario can perform.
 //! - `execute`, `admin` and `selector`: execution of actions, and resolution of their targets.
 //! - [`event`]: the record of one step.
+//! - `join`: adds a server to the running cluster.
 //! - `wake_up_cache` and `upcoming`: the next wake-up times, and a preview of the pending events.
 //! - [`abort`]: reasons for ending a run early.
 //!
@@ -42,6 +43,7 @@ pub(crate) mod admin;
 pub mod event;
 mod event_loop;
 pub(crate) mod execute;
+mod join;
 pub(crate) mod rule;
 mod selector;
 pub mod settings;
@@ -52,6 +54,7 @@ use std::sync::Arc;
 
 use abort::AbortReason;
 use event::Event;
+use join::Operator;
 use raftworks_core::{Entry, ServerId, Term, Time};
 use settings::ClusterSettings;
 pub use upcoming::{UpcomingEvent, UpcomingKind};
@@ -93,6 +96,7 @@ pub struct World {
     pub(crate) queue: MessageQueue,
     timers: Timers,
     pub(crate) script: StepScheduler,
+    operator: Operator,
     pub(crate) caption: Option<Caption>,
     pub(crate) caption_count: u32,
     pub(crate) checker: Checker,
@@ -131,7 +135,7 @@ impl World {
             let disk = log.map_or_else(Disk::default, Disk::with_log);
             checker.on_first_start(id, disk.hard_state(), disk.entries());
             let node = start_node(settings, id, 0, &disk, rng, Time(0));
-            let mut host = Host::new(id, node, disk);
+            let mut host = Host::new(id, node, disk, Time(0));
             host.set_apply_latency(Time(0), settings.server_apply_latency(id));
             host
         });
@@ -161,6 +165,7 @@ impl World {
             links,
             queue: MessageQueue::default(),
             timers: Timers::default(),
+            operator: Operator::default(),
             caption: None,
             caption_count: 0,
             checker,

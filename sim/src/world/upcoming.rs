@@ -4,6 +4,7 @@
 use raftworks_core::{ServerId, Time, WriteId};
 
 use super::World;
+use super::action::Action;
 use crate::client::ClientId;
 use crate::net::message::{Address, DeliveryOutcome, InFlightMessage, MessageId};
 use crate::net::queue::ordering_key;
@@ -15,6 +16,8 @@ use crate::scenario::ScenarioStep;
 pub enum UpcomingKind {
     /// A scenario step runs.
     Step(Box<ScenarioStep>),
+    /// The operator requests a membership change for a joining server.
+    Operator(Box<Action>),
     /// A disk write completes.
     Write(ServerId, WriteId),
     /// A state machine finishes applying an entry or loading a snapshot.
@@ -65,6 +68,10 @@ impl World {
         }
         for step in armed {
             events.push((None, 0, 0, 0, UpcomingKind::Step(Box::new(step))));
+        }
+        if let Some(action) = self.operator.next_action() {
+            let kind = UpcomingKind::Operator(Box::new(action));
+            events.push((self.operator.next_time(), 0, u64::MAX, 0, kind));
         }
         for (index, host) in self.hosts.iter().enumerate().filter(|(_, host)| host.up) {
             push_host_events(index as u64, host, &mut events);

@@ -281,6 +281,7 @@ fn fault(text: fn() -> &'static str) -> impl Strategy<Value = Action> {
             .prop_map(Action::Partition),
         Just(Action::Heal),
         prop_oneof![Just(Action::Settle), Just(Action::SettleAll)],
+        Just(Action::AddServer),
         Just(Action::TakeOver),
         (text(), text(), prop::option::of(selector())).prop_map(|(key, value, to)| Action::Write {
             key,

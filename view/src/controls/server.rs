@@ -66,7 +66,10 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
     let id = host.id();
     let role =
         effective_configuration(world).map_or(MemberRole::NonMember, |it| member_role(it, id));
-    let voter = || change(ControlId::AddVoter, MemberChange::AddVoter(id.into()));
+    let voter = || {
+        change(ControlId::AddVoter, MemberChange::AddVoter(id.into()))
+            .enabled_if(can_promote(world, id))
+    };
     let learner = || change(ControlId::AddLearner, MemberChange::AddLearner(id.into()));
     let witness = || change(ControlId::AddWitness, MemberChange::AddWitness(id.into()));
     let remove = || change(ControlId::Remove, MemberChange::Remove(id.into()));
@@ -87,6 +90,17 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
     controls
         .extend(force_members(world, host).map(|it| Control::button(ControlId::ForceMembers, it)));
     controls
+}
+
+/// Returns whether the leader is ready to make server `id` a voter.
+fn can_promote(world: &World, id: ServerId) -> bool {
+    let leader = world.leader().and_then(|leader| world.host(leader));
+    let leader = leader.filter(|host| host.is_running()).map(Host::node);
+    leader.is_some_and(|node| {
+        // With a rule disabled, the leader may accept a change that it should have refused.
+        (node.accepts_membership_change() || !world.settings().options.rules.never_disabled())
+            && (node.has_caught_up(id) || !node.config().require_catch_up)
+    })
 }
 
 /// Returns an action that forces the configuration down to the voters that `host` can reach. It is

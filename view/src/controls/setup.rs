@@ -1,8 +1,8 @@
 //! Defines `SetupChange`, an edit that the user makes to the starting conditions of a simulation
 //! run, such as changing the number of servers, adding a client or setting a Raft option.
 //!
-//! Servers and clients are fixed for the duration of a run. Changing them replays the same seed and
-//! actions with the new setup, as a branch.
+//! Changing the initial servers or clients replays the same seed and actions with the new setup, as
+//! a branch.
 
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{ClientSettings, Run, Scenario, Setting};

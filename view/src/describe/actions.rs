@@ -94,6 +94,7 @@ pub(super) fn action_text(
         },
         Action::Transfer { .. } => t!("action-transfer", servers = first),
         Action::Change { change, .. } => member_change(change, first),
+        Action::AddServer => t!("action-add-server", servers = first),
         Action::Snapshot(_) => t!("action-snapshot", servers = first),
         Action::Wipe(_) => t!("action-wipe", servers = first),
         Action::Readmit(_) => t!("action-readmit", servers = first),

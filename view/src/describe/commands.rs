@@ -45,6 +45,7 @@ pub fn action_label(action: &Action) -> String {
         Action::Campaign(_) | Action::TimeOut(_) => command_name!("command-start-election"),
         Action::Transfer { .. } => command_name!("command-transfer"),
         Action::Snapshot(_) => command_name!("command-snapshot"),
+        Action::AddServer => command_name!("command-add-server"),
         Action::Heal => command_name!("command-reconnect"),
         Action::Write { key, value, .. } => return describe::write_label(key, value),
         Action::Read { key, .. } => return describe::read_label(key),

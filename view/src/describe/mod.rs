@@ -39,7 +39,7 @@ pub use names::{
 };
 pub use parse_errors::{parse_error, parse_problem};
 pub use phrases::{capitalize, number_word, servers_or_count};
-pub use planned_actions::{planned_action, planned_step};
+pub use planned_actions::{planned_action, planned_join_step, planned_step};
 pub use properties::{PropertyText, property_text};
 pub use refusals::skip_reason;
 pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};

@@ -13,6 +13,11 @@ pub fn planned_action(action: &Action) -> String {
     t!("planned-yours", description = planned_text(action))
 }
 
+/// Describes the membership change that is about to be requested for a joining server.
+pub fn planned_join_step(action: &Action) -> String {
+    t!("planned-join-step", description = planned_text(action))
+}
+
 /// Describes a scenario step that has not run yet. `localize` translates the scenario's captions
 /// and questions.
 pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::Arc<str>) -> String {
@@ -38,6 +43,9 @@ pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::A
 fn planned_text(action: &Action) -> String {
     let [mut first, second] =
         targets(action).map(|selector| selector.map_or(String::new(), selector_text));
+    if *action == Action::AddServer {
+        t!("planned-new-server").clone_into(&mut first);
+    }
     if *action == Action::Settle {
         t!("planned-core").clone_into(&mut first);
     }

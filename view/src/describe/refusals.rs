@@ -29,6 +29,7 @@ pub fn skip_reason(skipped: &SkipReason) -> String {
             FailedPrecondition::NoBackup(id) => t!("refusal-no-copy", server = id),
             FailedPrecondition::NoRequest => t!("refusal-no-pending-request").to_owned(),
             FailedPrecondition::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
+            FailedPrecondition::ServerLimit(max) => t!("refusal-server-limit", max),
             FailedPrecondition::NotSigned => t!("refusal-not-signed").to_owned(),
         },
         SkipReason::CorruptDisk(id) => t!("refusal-unreadable", server = id),

@@ -116,6 +116,11 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
             row.text = describe::planned_step(step, |text| i18n::localize(run.world(), text));
             row
         }
+        UpcomingKind::Operator(action) => {
+            let mut row = empty_row("operator".to_owned(), "plan");
+            row.text = describe::planned_join_step(action);
+            row
+        }
         UpcomingKind::Write(server, write) => {
             let mut row = empty_row(format!("write-{server}-{}", write.0), "write");
             row.text = t!("panel-coming-write", server);

@@ -214,7 +214,7 @@ impl TimelineBuilder {
             bands,
             downtime: Vec::new(),
             outages: self.outages.iter().cloned().chain(ongoing).collect(),
-            servers: run.world().hosts().len() as u64,
+            servers: run.server_lanes() as u64,
             commits,
             elections,
             captions,

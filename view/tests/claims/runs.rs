@@ -59,6 +59,7 @@ const ACTIONS: &str = "crash S; crash S; crash A; crash leader; pause S; restart
     switch server A campaign off + switch server B campaign off; switch limit log-entries 3; switch limit command-bytes 1; wipe A; \
     switch limit messages-per-second 2; switch election-timeout 55ms..60ms; switch apply 1s; \
     transfer A; crash A + transfer A; remove A; remove leader; add learner A; add voter A; \
+    add server; add server; add server + add server; add server + crash leader; \
     reconfigure A stay; snapshot all; write x=1; write x=2 to A; read x to A; cas y nothing 1; \
     crash followers + force members A on A; isolate A + force members A on A; \
     forge append from A to B in term 99; steal-keys A; switch rule R off";

@@ -354,7 +354,7 @@ fn example_menu(set_query: &Callback<String>) -> Html {
 fn filter_form(view: &SearchStatus, set_query: &Callback<String>, player: &Player) -> Html {
     let (servers, clients) = player.with(|run, _| {
         (
-            run.world().hosts().len() as u64,
+            run.server_lanes() as u64,
             run.world().clients().len() as u64,
         )
     });

@@ -1,4 +1,4 @@
-//! Form for changing the cluster's membership and quorum sizes by joint consensus.
+//! Form for adding a server, and for changing the membership and quorum sizes by joint consensus.
 
 use raftworks_sim::{Action, MemberChange, ServerId};
 use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
@@ -24,7 +24,9 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     let draft = use_state(|| None::<Vec<(ServerId, MemberRole)>>);
     let result = use_state(|| None::<Result<(), String>>);
     let (election, commit, stay) = (use_node_ref(), use_node_ref(), use_node_ref());
-    let roles = draft.as_ref().unwrap_or(&view.roles);
+    // A draft is void once a server has been added, or the run is rewound to before its addition.
+    let edited = draft.as_ref().filter(|it| it.len() == view.roles.len());
+    let roles = edited.unwrap_or(&view.roles);
     let propose = {
         let (player, result) = (props.player.clone(), result.setter());
         Callback::from(move |change: Result<MemberChange, String>| {
@@ -46,6 +48,13 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
         })
     };
     let leave = propose.reform(|()| Ok(MemberChange::Leave));
+    let add_server = {
+        let (player, result) = (props.player.clone(), result.setter());
+        Callback::from(move |()| {
+            player.act(Action::AddServer);
+            result.set(None);
+        })
+    };
     let sizes = |size: usize| {
         let size = size.to_string();
         if view.majority { String::new() } else { size }
@@ -53,6 +62,9 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     html! {
         <div class="members" data-part="members">
             <p>{ panels::members::summary(&view) }</p>
+            <div class="actions">
+                { button(t!("command-add-server"), "add-member", t!("members-add-server-title"), add_server) }
+            </div>
             <table>
                 <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-new-role") }</th></tr></thead>
                 <tbody>
@@ -76,9 +88,9 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 <label><input type="checkbox" ref={stay} name="stay" />{ t!("members-stay-joint") }</label>
             </div>
             <div class="actions">
-                { button_if(draft.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace) }
+                { button_if(edited.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace) }
                 { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
-                if draft.is_some() {
+                if edited.is_some() {
                     { button(t!("members-undo-choice"), "undo-members", "", { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) }) }
                 }
             </div>

@@ -76,6 +76,15 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         system
     }
 
+    /// Starts an empty replica on each server that was added to `world`.
+    pub(super) fn add_new_servers(&mut self, world: &World) {
+        for host in world.hosts().iter().skip(self.servers.len()) {
+            self.servers.push(Replica::default());
+            self.incarnations.push(0);
+            self.schedule(world.now(), host.id(), ReplicaEvent::Gossip);
+        }
+    }
+
     pub(super) fn data(&self, server: ServerId) -> Option<&AppData> {
         let index = (server.0 as usize).checked_sub(1)?;
         self.servers.get(index).map(|replica| &replica.state)

@@ -146,6 +146,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
         let (now, effects) = (event.time, event.effects.clone());
         let acted = matches!(event.kind, EventKind::Acted { .. });
         if acted {
+            self.replicas.add_new_servers(self.run.world());
             self.raft.on_action(self.run.world());
         }
         for effect in effects {
@@ -333,9 +334,12 @@ impl RaftSystem {
         });
     }
 
-    /// Follows an action: a restart resets a state machine, and a forced reconfiguration can
-    /// discard entries that were applied.
+    /// Follows an action: a new server gets a state machine, a restart resets one, and a forced
+    /// reconfiguration can discard entries that were applied.
     fn on_action(&mut self, world: &World) {
+        let servers = world.hosts().len();
+        self.servers.resize_with(servers, AppStateMachine::default);
+        self.incarnations.resize(servers, 0);
         self.request_at_index.retain(|_, &mut slot| {
             let request = &mut self.history.requests[slot];
             let is_discarded = record_of(world, request).is_some_and(|it| it.effect.is_none());

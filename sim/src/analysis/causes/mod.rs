@@ -150,7 +150,7 @@ fn lane_of(server: ServerId) -> usize {
 
 /// Returns the lane of a client. Client lanes follow those of the servers.
 fn client_lane(run: &Run, client: ClientId) -> usize {
-    run.world().hosts().len() + client.0 as usize
+    run.server_lanes() + client.0 as usize
 }
 
 fn step(event: Option<u64>, fact: CausalFact) -> ExplanationStep {

@@ -172,6 +172,9 @@ impl RefinementChecker {
         let Some(event) = world.last_event() else {
             return;
         };
+        for added in world.hosts().iter().skip(self.nodes.len()) {
+            self.nodes.push(AbstractState::capture(added, &[]));
+        }
         for (index, host) in world.hosts().iter().enumerate() {
             let old = &self.nodes[index];
             let mut new = AbstractState::capture(host, &old.log);

@@ -107,6 +107,16 @@ impl Checker {
         }
     }
 
+    /// Starts to track one more server, whose initial configuration is `initial`.
+    pub(crate) fn add_server(&mut self, initial: &Configuration) {
+        for record in &mut self.servers {
+            record.leadership.add_follower();
+        }
+        let initial = QuorumConfig::new(Index::ZERO, initial);
+        let record = ServerRecord::new(self.servers.len() + 1, initial);
+        self.servers.push(record);
+    }
+
     /// Returns the violations found so far.
     pub(crate) fn violations(&self) -> &[Violation] {
         self.results.violations()

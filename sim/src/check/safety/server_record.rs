@@ -124,6 +124,11 @@ impl LeaderRecord {
         }
     }
 
+    /// Makes room for one more server.
+    pub(super) fn add_follower(&mut self) {
+        self.followers.push(FollowerRecord::default());
+    }
+
     /// Resets the state for a new term of leadership.
     pub(super) fn begin(&mut self, term: Term) {
         self.term = term;

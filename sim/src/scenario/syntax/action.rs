@@ -73,6 +73,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             to: single_selector(line)?,
             by: optional_target(line, "by")?,
         },
+        "add" if line.take_word("server") => Action::AddServer,
         "add" | "remove" | "reconfigure" | "leave" | "quorums" => Action::Change {
             change: member_change(verb, line)?,
             by: optional_target(line, "by")?,
@@ -400,6 +401,7 @@ impl Display for Action {
                 change.fmt(f)?;
                 write_target(f, " by ", by.as_ref())
             }
+            Action::AddServer => f.write_str("add server"),
             Action::Snapshot(target) => write!(f, "snapshot {target}"),
             Action::Wipe(target) => write!(f, "wipe {target}"),
             Action::Readmit(target) => write!(f, "readmit {target}"),
@@ -573,6 +575,9 @@ impl Display for FailedPrecondition {
                 f,
                 "server {id} has no newly applied entries to snapshot, or no configuration yet"
             ),
+            FailedPrecondition::ServerLimit(max) => {
+                write!(f, "the simulator supports at most {max} servers")
+            }
             FailedPrecondition::SelfLink(id) => write!(f, "server {id} has no link to itself"),
             FailedPrecondition::NoViableQuorum => write!(
                 f,

@@ -117,6 +117,7 @@ fn kind_and_fields(event: &Event) -> (&'static str, Value) {
             let author = match author {
                 Author::Scenario => "scenario",
                 Author::User => "reader",
+                Author::Operator => "operator",
             };
             let skipped = skipped.as_ref().map(ToString::to_string);
             let action = action.to_string();

@@ -374,7 +374,7 @@ fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "servers 5\nseed 3\nmembers 1 2 3\noption catch-up off\n",
         1_000,
     )?;
-    run_command(browser, "add or remove servers")?;
+    run_command(browser, "change membership")?;
     for id in [4, 5] {
         browser.wait("the form", &format!("const f = document.querySelector('[data-member=\"{id}\"]'); if (!f) return false; f.selectedIndex = 0; f.dispatchEvent(new Event('change', {{ bubbles: true }})); return true"))?;
         browser.wait_for_render()?;

@@ -35,6 +35,11 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiCommand::Ui(UiChange::StartPartition),
         ),
         CommandItem::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
+        CommandItem::act(
+            &command_name!("command-add-server"),
+            "",
+            [Action::AddServer],
+        ),
         action_item(
             &command_name!("command-undo"),
             "U",

@@ -49,6 +49,13 @@ fn localized_commands(
         }));
     }
     items.extend(global_commands());
+    // Naming the new server lets a search for its number find the command.
+    let add_server = UiCommand::Act(vec![Action::AddServer]);
+    if let Ok(server) = world.next_server_id()
+        && let Some(item) = items.iter_mut().find(|item| item.command == add_server)
+    {
+        item.name = t!("command-add-numbered-server", server);
+    }
     items.extend(cluster_commands(run));
     // The commands that open a lab follow the one that opens the Labs tab.
     let opens_lab =

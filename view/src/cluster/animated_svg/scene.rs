@@ -52,19 +52,21 @@ impl Scene {
         run: &Run,
         (from, until): (Time, Time),
     ) -> Scene {
-        let world = run.world();
-        let servers = world.hosts().len();
+        // The layout must have room for the servers and entries that appear along the way.
+        let at_end = || {
+            let mut end = run.fork();
+            if from < until {
+                end.seek_time(until);
+            }
+            end
+        };
         match subject {
             ImageSubject::Cluster => Scene::Cluster(ClusterLayout::new(
                 viewport,
-                servers,
-                visible_clients(world, false),
+                at_end().world().hosts().len(),
+                visible_clients(run.world(), false),
             )),
-            ImageSubject::Logs => {
-                let mut end = run.fork();
-                end.seek_time(until);
-                Scene::Logs(LogTable::new(viewport, end.world()))
-            }
+            ImageSubject::Logs => Scene::Logs(LogTable::new(viewport, at_end().world())),
             ImageSubject::Sequence => {
                 Scene::Sequence(Box::new(Sequence::new(viewport, run, (from, until))))
             }

@@ -126,7 +126,7 @@ pub fn events(
     };
     let numbers: Vec<u64> = row_range.clone().map(number_of).collect();
     captions.fill(run, generation, &numbers);
-    let servers = run.world().hosts().len();
+    let servers = run.server_lanes();
     let rows = row_range.zip(numbers).filter_map(|(row, number)| {
         let summary = index.summaries().get(number as usize)?;
         let lane = summary.lane().map(|lane| describe::lane(lane, servers));

@@ -62,7 +62,7 @@ impl EventSearch {
         let Some(index) = run.event_index() else {
             return true;
         };
-        let servers = run.world().hosts().len();
+        let servers = run.server_lanes();
         while self.next_event < run.frontier() {
             if budget == 0 {
                 return false;

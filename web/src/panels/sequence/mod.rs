@@ -94,7 +94,7 @@ pub(crate) struct SequenceDiagram {
 }
 
 fn lane_counts(run: &Run) -> (usize, usize) {
-    (run.world().hosts().len(), run.world().clients().len())
+    (run.server_lanes(), run.world().clients().len())
 }
 
 impl Component for SequenceDiagram {

@@ -53,7 +53,7 @@ pub(super) fn highlight_for(
     run: &Run,
     last_message: Option<(MessageId, (u64, usize))>,
 ) -> Highlight {
-    let servers = run.world().hosts().len();
+    let servers = run.server_lanes();
     let mut highlight = Highlight::default();
     match selection {
         Selection::Server(id) => highlight.lane = Some(lane_of(id)),
@@ -75,7 +75,7 @@ pub(super) fn highlight_for(
 
 impl DiagramSurface {
     fn plot<'a>(&self, run: &'a Run, filter: &'a DiagramFilter, width: f64) -> Option<Plot<'a>> {
-        let lanes = run.world().hosts().len() + run.world().clients().len();
+        let lanes = run.server_lanes() + run.world().clients().len();
         let size = (width, self.size.get().1, AXIS_HEIGHT_PX);
         let mut plot = Plot::new(run.event_index()?, self.window.get(), filter, lanes, size);
         plot.selected_lane = self.highlight.get().lane;
@@ -137,7 +137,7 @@ impl DiagramSurface {
         let mut list = self.display_list(run, now_us)?;
         let filter = self.filter.borrow();
         let plot = self.plot(run, &filter, list.width)?;
-        let servers = run.world().hosts().len();
+        let servers = run.server_lanes();
         for (lane, y) in plot.lanes() {
             list.labels.push(TextLabel {
                 x: 8.0 - LABEL_MARGIN_PX,
@@ -270,7 +270,7 @@ fn in_flight_arrows(run: &Run, now_us: u64, filter: &DiagramFilter) -> Vec<InFli
     if run.moment() < run.frontier() {
         return Vec::new();
     }
-    let servers = run.world().hosts().len();
+    let servers = run.server_lanes();
     let lane = |address| lane_of_address(address, servers);
     let messages = run.world().in_flight_messages().filter(|message| {
         let client = matches!(message.id.from, Address::Client(_))
