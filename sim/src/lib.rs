@@ -69,6 +69,7 @@ pub use replay::commit_metrics::{CommitMetrics, CommitRecord, LeaderChange};
 pub use replay::digest::Digest;
 pub use replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange};
 pub use replay::run::{MarkKind, Run, RunAction, RunCursor, RunMark};
+pub use replay::significant::{JoinStage, SignificantEvent};
 pub use scenario::{Caption, Invitation, Scenario};
 pub use security::attack::{Attack, Forgery, MessageFilter, Tampering};
 pub use security::equivocation::{Equivocation, EquivocationProof};

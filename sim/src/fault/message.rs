@@ -23,6 +23,9 @@ impl World {
     }
 
     pub(crate) fn drop_message(&mut self, slot: u32) -> bool {
+        if let (Some(significant), Some(message)) = (&mut self.significant, self.queue.get(slot)) {
+            significant.on_drop(self.events, message);
+        }
         for host in &mut self.hosts {
             host.backlog.retain(|&other| other != slot);
         }

@@ -157,11 +157,14 @@ impl Run {
         self.clone()
     }
 
-    /// Enables the [`EventIndex`]. Call this before simulating any event.
+    /// Enables the [`EventIndex`] and [`World::significant_events`]. Call this before simulating
+    /// any event.
     #[must_use]
     pub fn with_event_index(mut self) -> Run {
         debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
         self.event_index = Some(EventIndex::new(&self.world));
+        self.world.significant = Some(Box::default());
+        self.checkpoints = vec![Arc::new(self.world.clone())];
         self
     }
 

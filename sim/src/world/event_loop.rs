@@ -217,6 +217,10 @@ impl World {
             downtime.observe(self);
             self.downtime = Some(downtime);
         }
+        if let Some(mut significant) = self.significant.take() {
+            significant.observe(self);
+            self.significant = Some(significant);
+        }
         if !self.operator.is_idle() {
             self.plan_operator_step();
         }

@@ -75,6 +75,7 @@ use crate::node::disk::Disk;
 use crate::node::host::{Host, initial_configuration, initial_members, start_node};
 use crate::replay::action_hash::add_rules;
 use crate::replay::digest::Digest;
+use crate::replay::significant::SignificantEvents;
 use crate::rng::KeyedRng;
 use crate::scenario::{Caption, Scenario, StepScheduler};
 use crate::security::attacker::TransportSecurity;
@@ -105,6 +106,8 @@ pub struct World {
     spec: Option<Box<RefinementChecker>>,
     /// The outages so far, if they are recorded.
     downtime: Option<Box<Downtime>>,
+    /// The latest events that are worth reporting, if they are recorded.
+    pub(crate) significant: Option<Box<SignificantEvents>>,
     pub(crate) abort_reason: Option<AbortReason>,
     pub(crate) healed_quorum: Option<Arc<HealedQuorum>>,
     /// The term of each forced reconfiguration so far.
@@ -172,6 +175,7 @@ impl World {
             coverage: Coverage::default(),
             spec: None,
             downtime: None,
+            significant: None,
             abort_reason: None,
             healed_quorum: None,
             forced_terms: Vec::new(),

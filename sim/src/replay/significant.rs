@@ -1,0 +1,392 @@
+//! Recognizes the events that a person watching a run should not miss, such as a deposed leader.
+//!
+//! The tracker is part of the cluster's state, so rewinding a run rewinds it too. It keeps the last
+//! two significant events. A fault or an administrative action discards them, because that action
+//! is then the latest news.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_sim::{Run, Scenario, SignificantEvent, Time};
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash leader\n").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 1).with_event_index();
+//! run.seek_time(Time(3_000_000));
+//! let latest = run.world().significant_events().next();
+//! assert!(matches!(latest, Some(SignificantEvent::Elected { .. })));
+//! ```
+
+use raftworks_core::{Body, Index, Note, Role, ServerId, StepDownReason, Term, VoteRefusal};
+
+use crate::client::ClientId;
+use crate::net::message::{Address, InFlightMessage, MessageId, MessageKind, Packet};
+use crate::world::World;
+use crate::world::action::{Action, Author, MemberChange, SkipReason};
+use crate::world::event::{Effect, Event, EventKind};
+
+/// Something that has happened in a run and is worth reporting.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SignificantEvent {
+    /// A server won an election other than the first one of the run.
+    Elected {
+        /// The winner.
+        leader: ServerId,
+        /// The term that it won.
+        term: Term,
+    },
+    /// A leader became a follower.
+    SteppedDown {
+        /// The former leader.
+        leader: ServerId,
+        /// The reason, such as a higher term.
+        reason: StepDownReason,
+    },
+    /// A server timed out, but PreVote kept it in the term of a leader that stayed in office.
+    DisruptionPrevented {
+        /// The server that timed out.
+        server: ServerId,
+        /// The leader.
+        leader: ServerId,
+        /// The term of both.
+        term: Term,
+    },
+    /// Followers replaced the end of their logs with a leader's entries.
+    Overwritten {
+        /// The followers, sorted by ID.
+        servers: Vec<ServerId>,
+        /// The first index that they removed.
+        first: Index,
+        /// The last index that they removed.
+        last: Index,
+        /// The sender of the new entries.
+        leader: ServerId,
+    },
+    /// A leader started to send a snapshot, or its follower installed it.
+    SnapshotSent {
+        /// The sender.
+        leader: ServerId,
+        /// The receiver.
+        follower: ServerId,
+        /// The last index that the snapshot covers.
+        last: Index,
+        /// Whether the follower has installed the snapshot.
+        is_installed: bool,
+    },
+    /// An action dropped a message.
+    Dropped {
+        /// The message.
+        message: MessageId,
+        /// The first entry that it carried, if any.
+        entry: Option<Index>,
+        /// Whether the loss has been made up for: the receiver has appended a resent `entry`, the
+        /// client has retried or, for any other message, a later one of its kind has arrived.
+        is_retried: bool,
+    },
+    /// A request of the user's client reached a leader again, which appended it again.
+    AppendedAgain {
+        /// The leader and the index of the previous entry.
+        earlier: (ServerId, Index),
+        /// The leader and the index of the new entry.
+        later: (ServerId, Index),
+    },
+    /// A server that [`Action::AddServer`] started has reached this stage.
+    Joining(ServerId, JoinStage),
+}
+
+/// A stage on the way from a new machine to a voter.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum JoinStage {
+    /// The machine was started.
+    Started,
+    /// The leader appended a configuration in which the server is a learner.
+    Learner,
+    /// The learner caught up with the leader's log.
+    CaughtUp,
+    /// The leader committed a configuration in which the server votes.
+    Voter {
+        /// The size of a commit quorum in that configuration.
+        quorum: usize,
+        /// The number of voters in that configuration.
+        voters: usize,
+    },
+    /// The leader refused the change, and the operator gave up.
+    Refused(SkipReason),
+}
+
+impl SignificantEvent {
+    /// Returns whether `self` is a later state of the same development as `earlier`.
+    fn supersedes(&self, earlier: &SignificantEvent) -> bool {
+        use SignificantEvent::{Joining, SnapshotSent};
+        match (self, earlier) {
+            (Joining(a, _), Joining(b, _))
+            | (SnapshotSent { follower: a, .. }, SnapshotSent { follower: b, .. }) => a == b,
+            _ => self == earlier,
+        }
+    }
+}
+
+/// The latest significant events of a run, and the state needed to recognize the next one.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SignificantEvents {
+    /// The last two events, newest first.
+    recent: [Option<SignificantEvent>; 2],
+    has_had_leader: bool,
+    /// The index of the event in which an action last dropped a message.
+    dropped_in: u64,
+    /// The pre-candidates that were refused in their current round because there is a leader.
+    refused: Vec<ServerId>,
+    /// The sequence number, leader and index of the user's last request to be appended.
+    last_appended: Option<(u64, ServerId, Index)>,
+}
+
+impl World {
+    /// Returns up to two significant events since the last fault or administrative action, newest
+    /// first. Only a run [with an event index](crate::Run::with_event_index) records them.
+    pub fn significant_events(&self) -> impl Iterator<Item = &SignificantEvent> {
+        let tracker = self.significant.iter();
+        tracker.flat_map(|it| it.recent.iter().flatten())
+    }
+}
+
+impl SignificantEvents {
+    /// Records that event `number` is about to drop a message. The event itself does not contain
+    /// the payload.
+    pub(crate) fn on_drop(&mut self, number: u64, dropped: &InFlightMessage) {
+        let entry = match &dropped.packet {
+            Packet::Raft(message) => match &message.body {
+                Body::AppendEntries { entries, .. } => entries.first().map(|entry| entry.index),
+                _ => None,
+            },
+            _ => None,
+        };
+        let event = SignificantEvent::Dropped {
+            message: dropped.id,
+            entry,
+            is_retried: false,
+        };
+        (self.recent, self.dropped_in) = ([Some(event), None], number);
+    }
+
+    /// Records the latest event of `world`.
+    pub(crate) fn observe(&mut self, world: &World) {
+        let event = &world.event;
+        self.observe_action(event);
+        self.observe_retry(event);
+        for &(server, note) in &event.notes {
+            self.observe_election(world, server, note);
+            self.observe_replication(world, server, note);
+        }
+        for server in world.joining_servers() {
+            if world.is_committed_voter(server) {
+                self.record_promotion(world, server);
+            }
+        }
+    }
+
+    fn push(&mut self, event: SignificantEvent) {
+        let [latest, previous] = std::mem::take(&mut self.recent);
+        let mut older = latest.into_iter().chain(previous);
+        let kept = older.find(|it| !event.supersedes(it));
+        self.recent = [Some(event), kept];
+    }
+
+    fn observe_action(&mut self, event: &Event) {
+        let EventKind::Acted {
+            action,
+            groups,
+            author,
+            skipped,
+        } = &event.kind
+        else {
+            return;
+        };
+        let is_silent = action.is_request() || matches!(action, Action::TakeOver | Action::Drop(_));
+        if *author != Author::Operator && skipped.is_none() && !is_silent {
+            self.recent = [None, None];
+        }
+        let stage = match (action, author, skipped) {
+            (Action::AddServer, _, None) => JoinStage::Started,
+            (_, Author::Operator, Some(reason)) => JoinStage::Refused(reason.clone()),
+            (Action::Change { change, .. }, Author::Operator, None) => match change {
+                MemberChange::AddLearner(_) => JoinStage::Learner,
+                _ => return,
+            },
+            _ => return,
+        };
+        if let Some(&server) = groups.first().and_then(|group| group.first()) {
+            self.push(SignificantEvent::Joining(server, stage));
+        }
+    }
+
+    fn observe_retry(&mut self, event: &Event) {
+        for recent in self.recent.iter_mut().flatten() {
+            if let SignificantEvent::Dropped {
+                message,
+                entry,
+                is_retried: is_retried @ false,
+            } = recent
+            {
+                *is_retried = is_retry(event, *message, *entry, self.dropped_in);
+            }
+        }
+    }
+
+    fn observe_election(&mut self, world: &World, server: ServerId, note: Note) {
+        match note {
+            Note::LeaderElected { term, .. } => {
+                self.refused.clear();
+                if std::mem::replace(&mut self.has_had_leader, true) {
+                    let leader = server;
+                    self.push(SignificantEvent::Elected { leader, term });
+                }
+            }
+            Note::SteppedDown { was, reason } => match (was, reason) {
+                (Role::Leader, _) => {
+                    let leader = server;
+                    self.push(SignificantEvent::SteppedDown { leader, reason });
+                }
+                (Role::PreCandidate, StepDownReason::LeaderExists { .. }) => {
+                    self.record_failed_pre_vote(world, server);
+                }
+                _ => {}
+            },
+            Note::PreVoteRefused {
+                candidate,
+                reason: VoteRefusal::Leading | VoteRefusal::LeaderAlive { .. },
+                ..
+            } if !self.refused.contains(&candidate) && is_pre_candidate(world, candidate) => {
+                self.refused.push(candidate);
+            }
+            // One refusal decides nothing. The round has failed only once the next one starts.
+            Note::PreElectionStarted { .. } if self.refused.contains(&server) => {
+                self.record_failed_pre_vote(world, server);
+            }
+            _ => {}
+        }
+    }
+
+    fn observe_replication(&mut self, world: &World, server: ServerId, note: Note) {
+        let snapshot = |leader, follower, last, is_installed| SignificantEvent::SnapshotSent {
+            leader,
+            follower,
+            last,
+            is_installed,
+        };
+        let sender = match &world.event.kind {
+            EventKind::Delivered { message, .. } => Some(message.from),
+            _ => None,
+        };
+        match (note, sender) {
+            (Note::EntriesRemoved { first, last }, Some(Address::Server(leader)))
+                if appends(&world.event, first) =>
+            {
+                self.record_overwrite(server, (first, last), leader);
+            }
+            (Note::EntriesAppended { last, .. }, Some(Address::Client(ClientId::USER))) => {
+                self.record_request(world, server, last);
+            }
+            (Note::SnapshotStarted { follower, last }, _) => {
+                self.push(snapshot(server, follower, last.index, false));
+            }
+            (Note::SnapshotInstalled { last, .. }, Some(Address::Server(leader))) => {
+                self.push(snapshot(leader, server, last.index, true));
+            }
+            (Note::CaughtUp { follower, .. }, _)
+                if world.joining_servers().any(|id| id == follower) =>
+            {
+                self.push(SignificantEvent::Joining(follower, JoinStage::CaughtUp));
+            }
+            _ => {}
+        }
+    }
+
+    fn record_failed_pre_vote(&mut self, world: &World, server: ServerId) {
+        self.refused.retain(|&id| id != server);
+        let term_of = |id| world.host(id).map(|host| host.node().term());
+        let is_running = |id: &ServerId| world.host(*id).is_some_and(|it| !it.is_paused());
+        if let Some(leader) = world.leader().filter(is_running)
+            && let Some(term) = term_of(leader).filter(|&term| Some(term) == term_of(server))
+        {
+            self.push(SignificantEvent::DisruptionPrevented {
+                server,
+                leader,
+                term,
+            });
+        }
+    }
+
+    /// Records an overwrite, together with those of the same entries on other servers.
+    fn record_overwrite(&mut self, server: ServerId, range: (Index, Index), sender: ServerId) {
+        if let [Some(latest), _] = &mut self.recent
+            && let SignificantEvent::Overwritten {
+                servers,
+                first,
+                last,
+                leader,
+            } = latest
+            && ((*first, *last), *leader) == (range, sender)
+        {
+            if let Err(position) = servers.binary_search(&server) {
+                servers.insert(position, server);
+            }
+            return;
+        }
+        self.push(SignificantEvent::Overwritten {
+            servers: vec![server],
+            first: range.0,
+            last: range.1,
+            leader: sender,
+        });
+    }
+
+    fn record_request(&mut self, world: &World, leader: ServerId, index: Index) {
+        let entry = world.host(leader).and_then(|it| it.node().log().get(index));
+        let Some(sequence) = entry.and_then(|it| Some(it.command()?.sequence())) else {
+            return;
+        };
+        let previous = self.last_appended.replace((sequence, leader, index));
+        if let Some((_, server, at)) = previous.filter(|(other, ..)| *other == sequence) {
+            self.push(SignificantEvent::AppendedAgain {
+                earlier: (server, at),
+                later: (leader, index),
+            });
+        }
+    }
+
+    fn record_promotion(&mut self, world: &World, server: ServerId) {
+        let leader = world.leader().and_then(|id| world.host(id));
+        if let Some(members) = leader.and_then(|it| it.node().configuration().members()) {
+            let stage = JoinStage::Voter {
+                quorum: members.quorums().commit,
+                voters: members.voters().len(),
+            };
+            self.push(SignificantEvent::Joining(server, stage));
+        }
+    }
+}
+
+fn is_pre_candidate(world: &World, server: ServerId) -> bool {
+    let host = world.host(server);
+    host.is_some_and(|host| host.node().role() == Role::PreCandidate)
+}
+
+/// Returns whether `event` appended an entry at `index`.
+fn appends(event: &Event, index: Index) -> bool {
+    event.notes.iter().any(|(_, note)| {
+        matches!(*note, Note::EntriesAppended { first, last } if (first..=last).contains(&index))
+    })
+}
+
+/// Returns whether `event` makes up for a message that was dropped in the event `dropped_in`.
+fn is_retry(event: &Event, dropped: MessageId, entry: Option<Index>, dropped_in: u64) -> bool {
+    if matches!(dropped.kind, MessageKind::Request | MessageKind::Response) {
+        let is_end = |id| [dropped.from, dropped.to].contains(&Address::Client(id));
+        let mut effects = event.effects.iter();
+        return effects.any(|it| matches!(it, Effect::Retried { client, .. } if is_end(*client)));
+    }
+    let EventKind::Delivered { message, .. } = &event.kind else {
+        return false;
+    };
+    (message.from, message.to, message.kind) == (dropped.from, dropped.to, dropped.kind)
+        && event.cause > Some(dropped_in)
+        && entry.is_none_or(|index| message.term == dropped.term && appends(event, index))
+}
