@@ -185,7 +185,7 @@ fn inline(text: &str) -> String {
 fn plan_timeouts_accounts_for_per_server_timers() {
     let path = inline(
         "servers 3; latency 1ms; server 1 heartbeat 60ms; server 2 election-timeout 2s..3s; \
-         server 3 election-timeout 2s..3s; at 0s disk all takes 1ms; at 1s crash 1",
+         server 3 election-timeout 2s..3s; at 0s disk all latency 1ms; at 1s crash 1",
     );
     let output = raftworks(&["plan", "timeouts", &path]);
     for part in [

@@ -89,7 +89,7 @@ fn each_kind_of_stall_names_its_cause() {
             "at 1s set all -> all loss 95%",
             "Some messages between all members are lost.",
         ),
-        ("at 1s disk all takes 5s", "have slow disks."),
+        ("at 1s disk all latency 5s", "have slow disks."),
         ("at 1s disk 2 3 full", "Servers 2 and 3 have full disks."),
         ("option limit log-entries 10", "The leader's log is full."),
         (

@@ -493,11 +493,11 @@ fn attack_runs_on_a_custom_cluster() {
         assert!(out.contains("n/a") && out.contains(reason), "{out}");
     }
     let all = try_on(
-        "servers 3\nuntil 1s\noption protection keys\nat 2s heal\n",
+        "servers 3\nuntil 1s\noption protection mac\nat 2s heal\n",
         &[],
     );
     assert!(stdout(&all).contains("sybil: This attack needs 4 running servers"));
-    for warning in ["\"protection keys\" is replaced", "steps after the start"] {
+    for warning in ["\"protection mac\" is replaced", "steps after the start"] {
         assert!(stderr(&all).contains(warning), "{}", stderr(&all));
     }
 }

@@ -409,7 +409,7 @@ fn reports_downtime_for_each_action() {
 
 #[test]
 fn summarizes_an_attack() {
-    let text = "servers 3\nclient pause 50ms\noption protection keys\nuntil 2s\n\n\
+    let text = "servers 3\nclient pause 50ms\noption protection mac\nuntil 2s\n\n\
                 when leader tap all -> all\nthen after 100ms forge timeout-now from 1 to 2\n";
     let scenario = file("tapped.raft", text.as_bytes());
     let out = stdout(&raftworks(&["run", &scenario]));

@@ -34,7 +34,7 @@ fn every_scenario_is_traced_and_replays_to_the_same_events() {
         let outcome = json(&["check-trace", &path, "--json"]);
         // This scenario permanently loses its quorum, and with it committed entries, which the
         // checker must detect.
-        let should_pass = name != "quorum-gone";
+        let should_pass = name != "forced-reconfiguration";
         assert_eq!(outcome["ok"], should_pass, "{name}: {outcome:#}");
         assert_eq!(outcome["format"], "raftworks");
         assert_eq!(outcome["replay"]["same"], true);

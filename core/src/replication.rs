@@ -323,7 +323,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         lacks_commands: bool,
     ) {
         let last = self.log.last().index;
-        let answered = self.config.rule_enabled(Rule::MatchAnswered);
+        let answered = self.config.rule_enabled(Rule::MatchAcknowledged);
         let Some(follower) = self.record_reply(from, round) else {
             return;
         };

@@ -103,7 +103,7 @@ rules! {
         RandomTimeouts = "random-timeouts",
         /// A server adopts a higher term from responses as well as from requests (§5.1).
         /// Without this rule, a deposed leader may never step down.
-        TermsInAnswers = "terms-in-answers",
+        TermsInReplies = "terms-in-replies",
     }
     /// Log replication.
     Replication {
@@ -132,7 +132,7 @@ rules! {
         /// The leader sets matchIndex from the acknowledged request, not from what it has sent
         /// since (Figure 2). Without this rule, the leader counts entries that were sent later
         /// and lost.
-        MatchAnswered = "match-answered",
+        MatchAcknowledged = "match-acknowledged",
         /// The leader ignores acknowledgements from earlier terms (§5.1). Without this rule, a
         /// delayed acknowledgement counts for entries that have since been replaced.
         AcksOfThisTerm = "acks-of-this-term",

@@ -267,7 +267,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.refuse_vote_request(&message, reason);
             return Ok(());
         }
-        let adopts = self.config.rule_enabled(Rule::TermsInAnswers) || !message.body.is_reply();
+        let adopts = self.config.rule_enabled(Rule::TermsInReplies) || !message.body.is_reply();
         if message.term > self.hard_state.term && adopts {
             self.adopt_term(message.term, message.from);
         }

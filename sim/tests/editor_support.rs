@@ -126,7 +126,7 @@ fn completion_offers_valid_next_words() {
     assert_eq!(words(answered), ["because", "wrong"]);
     assert_eq!(words("then invite cr"), ["crash"]);
     assert_eq!(words("option pre-vote o"), ["on", "off"]);
-    assert_eq!(words("at 1s drop snapshot-p"), ["snapshot-part"]);
+    assert_eq!(words("at 1s drop snapshot-c"), ["snapshot-chunk"]);
     assert_eq!(complete("at 1s cr").prefix, "cr");
     for text in [
         "at ",
@@ -138,4 +138,68 @@ fn completion_offers_valid_next_words() {
     ] {
         assert_eq!(words(text), Vec::<String>::new(), "{text}");
     }
+}
+
+/// Lines in which `#` stands for a keyword, with its former and its current spelling.
+const RENAMED: &[(&str, &str, &str)] = &[
+    ("at 1s say \"A\" about #", "patience", "timers"),
+    ("at 1s disk 1 # 5ms", "takes", "latency"),
+    ("at 1s disk 1 #", "rotten", "corrupt"),
+    ("at 1s disk 1 # 5", "loses", "truncate"),
+    ("at 1s disk 1 #", "well", "ok"),
+    ("at 1s clock 1 #", "right", "reset"),
+    ("when reply # heal", "done", "ok"),
+    ("when reply # heal", "unequal", "mismatch"),
+    ("at 1s # \"A\"", "remember", "takeaway"),
+    ("expect # answer=1 by 1s", "answer", "response"),
+    ("option protection #", "keys", "mac"),
+    ("at 1s switch protection #", "numbers", "anti-replay"),
+    (
+        "at 1s drop # 1 from 1 to 2 in term 1",
+        "snapshot-part",
+        "snapshot-chunk",
+    ),
+    (
+        "at 1s replay # from 1 to 2",
+        "snapshot-part",
+        "snapshot-chunk",
+    ),
+    ("option limit # 2", "snapshot-parts", "snapshot-chunks"),
+    ("option limit # 99", "flight-bytes", "in-flight-bytes"),
+    ("when # heal", "give-up", "abandon"),
+    ("expect exactly 2 # from 0s to 1s", "give-ups", "abandons"),
+    ("at 1s #", "renew-keys", "rotate-keys"),
+    ("at 1s invite #", "renew-keys", "rotate-keys"),
+    ("rule # off", "terms-in-answers", "terms-in-replies"),
+    (
+        "server 1 rule # off",
+        "match-answered",
+        "match-acknowledged",
+    ),
+    (
+        "at 1s switch rule # off",
+        "damage-is-no-end",
+        "detect-corruption",
+    ),
+];
+
+#[test]
+fn former_keywords_parse_and_are_replaced_but_never_suggested() {
+    for &(line, former, current) in RENAMED {
+        let [old, new] = [former, current].map(|word| line.replace('#', word) + "\n");
+        assert_eq!(
+            Scenario::parse(&old),
+            Ok(Scenario::parse(&new).expect(&new))
+        );
+        assert_eq!(format(&old), Ok(new));
+        let suggested = complete(line.split('#').next().unwrap()).words;
+        assert!(!suggested.iter().any(|word| word == former), "{former}");
+    }
+}
+
+#[test]
+fn former_keywords_are_kept_where_they_mean_something_else() {
+    let text = "client keys 3\nat 1s name 1 as well\nthen disk well ok\nthen write done=takes\n\
+                then ask \"A\" right \"B\" wrong \"C\" because \"D\"\nexpect answer=1 by 1s\n";
+    assert_eq!(format(text).as_deref(), Ok(text));
 }

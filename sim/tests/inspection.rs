@@ -10,7 +10,7 @@ const SCENARIOS: [&str; 5] = [
     "servers 5\nclient pause 15ms\nclient pause 8ms\nclient pause 20ms\nat 700ms crash leader\nat 900ms restart down\nat 1s say \"Now.\"\nuntil 3s\n",
     "servers 3\nclient pause 10ms\nloss 20%\nduplicate 10%\nat 800ms pause leader\nat 1200ms resume paused\nuntil 3s\n",
     "servers 3\nclient pause 5ms\ndisk 2ms..9ms\nat 600ms partition leader | rest\nat 1s heal\nuntil 2s\n",
-    "servers 3\nclient pause 20ms\nwhen leader clock leader rate 120%\nat 900ms disk leader stuck\nat 1500ms disk all well\nuntil 2s\n",
+    "servers 3\nclient pause 20ms\nwhen leader clock leader rate 120%\nat 900ms disk leader stuck\nat 1500ms disk all ok\nuntil 2s\n",
     "servers 3\nclient pause 5ms\noption apply 4ms\nwhen leader pause leader\nthen after 100ms resume paused\nuntil 2s\n",
 ];
 

@@ -71,8 +71,8 @@ fn every_caption_is_a_separate_event() {
 #[test]
 fn captions_carry_their_topic_bet_and_winners() {
     let mut run = run_of(
-        "servers 5\nseed 3\nwhen leader say \"A\" about patience bet leader\nthen say \"B\"\n\
-         then ask \"C\" about logs right \"1\" wrong \"2\" because \"3\"\nthen remember \"D\"\n",
+        "servers 5\nseed 3\nwhen leader say \"A\" about timers bet leader\nthen say \"B\"\n\
+         then ask \"C\" about logs right \"1\" wrong \"2\" because \"3\"\nthen takeaway \"D\"\n",
     );
     let captions = captions_until(&mut run, Time(1_000_000));
     assert_eq!(texts(&captions), ["A", "B", "C", "D"]);
@@ -95,7 +95,7 @@ fn captions_carry_their_topic_bet_and_winners() {
 
 const WITH_INVITATIONS: &str = "servers 5\nseed 3\nuntil 2s\nwhen leader name leader as old\n\
      then say \"Crash a follower.\"\nthen invite crash followers\nthen say \"Gone.\"\n\
-     then after 100ms invite write x=1 to old\nthen when reply remember \"Done.\"\n";
+     then after 100ms invite write x=1 to old\nthen when reply takeaway \"Done.\"\n";
 
 /// If the user ignores an invitation, the scenario performs the action itself, as it does in the
 /// CLI.

@@ -33,7 +33,7 @@ fn lasting_faults_are_checked_only_with_the_options_that_tolerate_them() {
         (PROTECTED, "cut 1 -> 3\nthen cut 3 -> 1"),
         (check_disk, "disk 1 stuck"),
         (check_disk, "disk 1 full"),
-        (check_disk, "disk 1 takes 400ms"),
+        (check_disk, "disk 1 latency 400ms"),
     ] {
         let with = verdict(options, faults);
         assert!(with.guaranteed && with.holds(), "{faults}: {with}");

@@ -56,7 +56,7 @@ fn faster_server_replaces_a_leader_with_a_bad_disk() {
 fn server_with_a_much_longer_timeout_eventually_takes_over() {
     check(
         "option check-disk on\nserver 2 election-timeout 3s..4s\nserver 3 campaign off\n\
-         at 1s disk 1 takes 400ms\nexpect leader 2 by 20s\n",
+         at 1s disk 1 latency 400ms\nexpect leader 2 by 20s\n",
     );
 }
 
@@ -73,7 +73,7 @@ fn transfer_to_a_bad_disk_does_not_last() {
 #[test]
 fn slow_candidate_does_not_prevent_elections() {
     check(&format!(
-        "{SHORTEST_TIMEOUT}at 1s crash 1\nthen disk 1 takes 320ms\nthen restart 1\n\
+        "{SHORTEST_TIMEOUT}at 1s crash 1\nthen disk 1 latency 320ms\nthen restart 1\n\
          expect at-least 15 replies from 10s to 20s\n"
     ));
 }
@@ -83,7 +83,7 @@ fn slow_server_with_the_only_complete_log_is_elected() {
     // Without PreVote, server 3 would start new terms faster than server 1 can persist them.
     check(
         "option check-disk on\nserver 1 pre-vote on\nserver 3 pre-vote on\n\
-         at 500ms crash 3\nat 1s crash all\nthen disk 1 takes 400ms\n\
+         at 500ms crash 3\nat 1s crash all\nthen disk 1 latency 400ms\n\
          then restart 1\nthen restart 3\nexpect at-least 10 replies from 10s to 20s\n\
          expect at-most 0 step-downs from 10s to 20s\n",
     );
@@ -92,9 +92,9 @@ fn slow_server_with_the_only_complete_log_is_elected() {
 #[test]
 fn leader_stays_if_no_faster_quorum_exists() {
     for faults in [
-        "disk all takes 320ms",
-        "disk all takes 200ms..500ms",
-        "crash 3\nthen disk 1 takes 400ms",
+        "disk all latency 320ms",
+        "disk all latency 200ms..500ms",
+        "crash 3\nthen disk 1 latency 400ms",
     ] {
         check(&format!(
             "option check-disk on\nat 1s {faults}\n\

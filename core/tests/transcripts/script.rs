@@ -162,7 +162,7 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
         ("uncommitted", &mut config.max_uncommitted_entries),
         ("uncommitted-bytes", &mut config.max_uncommitted_bytes),
         ("command-bytes", &mut config.max_command_bytes),
-        ("flight-bytes", &mut config.max_bytes_in_flight),
+        ("in-flight-bytes", &mut config.max_bytes_in_flight),
         ("log-entries", &mut config.max_log_entries),
         ("read-timeout", &mut config.read_timeout_us),
         ("drift", &mut config.max_clock_drift_ppm),

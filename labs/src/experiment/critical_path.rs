@@ -473,7 +473,7 @@ mod tests {
             ),
             (
                 // Speeding up only the leader's disk does not help.
-                "latency 1ms\ndisk 20ms\nat 0s disk 1 takes 20ms\n".to_owned(),
+                "latency 1ms\ndisk 20ms\nat 0s disk 1 latency 20ms\n".to_owned(),
                 DelaySource::Disks,
                 [("20ms", "1ms"), ("takes 20ms", "takes 1ms")],
             ),
@@ -481,7 +481,7 @@ mod tests {
                 // One follower is far away, so the quorum includes the leader.
                 [
                     NEAR,
-                    "link 1 <-> 3 latency 100ms\nat 0s disk 1 takes 30ms\n",
+                    "link 1 <-> 3 latency 100ms\nat 0s disk 1 latency 30ms\n",
                 ]
                 .concat(),
                 DelaySource::LeaderDisk,

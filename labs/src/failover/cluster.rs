@@ -383,7 +383,7 @@ mod tests {
     fn changes_during_a_run_are_kept_and_failures_are_not() {
         let text = "servers 5\nmembers 1 2 3\nlatency 1ms..3ms\nclient pause 50ms\n\
                     link 1 <-> 2 3 latency 10ms jitter 1ms\nat 1s add learner 4\n\
-                    at 1s disk 2 takes 9ms\nat 1s switch pre-vote on\nat 2s crash 3\n";
+                    at 1s disk 2 latency 9ms\nat 1s switch pre-vote on\nat 2s crash 3\n";
         let cluster = Cluster::of(run_of(text, 2_500_000).world());
         let times_us = [
             cluster.round_trip_us(),
@@ -395,7 +395,7 @@ mod tests {
         for line in [
             "members 1 2 3 learners 4",
             "pre-vote on",
-            "disk 2 takes 9ms",
+            "disk 2 latency 9ms",
         ] {
             assert!(text.contains(line), "{text}");
         }

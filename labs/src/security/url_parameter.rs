@@ -1,6 +1,6 @@
 //! Reads and writes the URL parameter that selects an attack and a protection level in the security
-//! lab. For example, `ask=replay-heartbeat keys` selects the attack `replay-heartbeat` and the
-//! level `keys`.
+//! lab. For example, `ask=replay-heartbeat mac` selects the attack `replay-heartbeat` and the
+//! level `mac`.
 
 use raftworks_sim::{PROTECTIONS, World};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
@@ -35,7 +35,7 @@ fn parse_attack(text: &str) -> Result<AttackCase, (&str, ExpectedValue)> {
         (Some(&threat), Some(protection)) => Ok(AttackCase { threat, protection }),
         _ => Err((
             text,
-            ExpectedValue::OneOf("replay-heartbeat keys, forge-votes signatures, \u{2026}"),
+            ExpectedValue::OneOf("replay-heartbeat mac, forge-votes signatures, \u{2026}"),
         )),
     }
 }

@@ -353,7 +353,7 @@ mod tests {
 
     #[test]
     fn stall_without_a_visible_cause_is_backdated() {
-        let found = outages("client pause 0ms; at 1s disk 2 3 takes 1min");
+        let found = outages("client pause 0ms; at 1s disk 2 3 latency 1min");
         assert!(matches!(found[..], [(950..1_050, None)]), "{found:?}");
     }
 }

@@ -105,13 +105,18 @@ impl World {
     /// Returns whether a server may start from its disk.
     ///
     /// A corrupt record normally prevents this, because its contents are unknown. With
-    /// `Rule::DamageIsNoEnd` disabled, the record is mistaken for the end of the log and truncated.
+    /// `Rule::DetectCorruption` disabled, the record is mistaken for the end of the log and truncated.
     pub(super) fn check_disk_on_restart(&mut self, host_index: usize) -> bool {
         let host = &mut self.hosts[host_index];
         if !host.disk.is_corrupt() {
             return true;
         }
-        if self.settings.options.rules.is_enabled(Rule::DamageIsNoEnd) {
+        if self
+            .settings
+            .options
+            .rules
+            .is_enabled(Rule::DetectCorruption)
+        {
             return false;
         }
         let id = host.id;

@@ -98,7 +98,7 @@ syntax_elements! {
     Backoff: "redraw, exponential, candidates or both",
     LimitName: "the name of a limit",
     Application: "cart, likes, bank, seats, name or configuration",
-    Protection: "off, keys, numbers, encryption or signatures",
+    Protection: "off, mac, anti-replay, encryption or signatures",
     LinkChange: "a link property: latency, loss, duplicate, \u{2026}",
     MessageKind: "a kind of message",
     ForgedKind: "a message that can be forged: append, append-reply, vote-request, vote-reply, \

@@ -25,7 +25,7 @@ pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
     ("apply", TriggerKind::Apply(Index(0))),
     ("redirect", TriggerKind::Redirect),
     ("reply", TriggerKind::Reply(None)),
-    ("give-up", TriggerKind::GiveUp),
+    ("abandon", TriggerKind::GiveUp),
     ("retry", TriggerKind::Retry),
     ("pre-vote", TriggerKind::PreVote),
     ("pre-vote-refused", TriggerKind::PreVoteRefused),
@@ -42,8 +42,8 @@ pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
 
 /// Kinds of reply that may follow the `reply` trigger.
 pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
-    ("done", ReplyKind::Done),
-    ("unequal", ReplyKind::Mismatch),
+    ("ok", ReplyKind::Done),
+    ("mismatch", ReplyKind::Mismatch),
     ("value", ReplyKind::Value),
 ];
 
@@ -55,7 +55,7 @@ pub(super) const MESSAGE_KEYWORDS: [(&str, MessageKind); 15] = [
     ("append-reply", MessageKind::AppendEntriesReply),
     ("pre-vote-request", MessageKind::RequestPreVote),
     ("pre-vote-reply", MessageKind::RequestPreVoteReply),
-    ("snapshot-part", MessageKind::InstallSnapshot),
+    ("snapshot-chunk", MessageKind::InstallSnapshot),
     ("snapshot-reply", MessageKind::InstallSnapshotReply),
     ("timeout-now", MessageKind::TimeoutNow),
     ("read-index", MessageKind::ReadIndex),
@@ -120,7 +120,7 @@ pub(crate) const VERBS: [&str; 53] = [
     "alter",
     "forge",
     "steal-keys",
-    "renew-keys",
+    "rotate-keys",
 ];
 
 /// Returns the index of the action's keyword in [`VERBS`].
@@ -140,19 +140,19 @@ pub(super) const FAULT_VERBS: [&str; 13] = [
 
 /// Disk fault keywords, each with the tag that the parser matches on.
 pub(super) const DISK_FAULTS: [(&str, u8); 8] = [
-    ("takes", 0),
+    ("latency", 0),
     ("stuck", 1),
     ("full", 2),
     ("failing", 3),
     ("lying", 4),
-    ("rotten", 5),
-    ("loses", 6),
-    ("well", 7),
+    ("corrupt", 5),
+    ("truncate", 6),
+    ("ok", 7),
 ];
 
 /// Clock fault keywords, each with the tag that the parser matches on.
 pub(super) const CLOCK_FAULTS: [(&str, u8); 4] =
-    [("rate", 0), ("ahead", 1), ("back", 2), ("right", 3)];
+    [("rate", 0), ("ahead", 1), ("back", 2), ("reset", 3)];
 
 /// Raft options.
 pub(super) const OPTIONS: [&str; 20] = [
@@ -195,14 +195,14 @@ pub(super) const OVERRIDES: [&str; 9] = [
 pub(super) const LIMITS: [(&str, ResourceLimit); 11] = [
     ("command-bytes", ResourceLimit::CommandBytes),
     ("message-bytes", ResourceLimit::MessageBytes),
-    ("flight-bytes", ResourceLimit::InFlightBytes),
+    ("in-flight-bytes", ResourceLimit::InFlightBytes),
     ("uncommitted-entries", ResourceLimit::UncommittedEntries),
     ("uncommitted-bytes", ResourceLimit::UncommittedBytes),
     ("log-entries", ResourceLimit::LogEntries),
     ("reads", ResourceLimit::Reads),
     ("snapshots", ResourceLimit::Snapshots),
     ("snapshot-bytes", ResourceLimit::SnapshotBytes),
-    ("snapshot-parts", ResourceLimit::SnapshotParts),
+    ("snapshot-chunks", ResourceLimit::SnapshotParts),
     ("messages-per-second", ResourceLimit::MessagesPerSecond),
 ];
 
@@ -252,13 +252,13 @@ pub(super) const CLIENT_CLAUSES: [&str; 11] = [
 pub(super) const NOTHING: &str = "nothing";
 
 /// Keywords that start a directive other than an action.
-pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "remember", "invite", "name"];
+pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "name"];
 
 /// Caption topics.
 pub(super) const TOPICS: [(&str, CaptionTopic); 9] = [
     ("writes", CaptionTopic::Writes),
     ("messages", CaptionTopic::Messages),
-    ("patience", CaptionTopic::ElectionTimer),
+    ("timers", CaptionTopic::ElectionTimer),
     ("votes", CaptionTopic::Votes),
     ("terms", CaptionTopic::Terms),
     ("logs", CaptionTopic::Logs),
@@ -321,7 +321,7 @@ pub(super) const CONDITIONS: [&str; 8] = [
     "converged",
     "voters",
     "joint",
-    "answer",
+    "response",
 ];
 
 /// Selector keywords. These cannot be used as names.

@@ -35,6 +35,7 @@ mod expected_input;
 mod format;
 mod keywords;
 mod lexer;
+mod renamed;
 mod scheduler;
 mod step_runner;
 mod syntax;

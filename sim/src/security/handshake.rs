@@ -159,7 +159,7 @@ mod tests {
     #[test]
     fn handshake_precedes_all_other_messages() {
         let text = "servers 5\nuntil 3s\noption protection encryption\nduplicate 50%\n\n\
-                    at 1s crash 1\nat 1.1s restart 1\nat 2s renew-keys\n";
+                    at 1s crash 1\nat 1.1s restart 1\nat 2s rotate-keys\n";
         let initial = arrivals(text, 0);
         assert!(initial.len() >= 4);
         assert!(
@@ -181,7 +181,7 @@ mod tests {
 
     #[test]
     fn clogged_links_hold_protected_messages() {
-        for protection in ["keys", "encryption"] {
+        for protection in ["mac", "encryption"] {
             let text = format!(
                 "servers 3\nuntil 2s\noption protection {protection}\nat 1s clog all -> all\n"
             );

@@ -45,8 +45,8 @@ impl Protection {
     pub const fn name(self) -> &'static str {
         match self {
             Protection::Off => "off",
-            Protection::Mac => "keys",
-            Protection::AntiReplay => "numbers",
+            Protection::Mac => "mac",
+            Protection::AntiReplay => "anti-replay",
             Protection::Encryption => "encryption",
             Protection::Signatures => "signatures",
         }

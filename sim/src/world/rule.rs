@@ -18,7 +18,7 @@ pub enum Rule {
     KeepUnwritten,
     /// A server that finds a corrupt log record refuses to start instead of truncating its log
     /// (Figure 2). Without this rule, the server loses entries that it has acknowledged.
-    DamageIsNoEnd,
+    DetectCorruption,
     /// A command is applied only once, even if the client retries it (§8; dissertation §6.3).
     /// Without this rule, a retried command takes effect twice.
     ApplyOnce,
@@ -34,7 +34,7 @@ pub enum Rule {
 /// Rules that the host application implements.
 const HOST_RULES: [Rule; 5] = [
     Rule::KeepUnwritten,
-    Rule::DamageIsNoEnd,
+    Rule::DetectCorruption,
     Rule::ApplyOnce,
     Rule::SessionsInSnapshot,
     Rule::StepDownIsNoFailure,
@@ -54,7 +54,7 @@ impl Rule {
         match self {
             Rule::Raft(rule) => rule.name(),
             Rule::KeepUnwritten => "keep-unwritten",
-            Rule::DamageIsNoEnd => "damage-is-no-end",
+            Rule::DetectCorruption => "detect-corruption",
             Rule::ApplyOnce => "apply-once",
             Rule::SessionsInSnapshot => "sessions-in-snapshot",
             Rule::StepDownIsNoFailure => "step-down-is-no-failure",
@@ -66,7 +66,7 @@ impl Rule {
         match self {
             Rule::Raft(rule) => rule.group(),
             Rule::KeepUnwritten => RuleGroup::Replication,
-            Rule::DamageIsNoEnd => RuleGroup::Commitment,
+            Rule::DetectCorruption => RuleGroup::Commitment,
             Rule::ApplyOnce | Rule::SessionsInSnapshot | Rule::StepDownIsNoFailure => {
                 RuleGroup::Clients
             }

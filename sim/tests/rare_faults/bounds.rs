@@ -31,7 +31,7 @@ fn lying_truncated_and_rolled_back_disks_violate_safety() {
     let back = "at 500ms backup all\nat 1s isolate follower\nat 1600ms rollback all\n\
                 at 1700ms heal\nat 1800ms restart all\n";
     assert!(violates_with_some_seed(&format!("{BASE_SCENARIO}{back}")));
-    let truncated = "at 1s isolate follower\nat 1600ms disk all loses 3\n\
+    let truncated = "at 1s isolate follower\nat 1600ms disk all truncate 3\n\
                      at 1700ms heal\nat 1800ms restart all\n";
     assert!(violates_with_some_seed(&format!(
         "{BASE_SCENARIO}{truncated}"
@@ -49,7 +49,7 @@ fn snapshot_survives_log_loss() {
     let run_with = |trailing: u64, first: u64| {
         let text = format!(
             "servers 3\noption snapshots 5\noption trailing {trailing}\n\
-             client pause 20ms timeout 400ms\nat 3s disk 3 loses {first}\n\
+             client pause 20ms timeout 400ms\nat 3s disk 3 truncate {first}\n\
              at 3100ms restart 3\nat 4s crash leader\nat 5s restart all\n\
              at 7s crash 3\nat 7100ms restart 3\n"
         );
@@ -107,8 +107,8 @@ fn clock_faults_apply_per_server() {
     assert_applied(&mut run, &format!("clock {follower} rate 1000%"));
     run.seek_time(Time(3_500_000));
     assert!(max_term(&run) > before);
-    assert_applied(&mut run, &format!("clock {follower} right"));
-    assert_no_effect(&mut run, &format!("clock {follower} right"));
+    assert_applied(&mut run, &format!("clock {follower} reset"));
+    assert_no_effect(&mut run, &format!("clock {follower} reset"));
     assert_applied(&mut run, &format!("clock {leader} back 10s"));
     assert_applied(&mut run, &format!("clock {follower} ahead 5s"));
     run.seek_time(Time(6_000_000));
@@ -123,7 +123,7 @@ fn leader_with_a_stopped_clock_is_replaced() {
     step_until(&mut run, "another leader", |run| {
         run.world().leader() != Some(leader)
     });
-    assert_applied(&mut run, &format!("clock {leader} right"));
+    assert_applied(&mut run, &format!("clock {leader} reset"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 1_000_000));
     assert_no_violations(&run);
@@ -145,6 +145,6 @@ fn lease_read_violates(clock: &str) -> bool {
 #[test]
 fn lease_reads_are_safe_only_within_the_declared_drift() {
     assert!(!lease_read_violates("clock old rate 91%"));
-    assert!(!lease_read_violates("clock old right"));
+    assert!(!lease_read_violates("clock old reset"));
     assert!(lease_read_violates("clock old rate 10%"));
 }

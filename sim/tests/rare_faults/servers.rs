@@ -13,7 +13,7 @@ use super::{
 fn leader_with_three_pending_writes() -> (Run, ServerId, Index) {
     let mut run = run_to("servers 3\ndisk 1ms\nlatency 1ms\n", 1_000_000);
     let (leader, _) = leader_and_follower(&run);
-    assert_applied(&mut run, &format!("disk {leader} takes 300ms"));
+    assert_applied(&mut run, &format!("disk {leader} latency 300ms"));
     let before = last_index(&run, leader);
     for value in 1..=3 {
         // A client waits for each write before sending the next, so every write is abandoned once
@@ -114,7 +114,7 @@ fn stuck_disk_writes_nothing_and_full_disk_only_hard_state() {
     let now = run.world().now().0;
     run.seek_time(Time(now + 500_000));
     assert_eq!(written(&run), before);
-    assert_applied(&mut run, &format!("disk {follower} well"));
+    assert_applied(&mut run, &format!("disk {follower} ok"));
     run.seek_time(Time(now + 1_000_000));
     assert!(written(&run) > before);
 
@@ -152,7 +152,7 @@ fn stuck_disk_writes_nothing_and_full_disk_only_hard_state() {
         .hard_state()
         .term;
     assert!(voted > old, "{voted} after {old}");
-    assert_applied(&mut run, &format!("disk {leader} well"));
+    assert_applied(&mut run, &format!("disk {leader} ok"));
     run.seek_time(Time(now + 4_000_000));
     for host in run.world().hosts() {
         assert_eq!(host.store().get("late"), Some("1"));
@@ -170,7 +170,7 @@ fn failed_write_stops_the_server() {
         matches!(event.kind, EventKind::WriteFailed { server, .. } if server == leader)
     });
     assert!(!run.world().host(leader).expect("it").is_up());
-    assert_applied(&mut run, &format!("disk {leader} well"));
+    assert_applied(&mut run, &format!("disk {leader} ok"));
     assert_applied(&mut run, &format!("restart {leader}"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 2_000_000));
@@ -182,7 +182,7 @@ fn failed_write_stops_the_server() {
 fn server_cannot_restart_from_a_corrupt_disk() {
     let mut run = run_to("servers 3\nclient pause 20ms\n", 1_000_000);
     let (leader, _) = leader_and_follower(&run);
-    assert_applied(&mut run, &format!("disk {leader} rotten"));
+    assert_applied(&mut run, &format!("disk {leader} corrupt"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 100_000));
     assert!(
@@ -193,7 +193,7 @@ fn server_cannot_restart_from_a_corrupt_disk() {
     let refused = act(&mut run, &format!("restart {leader}"));
     assert_eq!(refused, Some(SkipReason::CorruptDisk(leader)));
     assert!(refused.expect("it").to_string().contains("checksum"));
-    assert_applied(&mut run, &format!("disk {leader} well"));
+    assert_applied(&mut run, &format!("disk {leader} ok"));
     assert_applied(&mut run, &format!("restart {leader}"));
     assert_no_violations(&run);
 }

@@ -201,7 +201,7 @@ fn control_shows_the_chosen_value() {
         (all, LinkScope::Forward, ControlId::Latency, "64ms..96ms"),
         (all, LinkScope::Forward, ControlId::DiskState, "stuck"),
         (one, LinkScope::Forward, ControlId::DiskLatency, "20ms~80ms"),
-        (one, LinkScope::Forward, ControlId::DiskState, "rotten"),
+        (one, LinkScope::Forward, ControlId::DiskState, "corrupt"),
         (one, LinkScope::Forward, ControlId::ProcessingDelay, "5ms"),
         (one, LinkScope::Forward, ControlId::ClockRate, "99%"),
         (one, LinkScope::Forward, ControlId::Priority, "3"),
@@ -365,7 +365,7 @@ fn link_controls_have_hints_and_warnings() {
 
 #[test]
 fn server_controls_have_hints_and_warnings() {
-    let slow = "disk 1 takes 100ms..200ms";
+    let slow = "disk 1 latency 100ms..200ms";
     let (hint, _) = consequence_after(slow, SERVER, ControlId::DiskLatency);
     assert!(matches!(hint, Consequence::DiskLatency { us: 200_000, .. }));
     assert!(hint.is_warning());
@@ -468,7 +468,7 @@ fn custom_value_is_inserted_in_order_among_presets() {
 #[test]
 fn timer_warning_and_hints_agree_on_the_vote_time() {
     for (lines, expected_us) in [
-        ("disk 1 takes 30ms", 84_000),
+        ("disk 1 latency 30ms", 84_000),
         ("set all -> all jitter 30ms", 88_000),
         ("set 1 -> 2 latency 60ms", 76_000),
         ("slow 1 50ms", 78_000),

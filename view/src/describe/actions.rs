@@ -141,7 +141,7 @@ fn attack_text(attack: &Attack, [from, to]: [&dyn Display; 2]) -> String {
         Attack::Release(_) => t!("action-attack-release", from, to),
         Attack::ForgeChange(_) => t!("action-attack-forge-change").to_owned(),
         Attack::StealKeys(_) => t!("action-attack-steal-keys", from),
-        Attack::RenewKeys => t!("action-attack-renew-keys").to_owned(),
+        Attack::RenewKeys => t!("action-attack-rotate-keys").to_owned(),
     }
 }
 

@@ -87,7 +87,7 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                 } => {
                     let end = offset + data.len() as u64;
                     sentence!(
-                        "event-snapshot-part",
+                        "event-snapshot-chunk",
                         server = to,
                         offset,
                         end,

@@ -46,14 +46,14 @@ pub fn rule_text(rule: Rule) -> RuleText {
         Rule::Raft(RaftRule::TimerAfterGrant) => rule_text!("rule-timer-after-grant"),
         Rule::Raft(RaftRule::TimerAfterAppend) => rule_text!("rule-timer-after-append"),
         Rule::Raft(RaftRule::RandomTimeouts) => rule_text!("rule-random-timeouts"),
-        Rule::Raft(RaftRule::TermsInAnswers) => rule_text!("rule-terms-in-answers"),
+        Rule::Raft(RaftRule::TermsInReplies) => rule_text!("rule-terms-in-replies"),
         Rule::Raft(RaftRule::MatchPrevious) => rule_text!("rule-match-previous"),
         Rule::Raft(RaftRule::MatchFirst) => rule_text!("rule-match-first"),
         Rule::Raft(RaftRule::KeepMatching) => rule_text!("rule-keep-matching"),
         Rule::Raft(RaftRule::RemoveTail) => rule_text!("rule-remove-tail"),
         Rule::Raft(RaftRule::RefuseOldTerms) => rule_text!("rule-refuse-old-terms"),
         Rule::Raft(RaftRule::AckVerified) => rule_text!("rule-ack-verified"),
-        Rule::Raft(RaftRule::MatchAnswered) => rule_text!("rule-match-answered"),
+        Rule::Raft(RaftRule::MatchAcknowledged) => rule_text!("rule-match-acknowledged"),
         Rule::Raft(RaftRule::AcksOfThisTerm) => rule_text!("rule-acks-of-this-term"),
         Rule::Raft(RaftRule::ForgetMatch) => rule_text!("rule-forget-match"),
         Rule::Raft(RaftRule::IgnoreOldRefusals) => rule_text!("rule-ignore-old-refusals"),
@@ -70,7 +70,7 @@ pub fn rule_text(rule: Rule) -> RuleText {
         Rule::Raft(RaftRule::CountOwnWrites) => rule_text!("rule-count-own-writes"),
         Rule::Raft(RaftRule::RestartUncommitted) => rule_text!("rule-restart-uncommitted"),
         Rule::Raft(RaftRule::Noop) => rule_text!("rule-noop"),
-        Rule::DamageIsNoEnd => rule_text!("rule-damage-is-no-end"),
+        Rule::DetectCorruption => rule_text!("rule-detect-corruption"),
         Rule::Raft(RaftRule::ConfirmReads) => rule_text!("rule-confirm-reads"),
         Rule::Raft(RaftRule::ReadOwnTerm) => rule_text!("rule-read-own-term"),
         Rule::Raft(RaftRule::ReadMajority) => rule_text!("rule-read-majority"),
@@ -130,8 +130,8 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
             fault_text!("counterexample-fault-timer-after-append")
         }
         Rule::Raft(RaftRule::RandomTimeouts) => fault_text!("counterexample-fault-random-timeouts"),
-        Rule::Raft(RaftRule::TermsInAnswers) => {
-            fault_text!("counterexample-fault-terms-in-answers")
+        Rule::Raft(RaftRule::TermsInReplies) => {
+            fault_text!("counterexample-fault-terms-in-replies")
         }
         Rule::Raft(RaftRule::MatchPrevious) => fault_text!("counterexample-fault-match-previous"),
         Rule::Raft(RaftRule::MatchFirst) => fault_text!("counterexample-fault-match-first"),
@@ -141,7 +141,9 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
             fault_text!("counterexample-fault-refuse-old-terms")
         }
         Rule::Raft(RaftRule::AckVerified) => fault_text!("counterexample-fault-ack-verified"),
-        Rule::Raft(RaftRule::MatchAnswered) => fault_text!("counterexample-fault-match-answered"),
+        Rule::Raft(RaftRule::MatchAcknowledged) => {
+            fault_text!("counterexample-fault-match-acknowledged")
+        }
         Rule::Raft(RaftRule::AcksOfThisTerm) => {
             fault_text!("counterexample-fault-acks-of-this-term")
         }
@@ -170,7 +172,7 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
             fault_text!("counterexample-fault-restart-uncommitted")
         }
         Rule::Raft(RaftRule::Noop) => fault_text!("counterexample-fault-noop"),
-        Rule::DamageIsNoEnd => fault_text!("counterexample-fault-damage-is-no-end"),
+        Rule::DetectCorruption => fault_text!("counterexample-fault-detect-corruption"),
         Rule::Raft(RaftRule::ConfirmReads) => fault_text!("counterexample-fault-confirm-reads"),
         Rule::Raft(RaftRule::ReadOwnTerm) => fault_text!("counterexample-fault-read-own-term"),
         Rule::Raft(RaftRule::ReadMajority) => fault_text!("counterexample-fault-read-majority"),

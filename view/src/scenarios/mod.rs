@@ -75,7 +75,7 @@ scenarios! {
         "partial-connectivity",
         "chained",
         "wiped-disk",
-        "quorum-gone";
+        "forced-reconfiguration";
 }
 
 /// A section of the list of built-in scenarios.
@@ -147,7 +147,7 @@ pub fn chapter_rule(chapter: usize) -> Option<Rule> {
 pub fn related_rule(key: &str) -> Option<Rule> {
     Rule::find(match key {
         "wiped-disk" => "vote-after-write",
-        "minority-partition" | "quorum-gone" => "commit-majority",
+        "minority-partition" | "forced-reconfiguration" => "commit-majority",
         "read-index" | "lease-read" | "clock-out-of-bounds" => "confirm-reads",
         "split-vote" | "narrow-timeouts" | "quorum-loss" => "random-timeouts",
         _ => return None,

@@ -53,8 +53,8 @@ const ACTIONS: &str = "crash S; crash S; crash A; crash leader; pause S; restart
     flap S -> all every 400ms up 30%; set S -> all loss 100%; set all -> S loss 100%; \
     set all -> all loss 70%; set all -> all corrupt 90%; set S -> all latency 400ms; \
     set all -> all bandwidth 300; set all -> all capacity 1; set all -> all jitter 300ms; \
-    disk S stuck; disk S full; disk S takes 320ms; disk S takes 2s; disk S failing; \
-    disk leader stuck; disk leader full; disk A rotten + crash A; disk S lying; \
+    disk S stuck; disk S full; disk S latency 320ms; disk S latency 2s; disk S failing; \
+    disk leader stuck; disk leader full; disk A corrupt + crash A; disk S lying; \
     wipe A + restart A; slow S 80ms; clock S rate 0%; clock S rate 500%; clock S back 10s; \
     switch server A campaign off + switch server B campaign off; switch limit log-entries 3; switch limit command-bytes 1; wipe A; \
     switch limit messages-per-second 2; switch election-timeout 55ms..60ms; switch apply 1s; \

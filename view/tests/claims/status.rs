@@ -600,10 +600,10 @@ fn without(world: &World, problems: &[Problem]) -> World {
                     ServerFault::DiskStuck
                     | ServerFault::DiskFull
                     | ServerFault::DiskFailed
-                    | ServerFault::DiskSlow => "disk # well",
+                    | ServerFault::DiskSlow => "disk # ok",
                     ServerFault::Regressed => "readmit #",
                     ServerFault::Slow => "slow # off",
-                    ServerFault::Clock => "clock # right",
+                    ServerFault::Clock => "clock # reset",
                     ServerFault::Removed => "crash #",
                     ServerFault::MayNotCampaign => "switch server # campaign on",
                     ServerFault::SlowStateMachine => {

@@ -27,6 +27,7 @@ use crate::world::action::{Action, FailedPrecondition, MemberChange, Selector, S
 use crate::world::settings::MAX_SERVERS;
 
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    line.update_spelling(|word| VERBS.contains(&word));
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
         return Err(line.expected_one_of(SyntaxElement::Action, &VERBS));
@@ -92,7 +93,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "settle" if line.take_word("all") => Action::SettleAll,
         "settle" => Action::Settle,
         "take-over" => Action::TakeOver,
-        "tap" | "replay" | "redirect" | "alter" | "forge" | "steal-keys" | "renew-keys" => {
+        "tap" | "replay" | "redirect" | "alter" | "forge" | "steal-keys" | "rotate-keys" => {
             Action::Attack(attack(verb, line)?)
         }
         verb if FAULT_VERBS.contains(&verb) => Action::Fault(fault(verb, line)?),

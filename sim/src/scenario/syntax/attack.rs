@@ -121,7 +121,7 @@ impl Display for Attack {
             Attack::Hold(message) => write!(f, "hold {message}"),
             Attack::Release(message) => write!(f, "release {message}"),
             Attack::StealKeys(target) => write!(f, "steal-keys {target}"),
-            Attack::RenewKeys => f.write_str("renew-keys"),
+            Attack::RenewKeys => f.write_str("rotate-keys"),
         }
     }
 }

@@ -133,14 +133,6 @@ fn window(line: &mut TokenCursor<'_>) -> Parsed<(Time, Time)> {
 }
 
 fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
-    if line.peek_word() == Some("answer") && !matches!(line.peek_second(), Some(Token::Symbol("=")))
-    {
-        line.skip();
-        let key = value_text(line, InputLimit::Key)?;
-        line.require_symbol("=")?;
-        let value = value_text(line, InputLimit::Value)?;
-        return Ok(Condition::Answer { key, value });
-    }
     if matches!(line.peek_second(), Some(Token::Symbol("="))) {
         let key = value_text(line, InputLimit::Key)?;
         line.require_symbol("=")?;
@@ -148,6 +140,7 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
         let at = server_scope(line)?;
         return Ok(Condition::Value { key, value, at });
     }
+    line.update_spelling(|word| CONDITIONS.contains(&word));
     let word = line.peek_word().unwrap_or_default();
     if !CONDITIONS.contains(&word) {
         return Err(line.expected_one_of(SyntaxElement::Condition, &CONDITIONS));
@@ -169,6 +162,12 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
             Condition::Log { server, terms }
         }
         "voters" => Condition::Voters(servers(line)?),
+        "response" => {
+            let key = value_text(line, InputLimit::Key)?;
+            line.require_symbol("=")?;
+            let value = value_text(line, InputLimit::Value)?;
+            Condition::Answer { key, value }
+        }
         "joint" => Condition::Joint,
         "term" => Condition::Term(Term(number(line, SyntaxElement::TermNumber)?)),
         _ => Condition::Converged,
@@ -235,7 +234,7 @@ impl Display for Condition {
             }
             Condition::Joint => f.write_str("joint"),
             Condition::Answer { key, value } => {
-                write!(f, "answer {}={}", MaybeQuoted(key), MaybeQuoted(value))
+                write!(f, "response {}={}", MaybeQuoted(key), MaybeQuoted(value))
             }
             Condition::Violated { property, also } => {
                 write!(f, "violates {}", property.key())?;

@@ -183,14 +183,14 @@ impl Display for SurvivingWrites {
 impl Display for DiskFault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            DiskFault::Latency(latency) => write!(f, "takes {latency}"),
+            DiskFault::Latency(latency) => write!(f, "latency {latency}"),
             DiskFault::Stuck => f.write_str("stuck"),
             DiskFault::Full => f.write_str("full"),
             DiskFault::Failing => f.write_str("failing"),
             DiskFault::Lying => f.write_str("lying"),
-            DiskFault::Corrupt => f.write_str("rotten"),
-            DiskFault::Truncate(index) => write!(f, "loses {index}"),
-            DiskFault::Healthy => f.write_str("well"),
+            DiskFault::Corrupt => f.write_str("corrupt"),
+            DiskFault::Truncate(index) => write!(f, "truncate {index}"),
+            DiskFault::Healthy => f.write_str("ok"),
         }
     }
 }
@@ -202,7 +202,7 @@ impl Display for ClockFault {
             ClockFault::Rate(permille) => write!(f, "rate {}", Percent(permille * 1_000)),
             ClockFault::Ahead(us) => write!(f, "ahead {}", DisplayMicros(*us)),
             ClockFault::Back(us) => write!(f, "back {}", DisplayMicros(*us)),
-            ClockFault::Reset => f.write_str("right"),
+            ClockFault::Reset => f.write_str("reset"),
         }
     }
 }

@@ -52,6 +52,7 @@ pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
 
 /// Parses a trigger. If `counted` is true, the event name may be plural, as in `2 elections`.
 pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigger> {
+    line.update_spelling(|word| counted && word == "abandons");
     let plural = line.peek_word().unwrap_or_default();
     let is_plural_of = |word: &str| match word.strip_suffix('y') {
         Some(stem) => plural.strip_suffix("ies") == Some(stem),
@@ -73,14 +74,7 @@ pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigg
         *index = Index(number(line, SyntaxElement::Index)?);
     }
     if let TriggerKind::Reply(reply) = &mut kind {
-        line.suggest(REPLIES.map(|(word, _)| word));
-        let found = REPLIES
-            .iter()
-            .find(|(word, _)| line.peek_word() == Some(word));
-        if let Some((_, known)) = found {
-            line.skip();
-            *reply = Some(*known);
-        }
+        *reply = line.take_one_of(&REPLIES);
     }
     let at = if line.take_word("by") {
         Some(selector(line)?)
@@ -104,6 +98,7 @@ fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientId> {
 }
 
 fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
+    line.update_spelling(|word| DIRECTIVES.contains(&word) || VERBS.contains(&word));
     match line.peek_word() {
         Some("say") => {
             line.skip();
@@ -120,7 +115,7 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
             line.skip();
             Ok(Directive::Ask(Arc::new(question(line)?)))
         }
-        Some("remember") => {
+        Some("takeaway") => {
             line.skip();
             Ok(Directive::Remember(Arc::from(quoted_text(line)?)))
         }
@@ -248,7 +243,7 @@ impl Display for ScenarioStep {
                 bet.iter().try_for_each(|target| write!(f, " bet {target}"))
             }
             Directive::Ask(question) => question.fmt(f),
-            Directive::Remember(text) => write!(f, "remember {}", Quoted(text)),
+            Directive::Remember(text) => write!(f, "takeaway {}", Quoted(text)),
             Directive::Name { target, name } => write!(f, "name {target} as {name}"),
         }
     }

@@ -151,7 +151,7 @@ const ROUTES: &[Route] = &[
     // Cluster-wide actions.
     route("partition the network", &[CLUSTER, "[data-command^=Partition]"], &["x"], "!!document.querySelector('[data-part=sides]')").on_a_phone(&[FIND, ">partition"]),
     route("network settings", &[CLUSTER, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')").on_a_phone(&[FIND, ">network settings"]),
-    route("change the membership", &[CLUSTER, "[data-command='Add or remove servers']"], &["/", ">add or remove servers"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">add or remove servers"]),
+    route("change the membership", &[CLUSTER, "[data-command='Change membership']"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">change membership"]),
     route("Raft options", &[CLUSTER, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[FIND, ">raft options"]),
     route("disable a rule", &["[data-nav=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").changing_layout(),
     // Playback.

@@ -37,7 +37,7 @@ fn broken(world: &World) -> Vec<Promise> {
 fn disabled_rules_break_promises_without_being_reported() {
     let mut missed = Vec::new();
     for (rule, promise) in [
-        ("terms-in-answers", Promise::Term),
+        ("terms-in-replies", Promise::Term),
         ("one-vote", Promise::Vote),
         ("lease-outlives-restart", Promise::Vote),
         ("removed-campaigns", Promise::Eligibility),
@@ -45,7 +45,7 @@ fn disabled_rules_break_promises_without_being_reported() {
         ("noop", Promise::Log),
         ("commit-verified", Promise::FollowerCommit),
         ("commit-own-term", Promise::LeaderCommit),
-        ("match-answered", Promise::MatchIndex),
+        ("match-acknowledged", Promise::MatchIndex),
         ("ack-verified", Promise::Response),
         ("one-change", Promise::Membership),
         ("confirm-reads", Promise::ReadQuorum),
@@ -202,7 +202,7 @@ fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
 fn held_chunk_is_valid_after_the_chunk_size_changes() {
     let text = "servers 3\nuntil 2s\nat 1ms campaign 1\nat 100ms crash 3\nat 110ms write x=1\n\
         at 300ms disk 1 stuck\nat 310ms snapshot 1\nat 320ms restart 3\n\
-        at 600ms switch chunk 2\nat 610ms disk 1 well\n";
+        at 600ms switch chunk 2\nat 610ms disk 1 ok\n";
     let world = run(text, |_| {});
     assert_eq!(broken(&world), []);
     assert!(world.hosts[2].node.snapshot().is_some());
