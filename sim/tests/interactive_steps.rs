@@ -86,11 +86,30 @@ fn captions_carry_their_topic_bet_and_winners() {
             None
         ]
     );
-    assert_eq!(captions[0].bet, Some(Selector::Leader));
+    assert_eq!(captions[0].bet.as_ref().unwrap().winners, Selector::Leader);
+    assert_eq!(captions[0].bet_choices.len(), 5);
     let leader: Vec<_> = run.world().leader().into_iter().collect();
     let winners: Vec<_> = captions.iter().map(|caption| &*caption.winners).collect();
     assert_eq!(winners, [&[], &*leader, &[], &[]]);
     assert!(captions[2].question.is_some() && captions[3].remember && !captions[2].remember);
+}
+
+#[test]
+fn a_bet_offers_only_the_running_servers_that_it_lists() {
+    let mut run = run_of(
+        "at 0s crash 2\nthen say \"A\" outline 1 2 outline down bet 1 3 among 2 3 4 because \"Why\"\n\
+         then say \"B\" bet 2 among down\n",
+    );
+    let captions = captions_until(&mut run, Time(1_000));
+    let ids =
+        |servers: &[raftworks_sim::ServerId]| servers.iter().map(|id| id.0).collect::<Vec<_>>();
+    let outlines: Vec<_> = captions[0].outlines.iter().map(|it| ids(it)).collect();
+    assert_eq!(outlines, [vec![1, 2], vec![2]]);
+    assert_eq!(ids(&captions[0].bet_choices), [3, 4]);
+    assert_eq!(ids(&captions[1].winners), [3]);
+    let decided = captions[1].decided_bet.as_ref().unwrap();
+    assert_eq!(decided.explanation.as_deref(), Some("Why"));
+    assert_eq!(captions[1].bet, None);
 }
 
 const WITH_INVITATIONS: &str = "servers 5\nseed 3\nuntil 2s\nwhen leader name leader as old\n\

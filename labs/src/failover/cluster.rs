@@ -256,6 +256,7 @@ impl Cluster {
         Scenario {
             title: String::new(),
             description: String::new(),
+            show_commands: false,
             seed: 1,
             until: Time(until_us.min(MAX_TIME_US)),
             cluster: self.settings.clone(),

@@ -118,6 +118,7 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
         directive: Directive::Say {
             text: format!("{summary} {reason}").into(),
             about: None,
+            outlines: Vec::new(),
             bet: None,
         },
     });

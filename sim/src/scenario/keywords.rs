@@ -268,9 +268,10 @@ pub(super) const TOPICS: [(&str, CaptionTopic); 9] = [
 ];
 
 /// Keywords that start a line.
-pub(super) const STATEMENTS: [&str; 24] = [
+pub(super) const STATEMENTS: [&str; 25] = [
     "title",
     "about",
+    "show",
     "servers",
     "server",
     "seed",
@@ -296,9 +297,10 @@ pub(super) const STATEMENTS: [&str; 24] = [
 ];
 
 /// Statements that may appear at most once.
-pub(super) const UNIQUE_STATEMENTS: [&str; 13] = [
+pub(super) const UNIQUE_STATEMENTS: [&str; 14] = [
     "title",
     "about",
+    "show",
     "servers",
     "seed",
     "until",

@@ -60,7 +60,7 @@ pub use syntax::{
     DisplayMicros, MAX_TEXT_BYTES, OrOff, Percent, parse_action, parse_run_action, parse_time,
 };
 pub use syntax_tree::{
-    CaptionTopic, Condition, CountBound, Directive, Expectation, InitialLink, QuizQuestion,
+    Bet, CaptionTopic, Condition, CountBound, Directive, Expectation, InitialLink, QuizQuestion,
     Scenario, ScenarioStep, Schedule, ServerScope, TimeConstraint, Trigger, TriggerKind,
 };
 pub use translation::Translation;

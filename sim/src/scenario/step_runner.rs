@@ -9,7 +9,7 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 
 use crate::node::host::Host;
-use crate::scenario::{CaptionTopic, Directive, QuizQuestion};
+use crate::scenario::{Bet, CaptionTopic, Directive, QuizQuestion};
 use crate::world::World;
 use crate::world::action::{Action, Author, Selector};
 use crate::world::event::EventKind;
@@ -23,10 +23,15 @@ pub struct Caption {
     pub about: Option<CaptionTopic>,
     /// The quiz question that this caption asks, if any.
     pub question: Option<Arc<QuizQuestion>>,
-    /// Asks the user to predict a server. The correct answers are the servers that this selector
-    /// matches when the next caption appears.
-    pub bet: Option<Selector>,
-    /// The correct answers to the previous caption's prediction, if it asked for one.
+    /// The groups of servers to draw an outline around.
+    pub outlines: Vec<Vec<ServerId>>,
+    /// The prediction that this caption asks for, if any.
+    pub bet: Option<Arc<Bet>>,
+    /// The servers that the user can bet on. Empty if there is no bet.
+    pub bet_choices: Vec<ServerId>,
+    /// The previous caption's bet, which this caption decides.
+    pub decided_bet: Option<Arc<Bet>>,
+    /// The correct answers to `decided_bet`.
     pub winners: Vec<ServerId>,
     /// Whether this caption states a key takeaway.
     pub remember: bool,
@@ -162,8 +167,21 @@ impl World {
                 let action = self.default_action(action);
                 self.perform_action(action, Author::Scenario);
             }
-            Some(Directive::Say { text, about, bet }) => {
-                self.show_caption(text, |caption| (caption.about, caption.bet) = (about, bet));
+            Some(Directive::Say {
+                text,
+                about,
+                outlines,
+                bet,
+            }) => {
+                let outlines = outlines.iter().map(|group| self.resolve(group)).collect();
+                let choices = bet.as_ref().map_or(Vec::new(), |bet| self.bet_choices(bet));
+                self.show_caption(text, |caption| {
+                    caption.about = about;
+                    caption.outlines = outlines;
+                    // Playback would wait forever for a bet that offers no choice.
+                    caption.bet = bet.filter(|_| !choices.is_empty());
+                    caption.bet_choices = choices;
+                });
             }
             Some(Directive::Ask(question)) => {
                 self.show_caption(Arc::clone(&question.text), |caption| {
@@ -187,18 +205,30 @@ impl World {
         }
     }
 
+    /// Returns the servers on offer. The user cannot pick a server that is down.
+    fn bet_choices(&self, bet: &Bet) -> Vec<ServerId> {
+        let mut choices = self.resolve(bet.among.as_ref().unwrap_or(&Selector::All));
+        choices.retain(|&id| self.host(id).is_some_and(Host::is_up));
+        choices
+    }
+
     fn show_caption(&mut self, text: Arc<str>, customize: impl FnOnce(&mut Caption)) {
-        let bet = self.caption.take().and_then(|caption| caption.bet);
-        // The user cannot pick a server that is down.
-        let is_up = |id: &ServerId| self.host(*id).is_some_and(Host::is_up);
-        let mut winners = bet.map_or(Vec::new(), |target| self.resolve(&target));
-        winners.retain(is_up);
+        let previous = self.caption.take();
+        let (decided_bet, choices) =
+            previous.map_or((None, Vec::new()), |it| (it.bet, it.bet_choices));
+        let mut winners = decided_bet
+            .as_ref()
+            .map_or(Vec::new(), |bet| self.resolve(&bet.winners));
+        winners.retain(|id| choices.contains(id));
         self.caption_count += 1;
         let mut caption = Caption {
             text,
             about: None,
             question: None,
+            outlines: Vec::new(),
             bet: None,
+            bet_choices: Vec::new(),
+            decided_bet,
             winners,
             remember: false,
             number: self.caption_count,

@@ -21,6 +21,8 @@ pub struct Scenario {
     pub title: String,
     /// A summary of what the scenario demonstrates, in a sentence or two.
     pub description: String,
+    /// Whether the cluster view shows the command of each log entry.
+    pub show_commands: bool,
     /// The default seed.
     pub seed: u64,
     /// End time of a non-interactive run.
@@ -94,9 +96,10 @@ pub enum Directive {
         text: Arc<str>,
         /// The aspect of the cluster view to highlight while the caption is shown.
         about: Option<CaptionTopic>,
-        /// An optional prediction. The user picks a server and is right if it matches this selector
-        /// when the next caption appears.
-        bet: Option<Selector>,
+        /// Up to two groups of servers to draw an outline around, such as two majorities.
+        outlines: Vec<Selector>,
+        /// An optional prediction that the user is asked to make.
+        bet: Option<Arc<Bet>>,
     },
     /// Asks the user a multiple-choice question.
     Ask(Arc<QuizQuestion>),
@@ -109,6 +112,17 @@ pub enum Directive {
         /// The name to bind.
         name: String,
     },
+}
+
+/// A prediction that the user makes by picking a server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Bet {
+    /// The correct answers, evaluated when the next caption appears.
+    pub winners: Selector,
+    /// The servers on offer, or `None` for all running servers.
+    pub among: Option<Selector>,
+    /// Explanation to show after a wrong answer.
+    pub explanation: Option<String>,
 }
 
 /// A multiple-choice question that asks the user to predict what happens next.
@@ -414,6 +428,7 @@ impl Default for Scenario {
         Scenario {
             title: String::new(),
             description: String::new(),
+            show_commands: false,
             seed: 1,
             until: Time(10_000_000),
             cluster: ClusterSettings::default(),

@@ -23,7 +23,11 @@ impl Directive {
     /// Returns the directive's user-facing strings, in source order.
     pub fn texts(&self) -> Vec<&str> {
         match self {
-            Directive::Say { text, .. } | Directive::Remember(text) => vec![text],
+            Directive::Say { text, bet, .. } => {
+                let explanation = bet.as_ref().and_then(|bet| bet.explanation.as_deref());
+                [&**text].into_iter().chain(explanation).collect()
+            }
+            Directive::Remember(text) => vec![text],
             Directive::Ask(question) => {
                 let choices = question.choices.iter().map(String::as_str);
                 let mut texts = vec![&*question.text];

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term, Time};
 use raftworks_sim::scenario::{
-    CaptionTopic, Directive, InitialLink, QuizQuestion, ScenarioStep, Schedule, Translation,
+    Bet, CaptionTopic, Directive, InitialLink, QuizQuestion, ScenarioStep, Schedule, Translation,
     Trigger, TriggerKind,
 };
 use raftworks_sim::{
@@ -348,13 +348,7 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
     let order = prop_oneof![
         action().prop_map(Directive::Act),
         action().prop_map(Directive::Invite),
-        ("(?s).{0,40}", topic(), prop::option::of(selector())).prop_map(|(text, about, bet)| {
-            Directive::Say {
-                text: text.into(),
-                about,
-                bet,
-            }
-        }),
+        caption(),
         "(?s).{0,40}".prop_map(|text| Directive::Remember(text.into())),
         question().prop_map(|question| Directive::Ask(Arc::new(question))),
         (selector(), "[a-z][a-z0-9-]{3,8}x")
@@ -374,6 +368,30 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
             directive: order,
         }
     })
+}
+
+fn caption() -> impl Strategy<Value = Directive> {
+    let bet = (
+        selector(),
+        prop::option::of(selector()),
+        prop::option::of("(?s).{0,12}"),
+    );
+    let bet = bet.prop_map(|(winners, among, explanation)| {
+        Arc::new(Bet {
+            winners,
+            among,
+            explanation,
+        })
+    });
+    let outlines = prop::collection::vec(selector(), 0..=2);
+    ("(?s).{0,40}", topic(), outlines, prop::option::of(bet)).prop_map(
+        |(text, about, outlines, bet)| Directive::Say {
+            text: text.into(),
+            about,
+            outlines,
+            bet,
+        },
+    )
 }
 
 fn topic() -> impl Strategy<Value = Option<CaptionTopic>> {
@@ -481,6 +499,7 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                 let scenario = Scenario {
                     title,
                     description: about,
+                    show_commands: seed % 2 == 0,
                     seed,
                     until: ends.fold(end, Time::max),
                     cluster,

@@ -269,6 +269,7 @@ impl Recorder {
             let caption = Directive::Say {
                 text: built_in.description.as_str().into(),
                 about: None,
+                outlines: Vec::new(),
                 bet: None,
             };
             scenario.steps.push(step(Schedule::At(self.start), caption));

@@ -262,6 +262,10 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
     match word {
         "title" => scenario.title = quoted_text(line)?,
         "about" => scenario.description = quoted_text(line)?,
+        "show" => {
+            line.require_word("commands")?;
+            scenario.show_commands = true;
+        }
         "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,
         "until" => scenario.until = time(line)?,
         "servers" => {
@@ -383,6 +387,9 @@ impl Display for Scenario {
         self.write_translations(f, &[&self.title])?;
         writeln!(f, "about {}", Quoted(&self.description))?;
         self.write_translations(f, &[&self.description])?;
+        if self.show_commands {
+            writeln!(f, "show commands")?;
+        }
         writeln!(f, "seed {}", self.seed)?;
         writeln!(f, "until {}", DisplayMicros(self.until.0))?;
         write_cluster(f, &self.cluster)?;

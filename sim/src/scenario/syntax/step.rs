@@ -14,11 +14,12 @@ use crate::scenario::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS, VERBS, ke
 use crate::scenario::lexer::TokenCursor;
 use crate::scenario::validate::ReferenceKind;
 use crate::scenario::{
-    CaptionTopic, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger, TriggerKind,
+    Bet, CaptionTopic, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger, TriggerKind,
 };
 
 const MIN_CHOICES: usize = 2;
 const MAX_CHOICES: usize = 5;
+const MAX_OUTLINES: usize = 2;
 
 pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
     let then = line.take_word("then");
@@ -102,14 +103,7 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     match line.peek_word() {
         Some("say") => {
             line.skip();
-            let text = Arc::from(quoted_text(line)?);
-            let about = about(line)?;
-            let bet = if line.take_word("bet") {
-                Some(selector(line)?)
-            } else {
-                None
-            };
-            Ok(Directive::Say { text, about, bet })
+            caption(line)
         }
         Some("ask") => {
             line.skip();
@@ -139,6 +133,38 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
             Err(line.expected_one_of(SyntaxElement::Directive, &known))
         }
     }
+}
+
+/// Parses the text and the optional clauses that follow `say`.
+fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
+    let text = Arc::from(quoted_text(line)?);
+    let about = about(line)?;
+    let mut outlines = Vec::new();
+    while outlines.len() < MAX_OUTLINES && line.take_word("outline") {
+        outlines.push(selector(line)?);
+    }
+    let bet = line.take_word("bet").then(|| bet(line)).transpose()?;
+    Ok(Directive::Say {
+        text,
+        about,
+        outlines,
+        bet: bet.map(Arc::new),
+    })
+}
+
+/// Parses the clauses that follow `bet`.
+fn bet(line: &mut TokenCursor<'_>) -> Parsed<Bet> {
+    let winners = selector(line)?;
+    let among = line
+        .take_word("among")
+        .then(|| selector(line))
+        .transpose()?;
+    let explanation = line.take_word("because").then(|| quoted_text(line));
+    Ok(Bet {
+        winners,
+        among,
+        explanation: explanation.transpose()?,
+    })
 }
 
 /// Parses an optional `about <topic>` clause.
@@ -237,10 +263,18 @@ impl Display for ScenarioStep {
         match &self.directive {
             Directive::Act(action) => action.fmt(f),
             Directive::Invite(action) => write!(f, "invite {action}"),
-            Directive::Say { text, about, bet } => {
+            Directive::Say {
+                text,
+                about,
+                outlines,
+                bet,
+            } => {
                 write!(f, "say {}", Quoted(text))?;
                 write_topic(f, *about)?;
-                bet.iter().try_for_each(|target| write!(f, " bet {target}"))
+                for group in outlines {
+                    write!(f, " outline {group}")?;
+                }
+                bet.iter().try_for_each(|bet| write!(f, " {bet}"))
             }
             Directive::Ask(question) => question.fmt(f),
             Directive::Remember(text) => write!(f, "takeaway {}", Quoted(text)),
@@ -252,6 +286,20 @@ impl Display for ScenarioStep {
 fn write_topic(f: &mut Formatter<'_>, topic: Option<CaptionTopic>) -> fmt::Result {
     let word = topic.map(|topic| keyword_for(&TOPICS, &topic));
     word.iter().try_for_each(|word| write!(f, " about {word}"))
+}
+
+/// Formats the bet as `bet … among … because "…"`.
+impl Display for Bet {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "bet {}", self.winners)?;
+        if let Some(among) = &self.among {
+            write!(f, " among {among}")?;
+        }
+        match &self.explanation {
+            Some(explanation) => write!(f, " because {}", Quoted(explanation)),
+            None => Ok(()),
+        }
+    }
 }
 
 /// Formats the question as `ask "…" wrong "…" right "…" because "…"`.
