@@ -70,8 +70,11 @@
     if (!narration) return 0;
     const style = getComputedStyle(player);
     const pixels = (value) => parseFloat(value) || 0;
-    const narrationTop = narration.getBoundingClientRect().top - narration.scrollTop;
-    const narrationHeight = Math.max(0, ...[...narration.children].map((child) => child.getBoundingClientRect().bottom - narrationTop));
+    const text = narration.querySelector(".narration-text") ?? narration;
+    const textTop = text.getBoundingClientRect().top - text.scrollTop;
+    const textHeight = Math.max(0, ...[...text.children].map((child) => child.getBoundingClientRect().bottom - textTop));
+    const controlsHeight = narration.querySelector(".step-controls")?.offsetHeight ?? 0;
+    const narrationHeight = pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
 
     // embed.css gives each view its preferred height as flex-basis. The logs are as high as their table.
     const views = [...player.querySelectorAll(":scope > .stage, .views > *")];

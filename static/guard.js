@@ -3,18 +3,8 @@
 // button that resumes from that state in a new instance.
 (() => {
   "use strict";
-  // The loading placeholder shows the first chapter. Hide it if the URL or the user's saved
-  // progress leads somewhere else.
-  const savedChapter = () => {
-    try {
-      return localStorage.getItem("raftworks-chapter");
-    } catch {
-      return null;
-    }
-  };
-  if (location.hash.length > 1 || (savedChapter() ?? "one-leader") !== "one-leader") {
-    document.documentElement.dataset.opens = "elsewhere";
-  }
+  // The loading placeholder shows the first screen. Hide it if the URL leads somewhere else.
+  if (location.hash.length > 1) document.documentElement.dataset.opens = "elsewhere";
 
   let lastGoodLink = "";
   // Dialog text. The app replaces it with the current locale's strings by calling `teach`.

@@ -149,10 +149,7 @@ fn invalid_lab_parameters_in_a_url_are_explained() {
         ("tab=elections&before=disk", "a time from 1"),
         ("tab=speed&ask=speed", "one of latency"),
         ("tab=timeouts&ask=ping+5ms", "one of round-trip"),
-        (
-            "tab=threats&ask=forge-votes",
-            "one of replay-heartbeat mac",
-        ),
+        ("tab=threats&ask=forge-votes", "one of replay-heartbeat mac"),
     ] {
         let error = restore_from_url(link, run.world()).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");

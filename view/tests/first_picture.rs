@@ -1,7 +1,7 @@
-//! Golden test for the animated SVGs that are generated from the tutorial's first chapter.
+//! Golden test for two generated animations.
 //!
-//! One is the placeholder that the playground shows while the WebAssembly module loads, after which
-//! the app resumes from the same point. The other is the election shown in the README.
+//! One is the placeholder that shows the first screen while the WebAssembly module loads, after
+//! which the app resumes from the same point. The other is the election shown in the README.
 //!
 //! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test first_picture`.
 
@@ -14,10 +14,10 @@ use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
 use raftworks_view::i18n::{self, Language};
-use raftworks_view::markup::escape;
-use raftworks_view::scenarios::{chapter_count, chapter_file};
+use raftworks_view::markup::{emphasis, escape};
+use raftworks_view::scenarios::{chapter_file, introduction};
 use raftworks_view::t;
-use raftworks_view::timeline::caption_pacing::{split_first_sentence, until_next_caption};
+use raftworks_view::timeline::caption_pacing::until_next_caption;
 
 const PLACEHOLDER_HTML: &str = "../static/first.html";
 const PLACEHOLDER_CSS: &str = "../static/first.css";
@@ -25,16 +25,33 @@ const PLACEHOLDER_CSS: &str = "../static/first.css";
 const README_SVG: &str = "../docs/pictures/election.svg";
 
 /// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
-const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 446.0)];
+const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 336.0)];
 
-/// Returns an HTML element with English text and its German translation in `data-de`.
-fn bilingual_element(tag: &str, class: &str, english: &str, german: &str) -> String {
-    let (text, other) = (escape::xml(english), escape::xml(german));
-    let class = match class {
-        "" => String::new(),
-        class => format!(" class=\"{class}\""),
-    };
-    format!("<{tag}{class} data-de=\"{other}\">{text}</{tag}>")
+/// Simulated time that the placeholder covers, in microseconds. It plays for three seconds.
+const PLACEHOLDER_US: u64 = 150_000;
+
+/// Returns the first screen's text, with the markup of `web/src/tabs/learn.rs`.
+fn introduction_text(language: Language) -> String {
+    let (headline, details) = i18n::with_language(language, || {
+        (
+            t!("player-introduction-headline"),
+            t!("player-introduction"),
+        )
+    });
+    let mut html = format!(
+        "<div class=\"sentence\" lang=\"{}\"><h1 class=\"headline\">{}</h1><p class=\"more\">",
+        language.code(),
+        escape::xml(headline)
+    );
+    for (span, is_bold) in emphasis::spans(details) {
+        let (open, close) = if is_bold {
+            ("<strong>", "</strong>")
+        } else {
+            ("", "")
+        };
+        write!(html, "{open}{}{close}", escape::xml(span)).unwrap();
+    }
+    html + "</p></div>"
 }
 
 /// Returns a run of the first chapter, positioned at its first caption.
@@ -67,40 +84,11 @@ fn election_svg() -> String {
 }
 
 fn placeholder() -> (String, String) {
-    let run = first_chapter();
+    let run = introduction::run();
     let from = run.world().now();
-    let (_, length_us) = until_next_caption(&run).unwrap();
-    let english = run.world().caption().unwrap().text.to_string();
-    let german = run.scenario().localize("de", &english);
-
-    let title = &run.scenario().title;
-    let chapter_label = |language| {
-        i18n::with_language(language, || {
-            t!("player-chapter", chapter = 1, chapters = chapter_count())
-        })
-    };
-    let mut html = "<section class=\"narration\"><div class=\"breadcrumb\">".to_owned();
-    html += &bilingual_element("b", "", title, run.scenario().localize("de", title));
-    html += &bilingual_element(
-        "span",
-        "",
-        &chapter_label(Language::English),
-        &chapter_label(Language::German),
-    );
-    html += "</div><div class=\"sentence\">";
-    html += &bilingual_element(
-        "h1",
-        "headline",
-        split_first_sentence(&english).0,
-        split_first_sentence(german).0,
-    );
-    html += &bilingual_element(
-        "p",
-        "more",
-        split_first_sentence(&english).1,
-        split_first_sentence(german).1,
-    );
-    html += "</div></section>\n<section class=\"stage\" aria-hidden=\"true\">\n";
+    let mut html = "<section class=\"narration introduction\">".to_owned();
+    html.extend(i18n::LANGUAGES.map(introduction_text));
+    html += "</section>\n<section class=\"stage\" aria-hidden=\"true\">\n";
     let mut style = "@layer drawing {\n".to_owned();
     for (name, width, height) in SIZES {
         let viewport = Viewport {
@@ -114,7 +102,7 @@ fn placeholder() -> (String, String) {
                 subject: ImageSubject::default(),
                 viewport,
                 from,
-                until: Time(from.0 + length_us - 1),
+                until: Time(from.0 + PLACEHOLDER_US),
                 has_captions: false,
                 css_prefix: name,
             },
@@ -142,7 +130,7 @@ fn generated_animations_are_up_to_date() {
             std::fs::write(path, text).unwrap();
         } else {
             let on_disk = std::fs::read_to_string(path).unwrap_or_default();
-            assert!(on_disk == text, "{path} is not what the chapter shows");
+            assert!(on_disk == text, "{path} is out of date");
         }
     }
 }

@@ -74,7 +74,7 @@ pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::Ap
     yew::Renderer::<App>::with_root_and_props(root, props).render()
 }
 
-/// Opens the run in the URL, or else the tutorial, and returns the initial UI state.
+/// Opens the run in the URL, or else the first screen, and returns the initial UI state.
 ///
 /// An embed with invalid settings returns an error message instead of falling back to other
 /// content.
@@ -96,10 +96,12 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
             .await
             .map_err(|error| share_link::errors::invalid_embed_notice(&error))?;
         player.open_embed(&embed);
-        let autoplay = embed.autoplay && !platform::prefers_reduced_motion();
+        let mut embedding = embed.embedding;
+        embedding.autoplay &= !platform::prefers_reduced_motion();
+        let autoplay = embedding.autoplay;
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
         return Ok(AppState {
-            embedding: Some(embed.embedding),
+            embedding: Some(embedding),
             ..with_tab(Tab::Explore)
         });
     }

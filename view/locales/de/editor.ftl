@@ -1,8 +1,6 @@
 ## Scenario editor and questions
 
 editor-prediction = Deine Vorhersage
-editor-continue = Weiter
-editor-continue-title = Wiedergabe fortsetzen (Leertaste)
 editor-right = Richtig.
 editor-wrong = Nicht ganz.
 editor-your-answer = deine Antwort

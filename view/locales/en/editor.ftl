@@ -1,8 +1,6 @@
 ## Scenario editor and questions
 
 editor-prediction = Your prediction
-editor-continue = Continue
-editor-continue-title = Resume playback (Space)
 editor-right = Correct.
 editor-wrong = Not quite.
 editor-your-answer = your answer

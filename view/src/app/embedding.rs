@@ -60,6 +60,8 @@ pub struct Embedding {
     pub views: Vec<EmbedView>,
     /// The controls offered to the user.
     pub controls: EmbedControls,
+    /// Whether playback starts when the player scrolls into view.
+    pub autoplay: bool,
 }
 
 impl Default for Embedding {
@@ -67,6 +69,7 @@ impl Default for Embedding {
         Embedding {
             views: vec![EmbedView::Cluster],
             controls: EmbedControls::default(),
+            autoplay: true,
         }
     }
 }

@@ -1,7 +1,9 @@
 //! The built-in scenarios that the playground offers, grouped by subject.
 //!
+//! - `introduction`: the cluster on the first screen.
 //! - `rule_examples`: for each Raft rule, a scenario that fails without it.
 
+pub mod introduction;
 pub mod rule_examples;
 
 use raftworks_core::Rule as RaftRule;

@@ -6,11 +6,13 @@
 //! - `builder`: collects the terms, outages and events.
 //! - `track_svg`: draws them. The playhead is in `web/src/components/timeline_playhead.rs`.
 //! - `playback_rate`: converts wall-clock time to simulated time.
+//! - `steps`: the captions at which Back and Next stop.
 //! - `caption_pacing`: supplies the reading times by which playback slows down for captions.
 
 mod builder;
 pub mod caption_pacing;
 pub mod playback_rate;
+pub mod steps;
 pub mod track_svg;
 
 pub use builder::TimelineBuilder;

@@ -24,7 +24,7 @@ pub fn application_speed(scenario: &raftworks_sim::Scenario) -> f64 {
 /// The policy that determines the playback speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum PlaybackRate {
-    /// Adapts the speed so that each caption stays on screen long enough to be read.
+    /// Adapts the speed to the length of each step or, if captions are timed, to their reading time.
     Reading,
     /// A constant speed, in simulated seconds per second.
     Fixed(f64),

@@ -61,7 +61,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                 } else {
                     <CaptionPane ui={ui.clone()} after={outcome}>
                         if is_interactive {
-                            <Prompt player={player.clone()} {has_cluster_view} />
+                            <Prompt player={player.clone()} />
                         }
                     </CaptionPane>
                     <div class="views">{ for embedding.views.iter().map(|it| view(ui, *it, lazy, is_interactive)) }</div>

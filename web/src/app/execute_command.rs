@@ -56,6 +56,14 @@ pub(super) fn execute_command(
             player.play();
             dispatcher.dispatch(UiChange::ActionApplied);
         }
+        UiCommand::Playback(PlaybackCommand::Forward | PlaybackCommand::NextStep)
+            if state.tab == Tab::Learn =>
+        {
+            if !learn::next(player) {
+                let explore = UiCommand::Ui(UiChange::SwitchTab(Tab::Explore));
+                execute_command(player, state, dispatcher, explore);
+            }
+        }
         UiCommand::Playback(command) => execute_playback_command(player, state, command),
         UiCommand::Ui(change) => {
             let next = quorum::reduce(state, &change);
@@ -124,8 +132,7 @@ pub(super) fn execute_command(
 }
 
 fn execute_playback_command(player: &Player, state: &AppState, command: PlaybackCommand) {
-    // In narrated views, stepping moves by caption instead of by event.
-    let is_narrated = matches!(state.tab, Tab::Learn | crdt::TAB) || state.is_presenting;
+    let has_cues = state.tab == crdt::TAB;
     let faster = |faster| {
         let speed = next_speed(player.playhead().speed, faster);
         player.set_playback_rate(PlaybackRate::Fixed(speed));
@@ -133,10 +140,22 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
     match command {
         PlaybackCommand::Toggle if player.is_waiting_for_reading() => player.skip_reading_time(),
         PlaybackCommand::Toggle => player.toggle(),
-        PlaybackCommand::Forward if is_narrated => learn::advance(player),
-        PlaybackCommand::Forward => player.step_forward(),
-        PlaybackCommand::Back if is_narrated => player.previous_caption(),
+        PlaybackCommand::Forward if has_cues => player.next_caption(),
+        PlaybackCommand::Forward => {
+            if !(state.is_presenting && player.next_step()) {
+                player.step_forward();
+            }
+        }
+        PlaybackCommand::Back | PlaybackCommand::PreviousStep if state.tab == Tab::Learn => {
+            learn::back(player);
+        }
+        PlaybackCommand::Back if has_cues || state.is_presenting => player.previous_caption(),
         PlaybackCommand::Back => player.step_back(),
+        PlaybackCommand::NextStep => next_step(player),
+        PlaybackCommand::PreviousStep => {
+            player.previous_step();
+        }
+        PlaybackCommand::ReplayStep => player.replay_step(),
         PlaybackCommand::Next => player.next_notable(),
         PlaybackCommand::Previous => player.previous_notable(),
         PlaybackCommand::First => player.seek_first(),
@@ -146,6 +165,18 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
         PlaybackCommand::Faster => faster(true),
         PlaybackCommand::Slower => faster(false),
         PlaybackCommand::ReadingPace => player.set_playback_rate(PlaybackRate::Reading),
+    }
+}
+
+/// Plays the next step outside the course. After the last one, the run plays on to its end.
+fn next_step(player: &Player) {
+    if player.next_step() {
+        return;
+    }
+    if player.has_ended() {
+        player.start_over();
+    } else {
+        player.skip_prompt();
     }
 }
 

@@ -121,7 +121,8 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
 /// targets. Returns whether it did.
 fn perform_invited_action(ui: &UiContext) -> bool {
     let invitation = ui.player.with(|run, _| run.world().invitation());
-    let invitation = invitation.filter(|_| ui.state.tab == Tab::Learn);
+    let invitation =
+        invitation.filter(|_| ui.state.tab == Tab::Learn && !ui.player.is_within_step());
     let action = invitation.and_then(|invitation| match invitation.servers[..] {
         [] => Some(invitation.action),
         [server] => Some(invitation.action.with_target(server)),

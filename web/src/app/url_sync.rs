@@ -42,6 +42,10 @@ struct LastUrl {
 ///
 /// Returns the tab, and a state change that queues its lab query, if any, for parsing.
 pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), Notice> {
+    if fragment.is_empty() {
+        learn::open_introduction(player);
+        return Ok((Tab::Learn, UiChange::SetPendingLabQuery(None)));
+    }
     let named = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
     let tab = if share_link::names_only_a_tab(fragment, &LAB_TABS) {
         named
@@ -58,6 +62,9 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), N
     tabs::enter(player, tab);
     if share_link::requests_autoplay(fragment) {
         player.after_replay(learn::start_playback);
+        if share_link::is_presentation(fragment) {
+            player.after_replay(|player| player.set_playing(!platform::prefers_reduced_motion()));
+        }
     }
     let lab_query = tab.belongs_to(Tab::Labs).then(|| fragment.into());
     Ok((tab, UiChange::SetPendingLabQuery(lab_query)))
@@ -123,7 +130,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
                 // Not the current URL: a pending write may have replaced it since the navigation.
                 let url = event.unchecked_ref::<HashChangeEvent>().new_url();
                 let fragment = url.split_once('#').map_or("", |(_, it)| it).to_owned();
-                if fragment.is_empty() || fragment == last_url.borrow().fragment {
+                if fragment == last_url.borrow().fragment {
                     return;
                 }
                 // Make the next update replace this history entry. Pushing one would break Forward.
@@ -197,9 +204,13 @@ fn write_url(
     let mut fragment = share_link::with_tab(state.tab, lab_query, run_fragment);
     if state.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);
+    } else if state.tab == Tab::Learn && player.scenario_key().is_none() {
+        // The first screen has the playground's plain URL.
+        fragment.clear();
     }
     let mut last_url = last_url.borrow_mut();
-    if fragment == last_url.fragment || fragment.len() > share_link::MAX_BYTES {
+    let is_written = last_url.history_key.is_some() && fragment == last_url.fragment;
+    if is_written || fragment.len() > share_link::MAX_BYTES {
         return;
     }
     let actions = player.with(|run, _| run.actions().len());
@@ -211,7 +222,9 @@ fn write_url(
         AttackCase::of(state),
     );
     let is_new = last_url.history_key.is_some_and(|last| last != key);
-    platform::set_fragment(&fragment, is_new);
+    if !(fragment.is_empty() && platform::fragment().is_empty()) {
+        platform::set_fragment(&fragment, is_new);
+    }
     *last_url = LastUrl {
         history_key: Some(key),
         fragment,

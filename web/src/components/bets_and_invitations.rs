@@ -11,6 +11,7 @@ use raftworks_view::explain::answer_feedback;
 use raftworks_view::t;
 use yew::prelude::*;
 
+use super::step_controls::focus_next_button;
 use super::use_view_model;
 use crate::player::{Player, UpdateRate};
 
@@ -25,12 +26,14 @@ pub fn topic_and_invited_servers(world: &World) -> (Option<CaptionTopic>, Vec<Se
 pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> {
     let question = world.caption().and_then(|it| it.question.as_ref());
     let is_answered = question.is_none_or(|question| player.answer(question).is_some());
-    world.invitation().filter(|_| is_answered)
+    world
+        .invitation()
+        .filter(|_| is_answered && !player.is_within_step())
 }
 
 /// Returns whether the current caption asks for a bet that has not been placed.
 pub fn is_bet_open(player: &Player, world: &World) -> bool {
-    let caption = world.caption();
+    let caption = world.caption().filter(|_| !player.is_within_step());
     caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none())
 }
 
@@ -49,7 +52,12 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
         UpdateRate::Throttled,
         player.clone(),
         |player, run, _| {
-            let caption = run.world().caption()?;
+            let replayed = player.replayed_run();
+            let run = replayed.as_deref().unwrap_or(run);
+            let caption = run
+                .world()
+                .caption()
+                .filter(|_| !player.is_between_steps())?;
             let bet = player.bet(caption.number.checked_sub(1)?)?;
             (!caption.winners.is_empty())
                 .then(|| answer_feedback::bet_outcome(bet, &caption.winners))
@@ -67,8 +75,6 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
 pub struct PromptProps {
     /// Shared player handle.
     pub player: Player,
-    /// Whether the cluster view is shown. It has the button for an action on a single server.
-    pub has_cluster_view: bool,
 }
 
 /// The text and buttons below a caption that asks the user to bet or to perform an action.
@@ -91,36 +97,41 @@ pub fn Prompt(props: &PromptProps) -> Html {
     if !can_bet && invitation.is_none() {
         return Html::default();
     }
-    let action = invitation.as_ref().and_then(|it| match it.servers[..] {
-        [] => Some(it.action.clone()),
-        [server] if !props.has_cluster_view && !can_bet => {
-            Some(it.action.clone().with_target(server))
+    let invitation = invitation.as_ref().filter(|_| !can_bet);
+    let button = invitation.and_then(|Invitation { action, servers }| match servers[..] {
+        [] => Some(action_button(player, action.clone(), action_label(action))),
+        [server] => {
+            let action = action.clone().with_target(server);
+            let label = t!(
+                "player-action-on-server",
+                server,
+                action = action_label(&action)
+            );
+            Some(action_button(player, action, label))
         }
         _ => None,
     });
-    let skip = {
-        let player = player.clone();
-        Callback::from(move |_: MouseEvent| player.skip_prompt())
-    };
     html! {
-        <>
+        <div class="your-turn">
             <p class="more prompt">{ if *can_bet { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
-            if let Some(action) = action {
-                { action_button(player, action) }
-            }
-            <p class="button-row"><InvitationButtons player={player.clone()} in_a_row=true /><button type="button" class="plain" data-command="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
-        </>
+            { button }
+            <InvitationButtons player={player.clone()} in_a_row=true />
+        </div>
     }
 }
 
 /// Renders a button that performs the action and resumes playback.
-fn action_button(player: &Player, action: Action) -> Html {
-    let (player, label) = (player.clone(), action_label(&action));
-    let onclick = Callback::from(move |_: MouseEvent| {
-        player.act(action.clone());
-        player.play();
-    });
+fn action_button(player: &Player, action: Action, label: String) -> Html {
+    let player = player.clone();
+    let onclick = Callback::from(move |_: MouseEvent| accept(&player, action.clone()));
     html! { <button type="button" class="pill" data-part="invited" {onclick}>{ label }</button> }
+}
+
+/// Performs an invited action and resumes playback.
+fn accept(player: &Player, action: Action) {
+    player.act(action);
+    player.play();
+    focus_next_button();
 }
 
 /// Properties of [`InvitationButtons`].
@@ -134,7 +145,8 @@ pub struct InvitationButtonsProps {
     pub in_a_row: bool,
 }
 
-/// One button for each server that the user can bet on or is invited to act on.
+/// One button for each server that the user can bet on or is invited to act on. If there is no
+/// choice, [`Prompt`] has the only button.
 #[component]
 pub fn InvitationButtons(
     InvitationButtonsProps { player, in_a_row }: &InvitationButtonsProps,
@@ -160,7 +172,9 @@ pub fn InvitationButtons(
     let Some((action, servers)) = &*view else {
         return Html::default();
     };
-    let is_single = action.is_some() && servers.len() == 1;
+    if action.is_some() && servers.len() < 2 {
+        return Html::default();
+    }
     let button = |&id: &ServerId| {
         let action = action.clone().map(|action| action.with_target(id));
         let label = action
@@ -169,22 +183,20 @@ pub fn InvitationButtons(
         let part = if action.is_some() { "invited" } else { "bet" };
         let player = player.clone();
         let onclick = Callback::from(move |_: MouseEvent| match &action {
-            Some(action) => {
-                player.act(action.clone());
-                player.play();
+            Some(action) => accept(&player, action.clone()),
+            None => {
+                player.set_bet(id);
+                focus_next_button();
             }
-            None => player.set_bet(id),
         });
         if *in_a_row {
             return html! { <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>{ "S" }{ id.0 }</button> };
         }
-        let class = classes!("on", "pill", (!is_single).then_some("is-line"));
-        html! { <button type="button" key={id.0} {class} data-at={id.0.to_string()} data-part={part} {onclick}>{ label }</button> }
+        html! { <button type="button" key={id.0} class="on pill is-line" data-at={id.0.to_string()} data-part={part} {onclick}>{ label }</button> }
     };
     let buttons: Html = servers.iter().map(button).collect();
-    match in_a_row {
-        true if is_single || servers.is_empty() => Html::default(),
-        true => html! { <span class="inline-choices">{ buttons }</span> },
-        false => buttons,
+    if *in_a_row {
+        return html! { <span class="inline-choices">{ buttons }</span> };
     }
+    buttons
 }

@@ -1,8 +1,10 @@
 //! The pane next to the cluster view that narrates the run. It shows the scenario's title, a
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
+use raftworks_sim::Run;
 use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
+use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
 use raftworks_view::app::state::Tab;
@@ -10,14 +12,15 @@ use raftworks_view::explain::narration::{
     Audience, CaptionIcon, CaptionPiece, CaptionSource, Narration, narration,
 };
 use raftworks_view::markup::emphasis;
-use raftworks_view::{command_name, describe, scenarios, t};
+use raftworks_view::{command_name, describe, i18n, scenarios, t};
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
 use super::menu::menu;
+use super::step_controls::StepControls;
 use super::{UiContext, use_view_model};
 use crate::components::quiz_question::use_question;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Player, Playhead, UpdateRate};
 
 /// Length in characters above which a headline uses a smaller font.
 const LONG_HEADLINE_CHARS: usize = 74;
@@ -59,9 +62,13 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 run.world().abort_reason().map(describe::abort_reason),
             );
             let header = header::header(run);
+            let replayed = player.replayed_run();
+            let run = replayed.as_deref().unwrap_or(run);
             // A link to a caption shows that caption, not the last event of the same instant.
             let audience = match audience {
-                Audience::Explorer if player.is_at_linked_caption(run) => Audience::Guest,
+                Audience::Explorer if player.is_at_linked_caption(run) || replayed.is_some() => {
+                    Audience::Guest
+                }
                 _ => *audience,
             };
             (
@@ -69,11 +76,33 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 header,
                 player.scenario_key(),
                 messages,
+                caption_timing(player, run, playhead),
             )
         },
     );
     let question = use_question(player);
-    let (narration, header, key, (notice, abort_reason)) = &*view;
+    let (narration, header, key, (notice, abort_reason), timing) = &*view;
+    let is_self_paced = ui.state.is_self_paced() && props.replacement.is_none();
+    use_effect_with(
+        (player.clone(), is_self_paced),
+        |(player, is_self_paced)| {
+            player.set_self_paced(*is_self_paced);
+            let player = player.clone();
+            move || player.set_self_paced(false)
+        },
+    );
+    let text = use_node_ref();
+    use_effect_with((text.clone(), narration.headline.clone()), |(text, _)| {
+        if let Some(text) = text.cast::<web_sys::Element>() {
+            text.set_scroll_top(0);
+        }
+    });
+    let is_scripted = is_self_paced && narration.source == CaptionSource::Scenario;
+    let is_chapter = ui.state.tab == Tab::Learn;
+    let embedding = ui.state.embedding.as_ref();
+    let has_controls = embedding.is_none_or(|it| it.controls != EmbedControls::None);
+    // Keyboard users must be able to scroll a long caption.
+    let tabindex = (is_self_paced && audience != Audience::Explorer).then_some("0");
     let is_sandbox =
         ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
     html! {
@@ -81,20 +110,76 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
             if !ui.state.is_presenting {
                 { title_bar(ui, header, *key) }
             }
-            if let Some(replacement) = &props.replacement {
-                { replacement.clone() }
-            } else {
-                { caption(narration) }
-                if let Some(remedy) = narration.remedy.clone().filter(|_| is_sandbox) {
-                    <p class="remedy"><button type="button" class="pill is-line" data-command="help-it" onclick={ui.run_on_click(UiCommand::Act(remedy.actions))}>{ remedy.label }</button></p>
+            <div ref={text} class="narration-text" {tabindex}>
+                if let Some(replacement) = &props.replacement {
+                    { replacement.clone() }
+                } else {
+                    { timed_caption(narration, *timing, is_scripted) }
+                    if let Some(remedy) = narration.remedy.clone().filter(|_| is_sandbox) {
+                        <p class="remedy"><button type="button" class="pill is-line" data-command="help-it" onclick={ui.run_on_click(UiCommand::Act(remedy.actions))}>{ remedy.label }</button></p>
+                    }
+                    { props.after.clone() }
+                    { question }
                 }
-                { props.after.clone() }
-                { question }
+                { notices(player, notice.as_deref(), abort_reason.as_deref()) }
+                { props.children.clone() }
+            </div>
+            if has_controls && props.replacement.is_none() {
+                <StepControls ui={ui.clone()} {is_self_paced} {is_chapter} />
             }
-            { notices(player, notice.as_deref(), abort_reason.as_deref()) }
-            { props.children.clone() }
         </section>
     }
+}
+
+/// The relation between the scenario's caption and the playhead.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CaptionTiming {
+    /// The caption describes the state on screen, or the end of the step that is being replayed.
+    Current,
+    /// The user has moved on, and the next caption is not true yet.
+    BetweenSteps { playing: bool },
+    /// The playhead has moved past the caption, which appeared at this time.
+    Earlier { time_us: u64 },
+}
+
+fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTiming {
+    let (world, playing) = (run.world(), playhead.playing);
+    match world.caption().map(|caption| caption.time.0) {
+        _ if player.is_between_steps() => CaptionTiming::BetweenSteps { playing },
+        Some(time_us) if time_us < playhead.time_us && world.invitation().is_none() => {
+            CaptionTiming::Earlier { time_us }
+        }
+        _ => CaptionTiming::Current,
+    }
+}
+
+/// Renders the caption, unless the playhead is between two steps. If `is_scripted` is set, a caption
+/// that the run has left behind says which time it describes.
+///
+/// The live region stays in place and holds only the caption, so that each is announced once.
+fn timed_caption(narration: &Narration, timing: CaptionTiming, is_scripted: bool) -> Html {
+    let (text, note) = match timing {
+        CaptionTiming::BetweenSteps { playing } => {
+            let status = if playing {
+                t!("player-watch")
+            } else {
+                t!("player-between-steps")
+            };
+            (
+                Html::default(),
+                html! { <h1 class="headline quiet" data-part="between-steps">{ status }</h1> },
+            )
+        }
+        CaptionTiming::Earlier { time_us } if is_scripted => {
+            let note = t!("player-earlier-caption", time = i18n::time(time_us));
+            (
+                caption(narration),
+                html! { <p class="earlier" data-part="earlier">{ note }</p> },
+            )
+        }
+        _ => (caption(narration), Html::default()),
+    };
+    html! { <><div class="sentence" data-part="sentence" aria-live="polite">{ text }</div>{ note }</> }
 }
 
 /// Renders the dismissible notice and the reason why the run was aborted, if there are any.
@@ -133,12 +218,17 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     } else {
         &header.title
     };
-    let items: Vec<CommandItem> = select_global_commands(&[
+    let mut items: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-contents"),
         command_name!("command-again"),
         command_name!("command-other-timing"),
         command_name!("command-edit"),
     ]);
+    if is_tutorial {
+        items.extend(select_global_commands(&[command_name!(
+            "command-open-in-explore"
+        )]));
+    }
     let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
         <div class="breadcrumb" data-part="where">
@@ -150,7 +240,7 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
 
 /// Renders a caption: the headline, the details and, for an event, its description in the paper's
 /// terms.
-pub fn caption(narration: &Narration) -> Html {
+fn caption(narration: &Narration) -> Html {
     let is_marked = narration.source == CaptionSource::Scenario;
     let text = |text: &str| {
         if is_marked {
@@ -164,7 +254,7 @@ pub fn caption(narration: &Narration) -> Html {
         CaptionPiece::Icon(shape) => inline_icon(*shape, &narration.term_class),
     };
     html! {
-        <div class="sentence" data-part="sentence" aria-live="polite">
+        <>
             <h1 class={headline_class(&narration.headline)}>{ text(&narration.headline) }</h1>
             if !narration.details.is_empty() {
                 <p class="more">{ for narration.details.iter().map(piece) }</p>
@@ -172,7 +262,7 @@ pub fn caption(narration: &Narration) -> Html {
             if narration.source == CaptionSource::Event {
                 <p class="citation">{ &narration.paper }</p>
             }
-        </div>
+        </>
     }
 }
 

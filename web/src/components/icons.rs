@@ -17,6 +17,8 @@ pub enum Icon {
     Back,
     /// A right-pointing triangle.
     Forward,
+    /// A counterclockwise arrow.
+    Replay,
     /// A check mark.
     Check,
     /// A cross.
@@ -40,6 +42,7 @@ impl Icon {
             Icon::Pause => "M4 3h3v10H4zM9 3h3v10H9z",
             Icon::Back => "M10.5 3.5v9L4.5 8Z",
             Icon::Forward => "M5.5 3.5v9l6-4.5Z",
+            Icon::Replay => "M8 3V.8L4.4 3.8 8 6.8V4.6a4 4 0 1 1-4 4H2.4A5.6 5.6 0 1 0 8 3Z",
             Icon::Check => "M6.3 12.4 2.2 8.3l1.2-1.2 2.9 2.9 6.3-6.3 1.2 1.2Z",
             Icon::Cross => {
                 "m4.1 2.9 3.9 3.9 3.9-3.9 1.2 1.2L9.2 8l3.9 3.9-1.2 1.2L8 9.2l-3.9 3.9-1.2-1.2L6.8 8 2.9 4.1Z"

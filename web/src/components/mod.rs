@@ -19,6 +19,7 @@ pub mod mobile_action_bar;
 pub mod playback_controls;
 mod quiz_question;
 pub mod status_bar;
+pub mod step_controls;
 mod svg_patch;
 pub mod timeline;
 pub mod timeline_playhead;

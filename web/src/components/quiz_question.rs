@@ -10,7 +10,8 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::caption::emphasized;
-use super::{button, use_view_model};
+use super::step_controls::focus_next_button;
+use super::use_view_model;
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
@@ -22,27 +23,36 @@ pub(crate) fn use_question(player: &Player) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, playhead| {
-            let caption = run.world().caption()?;
+        |player, run, _| {
+            let replayed = player.replayed_run();
+            let run = replayed.as_deref().unwrap_or(run);
+            let caption = run
+                .world()
+                .caption()
+                .filter(|_| !player.is_between_steps())?;
             let question = caption.question.clone()?;
             let chosen = player.answer(&question);
             let localize = |text: &String| i18n::localize_marked(run.world(), text);
             let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
             let explanation = localize(&question.explanation);
-            // No Continue button is needed during playback, or if an invited action will resume it.
-            let continues = playhead.playing || run.world().invitation().is_some();
-            let state = (chosen, continues);
+            let state = (chosen, player.is_revealed(&question));
             Some((question, state, choices, explanation))
         },
     );
     let container = use_node_ref();
-    // Focus the next button to press, unless the user is working elsewhere.
+    // Focus the first choice, unless the user is working elsewhere. Scroll to the explanation.
     let focus_key = view.as_ref().as_ref();
     let focus_key =
         focus_key.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
     {
         let container = container.clone();
         use_effect_with(focus_key, move |focus_key| {
+            if focus_key
+                .as_ref()
+                .is_some_and(|(_, is_answered)| *is_answered)
+            {
+                return scroll_to_verdict(&container);
+            }
             let container = container
                 .cast::<HtmlElement>()
                 .filter(|_| focus_key.is_some());
@@ -54,7 +64,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
             }
         });
     }
-    let Some((question, (chosen, continues), texts, explanation)) = &*view else {
+    let Some((question, (chosen, is_revealed), texts, explanation)) = &*view else {
         return html! { <div ref={container} class="question-place" /> };
     };
     let choices = texts.iter().enumerate();
@@ -62,25 +72,31 @@ pub(crate) fn use_question(player: &Player) -> Html {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
                 <div class="choices">
-                    { for choices.map(|(index, text)| choice(player, question, index, text, *chosen)) }
+                    { for choices.map(|(index, text)| choice(player, question, index, text, *chosen, *is_revealed)) }
                 </div>
                 <div role="status" class="verdict">
                     if let Some(chosen) = chosen {
                         <p data-part="verdict">
-                            <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }{ emphasized(explanation) }
+                            if !is_revealed {
+                                <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }
+                            }
+                            { emphasized(explanation) }
                         </p>
                     }
                 </div>
-                if chosen.is_some() && !continues {
-                    <div class="actions">
-                        { button(t!("editor-continue"), "go-on", t!("editor-continue-title"), {
-                            let player = player.clone();
-                            Callback::from(move |()| player.play())
-                        }) }
-                    </div>
-                }
             </div>
         </div>
+    }
+}
+
+/// Scrolls the caption's pane down until the choices are at its top, or as far as it goes. Unlike
+/// `scrollIntoView`, this never scrolls the page that embeds the player.
+fn scroll_to_verdict(container: &NodeRef) {
+    if let Some(question) = container.cast::<web_sys::Element>()
+        && let Some(pane) = question.parent_element()
+    {
+        let top = |it: &web_sys::Element| it.get_bounding_client_rect().top();
+        pane.set_scroll_top(pane.scroll_top() + (top(&question) - top(&pane)) as i32);
     }
 }
 
@@ -91,13 +107,17 @@ fn choice(
     index: usize,
     text: &str,
     chosen: Option<usize>,
+    is_revealed: bool,
 ) -> Html {
     let onclick = {
         let (player, question) = (player.clone(), Arc::clone(question));
-        Callback::from(move |_: MouseEvent| player.set_answer(&question, index))
+        Callback::from(move |_: MouseEvent| {
+            player.set_answer(&question, index);
+            focus_next_button();
+        })
     };
     let is_correct = index == question.correct_index;
-    let is_chosen = chosen == Some(index);
+    let is_chosen = chosen == Some(index) && !is_revealed;
     let (class, mark) = match chosen {
         Some(_) if is_correct => ("choice right", "\u{2713}"),
         Some(_) if is_chosen => ("choice wrong", "\u{2717}"),

@@ -48,12 +48,17 @@ pub fn has_visible_focus() -> bool {
     active.is_some_and(|active| active.matches(":focus-visible") == Ok(true))
 }
 
-/// Removes the focus from the focused button, unless it is inside a dialog.
+/// Removes the focus from the focused button, unless it is inside a dialog or has the attribute
+/// `data-keeps-focus`.
 pub fn blur_focused_button() {
     let active = document().and_then(|document| document.active_element());
     let button = active.filter(|active| matches!(active.tag_name().as_str(), "BUTTON" | "SUMMARY"));
     if let Some(button) = button
-        && button.closest("dialog").ok().flatten().is_none()
+        && button
+            .closest("dialog, [data-keeps-focus]")
+            .ok()
+            .flatten()
+            .is_none()
     {
         let _ = button.unchecked_ref::<HtmlElement>().blur();
     }

@@ -1,11 +1,12 @@
 //! Adjusts playback so that each caption (a line of a scenario's narration) stays on screen long
-//! enough to be read.
+//! enough to be read. This applies where the user has no Back and Next buttons: in presentation
+//! mode and in embeds that play by themselves.
 //!
 //! The run is deterministic, so the time of the next caption is known in advance. At the reading
 //! rate, the speed is chosen so that the next caption arrives just as the current one has been
 //! read. At a fixed speed, playback stalls before the next caption until then.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 
 use raftworks_sim::{MarkKind, Run};
 use raftworks_view::i18n::localize;
@@ -15,6 +16,7 @@ use raftworks_view::timeline::caption_pacing::{
 use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, reading_speed};
 
 use super::Player;
+use super::steps::ActiveStep;
 use crate::platform;
 
 /// Minimum time for which the effect of the user's bet or action is shown, in milliseconds.
@@ -31,6 +33,8 @@ pub(super) struct CaptionPacer {
     has_looked_ahead: Cell<bool>,
     /// Speed until the next caption, in simulated seconds per real second.
     speed: Cell<f64>,
+    /// The step that is being played, which takes precedence over the reading time.
+    step: RefCell<Option<ActiveStep>>,
 }
 
 impl Default for CaptionPacer {
@@ -41,6 +45,7 @@ impl Default for CaptionPacer {
             next_caption: Cell::new(None),
             has_looked_ahead: Cell::new(false),
             speed: Cell::new(DEFAULT_SPEED),
+            step: RefCell::default(),
         }
     }
 }
@@ -53,6 +58,15 @@ impl CaptionPacer {
         self.next_caption.set(None);
         self.has_looked_ahead.set(false);
         self.speed.set(DEFAULT_SPEED);
+        self.set_step(None);
+    }
+
+    pub(super) fn step(&self) -> Option<ActiveStep> {
+        self.step.borrow().clone()
+    }
+
+    pub(super) fn set_step(&self, step: Option<ActiveStep>) {
+        self.step.replace(step);
     }
 
     /// Resets the pacing and gives the user time to watch the effect of a bet or action.
@@ -115,7 +129,10 @@ impl Player {
     /// Returns the effective speed, in simulated seconds per real second.
     pub(super) fn speed(&self) -> f64 {
         match self.0.playback_rate.get() {
-            PlaybackRate::Reading => self.0.pacer.speed.get(),
+            PlaybackRate::Reading => {
+                let step = self.0.pacer.step();
+                step.map_or(self.0.pacer.speed.get(), |step| step.speed)
+            }
             PlaybackRate::Fixed(speed) => speed,
         }
     }
@@ -123,11 +140,14 @@ impl Player {
     /// Returns whether playback is stalled until the current caption has been read.
     pub fn is_waiting_for_reading(&self) -> bool {
         let playing = self.0.playing.get();
-        playing && self.with(|run, _| self.0.pacer.blocks_next_event(run))
+        playing
+            && !self.holds_at_captions()
+            && self.with(|run, _| self.0.pacer.blocks_next_event(run))
     }
 
-    /// Restarts the reading time of the current caption, after a seek.
+    /// Restarts the reading time of the current caption, after a seek. Its invitation applies again.
     pub(super) fn restart_reading_time(&self) {
+        self.0.prompts.cancel_skip();
         self.0.pacer.start_caption(&self.0.run.borrow());
     }
 

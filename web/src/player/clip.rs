@@ -28,6 +28,11 @@ impl Player {
         self.0.clipping.borrow().clip
     }
 
+    /// Returns the event count at which the clip starts, if that is a caption, or else 0.
+    pub(super) fn first_moment(&self) -> u64 {
+        self.0.clipping.borrow().start_moment.unwrap_or(0)
+    }
+
     /// Limits the current run to the embed's range, once it has been replayed to the start.
     /// If the user cancelled that replay, the range starts where it stopped.
     pub(super) fn set_clip(&self, embed: &EmbedSettings) {
@@ -69,7 +74,7 @@ impl Player {
     }
 
     /// Discards the user's actions and answers, and returns to the initial position.
-    pub(super) fn start_over(&self) {
+    pub fn start_over(&self) {
         let clipping = self.0.clipping.borrow();
         let mut run = self.0.run.borrow_mut();
         if run.actions() != clipping.actions {

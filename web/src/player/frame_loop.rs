@@ -76,6 +76,9 @@ impl Player {
         let last = self.0.last_frame_ms.replace(Some(time_ms));
         if self.0.playing.get() {
             let wall_ms = last.map_or(0.0, |last| time_ms - last);
+            if self.holds_at_captions() {
+                self.begin_step();
+            }
             self.0.pacer.look_ahead(&self.0.run.borrow());
             let speed = self.speed();
             self.0.pacer.tick(wall_ms);
@@ -87,6 +90,8 @@ impl Player {
                 playback_rate::advance_us(wall_ms, speed).min(max_us),
                 started,
             );
+        }
+        if self.0.playing.get() {
             self.finish_clip();
         }
         self.notify_listeners(time_ms);
@@ -111,15 +116,17 @@ impl Player {
             self.0.throttled_due.set(true);
         }
         let mut run = self.0.run.borrow_mut();
+        let (holds, replay_end) = (self.holds_at_captions(), self.replay_end());
         let mut steps = 0_u32;
         while run.next_time().is_some_and(|time| time.0 as f64 <= target) {
             // Do not replace a caption before its reading time has elapsed.
-            if self.0.pacer.blocks_next_event(&run) {
+            if !holds && self.0.pacer.blocks_next_event(&run) {
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
                 return;
             }
-            if self.0.prompts.pauses_for_invitation(run.world()) {
+            if replay_end.is_none() && self.0.prompts.pauses_for_invitation(run.world()) {
+                self.0.pacer.set_step(None);
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
                 self.0.playing.set(false);
@@ -131,13 +138,12 @@ impl Player {
                 break;
             }
             self.0.changed.set(true);
-            if run.world().caption().map(|caption| caption.number) != previous_caption {
+            let caption = run.world().caption().map(|caption| caption.number);
+            if caption != previous_caption && replay_end.is_none_or(|end| run.moment() >= end) {
                 self.0.pacer.start_caption(&run);
-                if self
-                    .0
-                    .prompts
-                    .pauses_for_question(run.world(), previous_caption)
-                {
+                let prompts = &self.0.prompts;
+                let asks = prompts.pauses_for_question(run.world(), previous_caption);
+                if asks || (holds && caption.is_some()) {
                     self.0.playing.set(false);
                 }
                 self.0.time_us.set(run.world().now().0 as f64);

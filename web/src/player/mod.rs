@@ -19,6 +19,7 @@ mod open_run;
 mod playback;
 mod prompts;
 mod replay;
+mod steps;
 mod tab_captions;
 mod tabs;
 mod undo;
@@ -33,6 +34,7 @@ pub use module_downloads::Downloads;
 use raftworks_sim::Run;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
+pub use steps::StepPosition;
 use yew::Callback;
 
 use crate::platform;
@@ -87,6 +89,7 @@ struct Inner {
     /// Generation and moment at which the last link opened.
     link_position: Cell<Option<(u64, u64)>>,
     cues: RefCell<tab_captions::Cues>,
+    steps: steps::StepState,
     search: event_search::SearchState,
     /// Incremented whenever the event history is replaced or rewritten.
     generation: Cell<u64>,
@@ -167,6 +170,7 @@ impl Player {
             replay_scheduler: TaskTimer::default(),
             link_position: Cell::default(),
             cues: RefCell::default(),
+            steps: steps::StepState::default(),
             search: event_search::SearchState::default(),
             generation: Cell::new(0),
             frames: RefCell::default(),

@@ -48,6 +48,12 @@ impl Player {
         Ok(())
     }
 
+    /// Opens the cluster of the first screen, in the current tab.
+    pub fn open_introduction(&self) {
+        let source = ScenarioSource::Text(scenarios::introduction::TEXT.to_owned());
+        self.load(SavedRun::new(scenarios::introduction::run(), source));
+    }
+
     /// Opens a healthy, idle cluster in the current tab.
     pub fn open_new_cluster(&self, servers: u64) {
         self.open(sandbox::new_cluster(servers), HistoryStep::NewCluster);
@@ -165,7 +171,9 @@ impl Player {
         let settings = embed.clone();
         self.after_replay(move |player| player.set_clip(&settings));
         self.set_interactive(embed.embedding.controls == EmbedControls::Full);
-        self.set_speed(embed.speed);
+        if let Some(speed) = embed.speed {
+            self.set_speed(speed);
+        }
         if let Some(theme) = &embed.theme {
             platform::set_theme(Some(theme));
         }

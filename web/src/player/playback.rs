@@ -54,6 +54,7 @@ impl Player {
     pub fn toggle(&self) {
         if !self.0.playing.get()
             && !self.is_at_end()
+            && !self.is_within_step()
             && self.with(|run, _| self.0.prompts.pauses_for_invitation(run.world()))
         {
             return self.skip_prompt();
@@ -74,6 +75,7 @@ impl Player {
     pub fn step_forward(&self) {
         self.0.playing.set(false);
         self.0.run.borrow_mut().step_forward();
+        self.restart_reading_time();
         self.sync_playhead();
     }
 

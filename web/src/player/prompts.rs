@@ -16,6 +16,8 @@ pub(super) struct PromptState {
     /// Index of the chosen answer for each question. Questions are compared by pointer, which stays
     /// the same when the run passes one again.
     answers: RefCell<Vec<(Arc<QuizQuestion>, usize)>>,
+    /// The questions whose answer the user asked to see, instead of choosing one.
+    revealed: RefCell<Vec<Arc<QuizQuestion>>>,
     /// The server that the user bet on, by caption number.
     bets: RefCell<Vec<(u32, ServerId)>>,
     /// Whether playback waits for bets and invited actions, as in the Learn tab and in embeds.
@@ -29,7 +31,13 @@ impl PromptState {
     /// Clears all answers and bets for a new run.
     pub(super) fn reset(&self) {
         self.answers.borrow_mut().clear();
+        self.revealed.borrow_mut().clear();
         self.bets.borrow_mut().clear();
+        self.cancel_skip();
+    }
+
+    /// Makes playback wait at invitations again.
+    pub(super) fn cancel_skip(&self) {
         self.skipped.set(false);
     }
 
@@ -84,6 +92,11 @@ impl Player {
         self.0.prompts.interactive.set(interactive);
     }
 
+    /// Returns whether playback waits for bets and invited actions.
+    pub fn is_interactive(&self) -> bool {
+        self.0.prompts.interactive.get()
+    }
+
     /// Returns whether the current caption has a question or bet that playback should wait for.
     pub fn awaits_answer(&self) -> bool {
         self.with(|run, _| self.0.prompts.is_unanswered(run.world()))
@@ -99,9 +112,25 @@ impl Player {
         if self.answer(question).is_none() {
             let mut answers = self.0.prompts.answers.borrow_mut();
             answers.push((Arc::clone(question), choice));
-            self.0.pacer.reset();
         }
-        self.mark_changed();
+        self.skip_reading_time();
+    }
+
+    /// Shows the answer to the current question. Returns `false` if there is no open question.
+    pub(super) fn reveal_answer(&self) -> bool {
+        let question = self.with(|run, _| run.world().caption()?.question.clone());
+        let Some(question) = question.filter(|it| self.answer(it).is_none()) else {
+            return false;
+        };
+        self.set_answer(&question, question.correct_index);
+        self.0.prompts.revealed.borrow_mut().push(question);
+        true
+    }
+
+    /// Returns whether the answer to a question was revealed, rather than chosen by the user.
+    pub fn is_revealed(&self, question: &Arc<QuizQuestion>) -> bool {
+        let revealed = self.0.prompts.revealed.borrow();
+        revealed.iter().any(|other| Arc::ptr_eq(other, question))
     }
 
     /// Returns the server that the user bet on at the caption with this number.
@@ -119,11 +148,21 @@ impl Player {
         self.play();
     }
 
-    /// Skips the current bet or invitation and resumes playback.
+    /// Reveals the answer to an open question, or else skips the current bet or invitation and
+    /// resumes playback.
     pub fn skip_prompt(&self) {
-        self.0.prompts.skipped.set(true);
-        self.0.pacer.start_watching();
-        self.play();
+        if !self.reveal_answer() {
+            self.skip_pending_invitation();
+            self.0.pacer.start_watching();
+            self.play();
+        }
+    }
+
+    /// Lets the scenario perform the pending invitation, and any others before the next caption.
+    pub(super) fn skip_pending_invitation(&self) {
+        if self.with(|run, _| run.world().invitation().is_some()) {
+            self.0.prompts.skipped.set(true);
+        }
     }
 }
 

@@ -73,6 +73,19 @@ impl Player {
         self.show_rewritten_run();
     }
 
+    /// Removes all actions from event `moment` on, and rewinds to that point.
+    pub fn undo_since(&self, moment: u64) {
+        let mut run = self.0.run.borrow_mut();
+        let end = run.actions().last().map_or(0, |last| last.number + 1);
+        run.seek(end);
+        while run.actions().last().is_some_and(|it| it.number >= moment)
+            && run.undo_action().is_some()
+        {}
+        drop(run);
+        self.clear_redo();
+        self.show_rewritten_run();
+    }
+
     /// Reapplies the most recently undone step, at its original position.
     pub fn redo(&self) {
         let actions = self.redoable_actions();

@@ -1,17 +1,19 @@
-//! The Learn tab: a tutorial in ten chapters.
+//! The Learn tab: the first screen and the course.
 //!
-//! Each chapter is a narrated scenario. The user places bets, performs the actions that it asks
-//! for, and finishes with a one-sentence takeaway.
+//! Each chapter is a narrated scenario, through which the user moves with Back and Next. They place
+//! bets, perform the actions that it asks for, and finish with a one-sentence takeaway.
 
-use raftworks_sim::{Rule, World};
-use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
-use raftworks_view::app::state::{Tab, UiChange};
+use raftworks_sim::{Action, Rule, Run};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
+use raftworks_view::timeline::playback_rate::PlaybackRate;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
 use crate::components::bets_and_invitations::{BetOutcome, Prompt};
-use crate::components::caption::CaptionPane;
+use crate::components::caption::{CaptionPane, emphasized, notices};
+use crate::components::step_controls::focus_next_button;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::platform::CHAPTER_KEY;
@@ -21,6 +23,14 @@ use crate::player::{Player, UpdateRate};
 pub fn saved_chapter() -> &'static ScenarioFile {
     let saved = platform::load(CHAPTER_KEY).and_then(|key| chapter(&key));
     saved.and_then(chapter_file).unwrap_or(&scenarios::LIST[0])
+}
+
+/// Shows the first screen. Its cluster runs unless the user prefers reduced motion.
+pub fn open_introduction(player: &Player) {
+    player.switch_tab(Tab::Learn);
+    player.open_introduction();
+    player.set_playback_rate(PlaybackRate::Reading);
+    player.set_playing(!platform::prefers_reduced_motion());
 }
 
 /// Opens and starts a built-in scenario: a chapter in Learn, any other in Explore. For a chapter,
@@ -35,28 +45,66 @@ pub fn open(player: &Player, key: &str) {
     start_playback(player);
 }
 
-/// Advances to the next caption, or to the next chapter after the last caption.
-pub fn advance(player: &Player) {
-    let is_over = player.with(|run, _| {
-        let caption = run.world().caption();
-        caption.is_some_and(|caption| caption.remember)
-    });
-    let number = player.scenario_key().and_then(chapter);
-    let next = number.and_then(|number| chapter_file(number + 1));
-    match next.filter(|_| is_over) {
-        Some(file) => open(player, file.key),
-        None => player.next_caption(),
+/// Starts the current run. A chapter waits at its first caption, and any other run plays unless the
+/// user prefers reduced motion.
+pub fn start_playback(player: &Player) {
+    if current_chapter(player).is_none() {
+        return player.set_playing(!platform::prefers_reduced_motion());
+    }
+    if player.step_position().number == 0 {
+        player.first_step();
     }
 }
 
-/// Starts playback, unless the user prefers reduced motion. A chapter first seeks to its first
-/// caption and switches to the reading rate.
-pub fn start_playback(player: &Player) {
-    if player.scenario_key().and_then(chapter).is_some() {
-        player.set_playback_rate(raftworks_view::timeline::playback_rate::PlaybackRate::Reading);
-        player.next_caption();
+/// Goes on to the next step or chapter. Returns `false` at the end of the course.
+pub fn next(player: &Player) -> bool {
+    let Some(number) = current_chapter(player) else {
+        open(player, saved_chapter().key);
+        return true;
+    };
+    if player.next_step() || resume_chapter(player) {
+        return true;
     }
-    player.set_playing(!platform::prefers_reduced_motion());
+    let next = chapter_file(number + 1);
+    next.map(|file| open(player, file.key)).is_some()
+}
+
+/// Goes back to the previous step, to the end of the previous chapter, or to the first screen.
+pub fn back(player: &Player) {
+    let Some(number) = current_chapter(player) else {
+        return;
+    };
+    if resume_chapter(player) || player.previous_step() {
+        return;
+    }
+    match chapter_file(number - 1) {
+        Some(file) => {
+            open(player, file.key);
+            player.last_step();
+        }
+        None => open_introduction(player),
+    }
+}
+
+fn current_chapter(player: &Player) -> Option<usize> {
+    player.scenario_key().and_then(chapter)
+}
+
+/// Returns the moment at which the user stopped the chapter's script by acting on the cluster.
+fn takeover(run: &Run) -> Option<u64> {
+    let mut actions = run.actions().iter();
+    Some(actions.find(|it| it.action == Action::TakeOver)?.number)
+}
+
+/// Undoes the user's experiment and returns to the caption that it interrupted. Returns `false` if
+/// there is no experiment.
+fn resume_chapter(player: &Player) -> bool {
+    let Some(moment) = player.with(|run, _| takeover(run)) else {
+        return false;
+    };
+    player.undo_since(moment);
+    player.current_step();
+    true
 }
 
 /// Properties of [`Learn`].
@@ -66,84 +114,111 @@ pub struct LearnProps {
     pub ui: UiContext,
 }
 
-/// State of the chapter at the playhead.
-#[derive(Clone, PartialEq, Debug)]
-struct ChapterState {
-    /// Whether the current caption is the chapter's final takeaway.
-    is_takeaway: bool,
-    next_chapter: Option<&'static str>,
+/// State of the course at the playhead.
+#[derive(Clone, Copy, PartialEq, Debug)]
+struct CourseState {
+    /// The chapter's number, or `None` on the first screen.
+    chapter: Option<usize>,
+    /// Whether the chapter's last caption is on screen.
+    is_finished: bool,
     /// Whether the user has taken over, which ends the chapter's narration.
     is_taken_over: bool,
-    /// The rule that the chapter demonstrates.
-    rule: Option<Rule>,
 }
 
-fn chapter_state(player: &Player, world: &World) -> ChapterState {
-    let caption = world.caption();
-    let number = player.scenario_key().and_then(chapter);
-    ChapterState {
-        is_takeaway: caption.is_some_and(|caption| caption.remember),
-        is_taken_over: number.is_some() && caption.is_none() && !world.has_script(),
-        next_chapter: number
-            .and_then(|number| chapter_file(number + 1))
-            .map(|file| file.key),
-        rule: number.and_then(scenarios::chapter_rule),
+fn course_state(player: &Player, run: &Run) -> CourseState {
+    let (position, takeover) = (player.step_position(), takeover(run));
+    let is_last = Some(position.number) == position.count && !player.is_between_steps();
+    CourseState {
+        chapter: current_chapter(player),
+        is_finished: is_last && takeover.is_none(),
+        is_taken_over: takeover.is_some_and(|moment| moment < run.moment()),
     }
 }
 
-/// The chapter's caption, followed by its prompts and navigation buttons.
+/// The first screen, or the chapter's caption with its prompts.
 #[component]
 pub fn Learn(props: &LearnProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let state = use_view_model(
+    let view = use_view_model(
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| chapter_state(player, run.world()),
+        |player, run, _| (course_state(player, run), player.notice()),
     );
+    let (state, notice) = &*view;
     // Once the chapter is finished, a returning user resumes with the next one.
-    use_effect_with(
-        (state.is_takeaway, state.next_chapter),
-        |(is_over, next)| {
-            if let Some(next) = next.filter(|_| *is_over) {
-                platform::store(CHAPTER_KEY, next);
-            }
-        },
-    );
+    use_effect_with(*state, |state| {
+        let finished = state.chapter.filter(|_| state.is_finished);
+        if let Some(next) = finished.and_then(|number| chapter_file(number + 1)) {
+            platform::store(CHAPTER_KEY, next.key);
+        }
+    });
+    let is_introduction = state.chapter.is_none();
+    let was_introduction = use_mut_ref(|| is_introduction);
+    use_effect_with(is_introduction, move |&is_introduction| {
+        if was_introduction.replace(is_introduction) && !is_introduction {
+            platform::queue_microtask(focus_next_button);
+        }
+    });
+    let Some(number) = state.chapter else {
+        return introduction(ui, notice.as_deref());
+    };
     let outcome = html! { <BetOutcome player={player.clone()} /> };
     html! {
-            <CaptionPane ui={ui.clone()} after={outcome}>
-                <Prompt player={player.clone()} has_cluster_view=true />
-                if state.is_taken_over {
-                    <p class="more prompt">{ t!("player-chapter-paused") }</p>
-                    <div class="button-row">
-                        <button type="button" class="pill" data-command="undo" onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Undo))}>{ t!("player-back-to-the-chapter") }</button>
-                    </div>
-                }
-                if state.is_takeaway {
-                    { chapter_end_buttons(ui, state.next_chapter, state.rule) }
-                }
-            </CaptionPane>
+        <CaptionPane ui={ui.clone()} after={outcome}>
+            <Prompt player={player.clone()} />
+            if state.is_taken_over {
+                <p class="more prompt" data-part="experiment">{ t!("player-chapter-paused") }</p>
+            }
+            if state.is_finished {
+                { chapter_end(ui, number) }
+            }
+        </CaptionPane>
     }
 }
 
-/// Renders the buttons at the end of a chapter: continue, disable the chapter's rule, or replay.
-fn chapter_end_buttons(ui: &UiContext, next: Option<&'static str>, rule: Option<Rule>) -> Html {
-    let next = next.and_then(scenarios::find);
+/// Renders the text of the first screen. `view/tests/first_picture.rs` generates the same markup
+/// for the loading placeholder.
+fn introduction(ui: &UiContext, notice: Option<&str>) -> Html {
+    let saved = saved_chapter();
+    let label = match chapter(saved.key) {
+        Some(number @ 2..) => t!("player-continue-course", chapter = number),
+        _ => t!("player-start-course").to_owned(),
+    };
     html! {
-        <div class="button-row">
-            if let Some(file) = next {
-                <button type="button" class="pill" data-command="next-chapter" onclick={ui.run_on_click(UiCommand::OpenScenario(file.key))}>{ t!("player-next-chapter", title = file.title()) }</button>
-            } else {
-                <button type="button" class="pill" data-command="explore" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}>{ t!("player-explore") }</button>
-            }
-            if let Some(rule) = rule {
-                <button type="button" class="plain" data-command="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
-            }
-            <button type="button" class="plain" data-command="once-more" onclick={ui.run_on_click(UiCommand::Restart { new_seed: false })}>{ t!("player-replay") }</button>
+        <section class="narration introduction" data-part="introduction">
+            <div class="sentence" data-part="sentence">
+                <h1 class="headline">{ t!("player-introduction-headline") }</h1>
+                <p class="more">{ emphasized(t!("player-introduction")) }</p>
+            </div>
+            <div class="button-row">
+                <button type="button" class="pill" data-command="start-course" onclick={ui.run_on_click(UiCommand::OpenScenario(saved.key))}>{ label }</button>
+            </div>
+            <div class="button-row links">
+                <button type="button" class="plain" data-command="contents" onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Contents))}>{ t!("player-all-chapters") }</button>
+                <button type="button" class="plain" data-command="explore" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}>{ t!("player-explore-on-your-own") }</button>
+            </div>
+            { notices(&ui.player, notice, None) }
+        </section>
+    }
+}
+
+/// Renders the end of a chapter: its rule, ways to experiment, and where Next leads.
+fn chapter_end(ui: &UiContext, number: usize) -> Html {
+    let rule: Option<Rule> = scenarios::chapter_rule(number);
+    let next = chapter_file(number + 1).map_or(t!("player-explore"), ScenarioFile::title);
+    html! {
+        <div class="chapter-end" data-part="chapter-end">
             if let Some(rule) = rule {
                 <p class="quiet">{ t!("player-the-rule", rule = describe::rule_text(rule).sentence) }</p>
             }
+            <div class="button-row">
+                if let Some(rule) = rule {
+                    <button type="button" class="plain" data-command="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
+                }
+                <button type="button" class="plain" data-command="open-in-explore" onclick={ui.run_on_click(UiCommand::OpenInExplore)}>{ t!("player-open-in-explore") }</button>
+            </div>
+            <p class="prompt">{ t!("player-next-chapter", title = next) }</p>
         </div>
     }
 }

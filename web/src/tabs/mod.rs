@@ -12,7 +12,7 @@ use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use crate::platform;
 use crate::player::Player;
 
-/// Switches the player to a tab's run. On the first visit, Learn starts a chapter, and the other
+/// Switches the player to a tab's run. On the first visit, Learn shows the first screen, and the other
 /// tabs start their cluster.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
@@ -21,7 +21,7 @@ pub fn enter(player: &Player, tab: Tab) {
         return;
     }
     if tab == Tab::Learn {
-        learn::open(player, learn::saved_chapter().key);
+        learn::open_introduction(player);
     } else {
         player.set_speed(DEFAULT_SPEED);
         player.set_playing(!platform::prefers_reduced_motion());

@@ -80,6 +80,12 @@ pub enum PlaybackCommand {
     Forward,
     /// Steps back by one event or caption.
     Back,
+    /// Plays up to the next caption, like the Next button.
+    NextStep,
+    /// Returns to the previous caption.
+    PreviousStep,
+    /// Replays the events that led to the current caption.
+    ReplayStep,
     /// Jumps to the next notable event.
     Next,
     /// Jumps to the previous notable event.

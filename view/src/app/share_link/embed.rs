@@ -34,10 +34,8 @@ pub struct EmbedSettings {
     pub end: Option<Time>,
     /// Whether playback starts over at the end.
     pub looping: bool,
-    /// Simulated seconds per second.
-    pub speed: f64,
-    /// Whether playback starts when the player scrolls into view.
-    pub autoplay: bool,
+    /// Simulated seconds per second, or `None` to adapt the speed to each step.
+    pub speed: Option<f64>,
     /// `light` or `dark`; `None` follows the system.
     pub theme: Option<String>,
     /// The views and controls.
@@ -118,6 +116,7 @@ pub async fn decode_embed_with_pauses(
             }
         },
     };
+    let autoplay = flag(&pairs, "autoplay").unwrap_or(true);
     let is_theme = |found: &str| matches!(found, "light" | "dark" | "auto");
     if let Some(found) = value(&pairs, "theme").filter(|found| !is_theme(found)) {
         return Err(bad_parameter(
@@ -134,8 +133,7 @@ pub async fn decode_embed_with_pauses(
         end,
         looping,
         seed,
-        speed,
-        autoplay: flag(&pairs, "autoplay").unwrap_or(true),
+        speed: (autoplay || shows_crdt_view || value(&pairs, "speed").is_some()).then_some(speed),
         theme: value(&pairs, "theme")
             .filter(|theme| *theme != "auto")
             .map(str::to_owned),
@@ -146,6 +144,7 @@ pub async fn decode_embed_with_pauses(
                 views(&pairs)?
             },
             controls: controls(&pairs)?,
+            autoplay,
         },
     })
 }
@@ -230,7 +229,7 @@ mod tests {
         let source = ScenarioSource::BuiltIn("clean-election");
         assert_eq!((embed.source, embed.seed), (source, Some(9)));
         assert_eq!(embed.start, Time(1_200_000));
-        assert!(!embed.autoplay && embed.theme.as_deref() == Some("dark"));
+        assert!(!embed.embedding.autoplay && embed.theme.as_deref() == Some("dark"));
         assert!(decode_embed("", "").is_err());
         let error = decode_embed("?scenario=x", "").unwrap_err().to_string();
         assert!(error.contains("figure-7"), "{error}");

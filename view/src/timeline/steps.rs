@@ -1,0 +1,206 @@
+//! Divides a narrated run into *steps*, through which the user moves with Back and Next.
+//!
+//! Each step ends at a *hold*: the point at which a caption appears, and which it describes. The run
+//! is deterministic, so the holds ahead of the playhead are found by simulating a copy.
+
+use raftworks_sim::{MarkKind, Run, World};
+
+use super::Clip;
+
+/// Maximum number of events to simulate beyond the frontier in search of captions.
+const MAX_LOOK_AHEAD_EVENTS: u64 = 20_000;
+/// Simulated time that is replayed before a caption that has no predecessor, in microseconds.
+const LEAD_IN_US: u64 = 100_000;
+/// Maximum playback time of a step, in seconds.
+const MAX_STEP_S: f64 = 12.0;
+
+/// The position in a run at which a caption appears.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Hold {
+    /// Number of events up to and including the caption.
+    pub moment: u64,
+    /// Time of the caption, in microseconds.
+    pub time_us: u64,
+}
+
+/// The position from which a step is replayed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ReplayStart {
+    /// An earlier caption.
+    Hold(Hold),
+    /// A time before the first caption, in microseconds.
+    Time(u64),
+}
+
+/// The holds of a run, assuming that the user performs no further actions.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Steps {
+    holds: Vec<Hold>,
+    start_us: u64,
+    /// Number of captions found, including those outside the clip.
+    found: u32,
+    /// The moment at which the search gave up, if it did.
+    gave_up_at: Option<u64>,
+}
+
+impl Steps {
+    /// Finds the holds within `clip`, from event `first_moment` on.
+    pub fn find(run: &Run, clip: Clip, first_moment: u64) -> Steps {
+        if count_written(run) == 0 {
+            return Steps::default();
+        }
+        let end_us = clip.end_us.unwrap_or(u64::MAX);
+        let (ahead, is_complete) = look_ahead(run, end_us);
+        let captions = || ahead.marks().filter(|it| it.kind == MarkKind::Caption);
+        let holds = captions().map(|mark| Hold {
+            moment: mark.number + 1,
+            time_us: mark.time.0,
+        });
+        let is_in_clip =
+            |it: &Hold| it.moment >= first_moment && (clip.start_us..=end_us).contains(&it.time_us);
+        Steps {
+            holds: holds.filter(is_in_clip).collect(),
+            start_us: clip.start_us,
+            found: captions().count() as u32,
+            gave_up_at: (!is_complete).then(|| ahead.moment()),
+        }
+    }
+
+    /// Returns whether the run has moved beyond the part that was searched.
+    pub fn is_outrun_by(&self, run: &Run) -> bool {
+        caption_number(run.world()) > self.found
+            || self.gave_up_at.is_some_and(|end| run.moment() >= end)
+    }
+
+    /// Returns the number of steps, or `None` if more might follow.
+    pub fn count(&self) -> Option<usize> {
+        self.gave_up_at.is_none().then_some(self.holds.len())
+    }
+
+    /// Returns the number of holds that have been reached after `moment` events.
+    pub fn position(&self, moment: u64) -> usize {
+        self.holds.partition_point(|hold| hold.moment <= moment)
+    }
+
+    /// Returns the latest hold that has been reached.
+    pub fn current(&self, moment: u64) -> Option<Hold> {
+        self.holds[..self.position(moment)].last().copied()
+    }
+
+    /// Returns the first hold that has not been reached.
+    pub fn next(&self, moment: u64) -> Option<Hold> {
+        self.holds.get(self.position(moment)).copied()
+    }
+
+    /// Returns the latest hold that the playhead has left behind.
+    pub fn previous(&self, moment: u64, time_us: u64) -> Option<Hold> {
+        let current = self.current(moment)?;
+        if current == (Hold { moment, time_us }) {
+            return self.current(moment.checked_sub(1)?);
+        }
+        Some(current)
+    }
+
+    /// Returns the start of the events that led to `hold`, or `None` if no time passes before it.
+    pub fn replay_start(&self, hold: Hold) -> Option<ReplayStart> {
+        let earlier = self.holds.iter().rfind(|it| it.time_us < hold.time_us);
+        let lead_in_us = hold.time_us.saturating_sub(LEAD_IN_US).max(self.start_us);
+        let lead_in = (lead_in_us < hold.time_us).then_some(ReplayStart::Time(lead_in_us));
+        earlier.copied().map(ReplayStart::Hold).or(lead_in)
+    }
+}
+
+/// Returns the speed at which a step of `length_us` plays, in simulated seconds per second.
+///
+/// Playback time grows with the square root of the length: a single message (10 ms) takes over a
+/// second, and an election timeout (200 ms) under six.
+pub fn step_speed(length_us: u64) -> f64 {
+    let length_ms = length_us.max(1_000) as f64 / 1_000.0;
+    length_ms / 1_000.0 / (0.4 * length_ms.sqrt()).min(MAX_STEP_S)
+}
+
+/// Simulates a copy of `run` until no further caption is expected. Returns it, and whether it got
+/// that far within the limit.
+fn look_ahead(run: &Run, end_us: u64) -> (Run, bool) {
+    let (written, until) = (count_written(run), run.scenario().until);
+    let mut ahead = run.fork();
+    ahead.seek(run.frontier());
+    for _ in 0..MAX_LOOK_AHEAD_EVENTS {
+        let is_missing_one = (caption_number(ahead.world()) as usize) < written;
+        let next = ahead.next_time().filter(|time| time.0 <= end_us);
+        let expects_more = next.is_some_and(|time| is_missing_one || time <= until);
+        if !(expects_more && ahead.world().has_script() && ahead.step_forward().is_some()) {
+            return (ahead, true);
+        }
+    }
+    (ahead, false)
+}
+
+/// Counts the captions in the scenario's text. In a run, some may repeat or never appear.
+fn count_written(run: &Run) -> usize {
+    let steps = run.scenario().steps.iter();
+    steps.filter(|it| !it.directive.texts().is_empty()).count()
+}
+
+fn caption_number(world: &World) -> u32 {
+    world.caption().map_or(0, |caption| caption.number)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{run_of, scenarios};
+
+    const TEXT: &str = "servers 3\nat 300ms say \"One.\"\nat 400ms say \"Two.\"\nthen say \"Three.\"\nat 900ms say \"Four.\"\n";
+
+    fn steps(text: &str) -> Steps {
+        Steps::find(&run_of(text, 0), Clip::default(), 0)
+    }
+
+    #[test]
+    fn only_captions_that_appear_are_counted() {
+        assert_eq!(steps(TEXT).count(), Some(4));
+        let repeating = "servers 3\nuntil 1s\nat 100ms every 400ms say \"Again.\"\n";
+        assert_eq!(steps(repeating).count(), Some(3));
+        let stuck = "servers 3\nat 1s say \"One.\"\nwhen truncate say \"Never.\"\n";
+        assert_eq!(steps(stuck).count(), None);
+        assert!(!steps(stuck).is_outrun_by(&run_of(stuck, 2_000_000)));
+        assert!(steps(stuck).is_outrun_by(&run_of(stuck, 300_000_000)));
+    }
+
+    #[test]
+    fn clip_limits_the_steps() {
+        let clip = Clip {
+            start_us: 400_000,
+            end_us: Some(800_000),
+            looping: false,
+        };
+        let third = steps(TEXT).holds[2];
+        let count = |first| Steps::find(&run_of(TEXT, 0), clip, first).count();
+        assert_eq!((count(0), count(third.moment)), (Some(2), Some(1)));
+    }
+
+    #[test]
+    fn back_returns_to_the_caption_that_was_left() {
+        let steps = steps(TEXT);
+        let (first, second) = (steps.holds[0], steps.holds[1]);
+        assert_eq!(steps.previous(first.moment, first.time_us), None);
+        assert_eq!(steps.previous(first.moment, first.time_us + 1), Some(first));
+        assert_eq!(steps.previous(second.moment, second.time_us), Some(first));
+    }
+
+    #[test]
+    fn replay_starts_at_an_earlier_time() {
+        let steps = steps(TEXT);
+        let start = |index: usize| steps.replay_start(steps.holds[index]);
+        assert_eq!(start(0), Some(ReplayStart::Time(200_000)));
+        assert_eq!(start(2), Some(ReplayStart::Hold(steps.holds[0])));
+    }
+
+    #[test]
+    fn every_built_in_scenario_has_a_known_number_of_steps() {
+        for file in scenarios::LIST {
+            assert!(steps(file.text()).count() > Some(0), "{}", file.key);
+        }
+    }
+}
