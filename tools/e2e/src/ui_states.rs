@@ -28,7 +28,7 @@ const select = async what => {
   document.querySelector('.cluster').dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: left + width / 2, clientY: top + height / 2 }));
   await there(`[data-key=${what}].chosen`);
 };
-const onTo = async selector => { for (;;) { raftworks.pause(); for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
+const onTo = async selector => { for (;;) { for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
 
@@ -83,15 +83,27 @@ const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
 pub(crate) const VIEWS: &[PageView] = &[
     view("first", "index.html", "raftworks.pause()"),
+    view("step", "index.html", "await onTo('[data-part=step]')"),
     view(
-        "bet",
+        "between-steps",
         "index.html",
-        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-part=bet]')",
+        "await onTo('[data-part=between-steps]'); raftworks.pause()",
     ),
+    view(
+        "invitation",
+        "index.html",
+        "await onTo('.your-turn [data-part=invited]')",
+    ),
+    view(
+        "chapter-end",
+        "index.html",
+        "await onTo('[data-part=chapter-end]')",
+    ),
+    view("bet", "index.html", "await onTo('[data-part=bet]')"),
     view(
         "reveal",
         "index.html",
-        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-part=bet]'); await press('[data-part=bet]'); await onTo('[data-part=outcome]')",
+        "await onTo('[data-part=bet]'); await press('[data-part=bet]'); await onTo('[data-part=outcome]')",
     ),
     view("explore", RUN, "await select('server-5')"),
     view("crashed", RUN, "await select('server-3')"),

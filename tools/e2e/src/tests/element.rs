@@ -294,7 +294,7 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             await until(() => allInside(player, ".logs tbody tr").length === 7);
             await until(() => inside(player, ".logs thead [data-of]").textContent === "1");
             await until(() => allInside(player, ".logs thead [data-of]").length >= 12);
-            await until(() => isUnclipped(inside(player, ".narration")));
+            await until(() => isUnclipped(inside(player, ".narration-text")));
             await until(() => isUnclipped(inside(player, ".log-scroll")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
             await until(() => allInside(player, ".lane-names button").every((it) => it.offsetHeight >= 30));

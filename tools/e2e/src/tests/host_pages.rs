@@ -92,7 +92,8 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_body(
         browser,
-        &"<raft-playground scenario=clean-election height=200></raft-playground>".repeat(2),
+        &"<raft-playground scenario=clean-election controls=none height=200></raft-playground>"
+            .repeat(2),
     )?;
     let paused = |states: &str| format!("return String(all().map(it => it.paused)) === '{states}'");
     browser.run("return all()[0].play()")?;

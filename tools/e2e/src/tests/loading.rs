@@ -126,7 +126,7 @@ fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let headline = "return document.querySelector('.headline')?.innerText";
+    let headline = "const place = it => JSON.stringify(document.querySelector(it)?.getBoundingClientRect()); return [document.querySelector('.sentence')?.innerText, ...['.headline', '.sentence .more', '.stage'].map(place)]";
     let first = browser.run(headline)?;
     block(browser, &["*_bg.wasm"])?;
     visit(browser, server, "index.html")?;
@@ -134,10 +134,10 @@ fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "a moving message",
         "const it = document.querySelector('.animation.wide .message'); const at = () => it.getBoundingClientRect().x; const x = at(); return new Promise(done => setTimeout(() => done(at() !== x), 200))",
     )?;
-    check_eq("the caption", browser.run(headline)?, first)?;
+    check_eq("the text and the layout", browser.run(headline)?, first)?;
     let retrying = "return document.getElementById('boot')?.innerText.includes('Retrying')";
     browser.wait("the error message", retrying)?;
-    // A share link does not show the first chapter's animation.
+    // A share link does not show the first screen's animation.
     visit(browser, server, "index.html#v=2&scenario=leader-crash")?;
     browser.wait("the animation to be hidden", "const it = document.querySelector('.animation.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
     browser.wait("the error message", retrying)?;

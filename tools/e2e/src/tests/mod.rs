@@ -18,6 +18,7 @@ mod playback;
 mod questions;
 mod reachability;
 mod share;
+mod steps;
 mod traces;
 
 use std::path::Path;
@@ -79,6 +80,7 @@ pub(crate) const fn chromium_only(test: BrowserTest) -> BrowserTest {
 const TOPICS: &[&[BrowserTest]] = &[
     reachability::TESTS,
     accessibility::TESTS,
+    steps::TESTS,
     panels::TESTS,
     hostile::TESTS,
     playback::TESTS,

@@ -327,10 +327,10 @@ fn branch_comparison(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "const s = raftworks.state(); return s.time_us < 500000 && s.event > 0",
     )?;
     // Both branches play on the same clock.
-    browser.run("raftworks.speed(0.5); raftworks.play()")?;
+    browser.run("raftworks.speed(0.5)")?;
     browser.wait(
-        "playback to advance",
-        "return raftworks.state().time_us > 700000",
+        "playback to advance, across any captions",
+        "if (!raftworks.state().playing) raftworks.play(); return raftworks.state().time_us > 700000",
     )?;
     browser.run("raftworks.pause()")?;
     browser.wait("a leader in the other branch", "return document.querySelectorAll('[data-part=compare-there] .server path.body').length === 1").map(drop)

@@ -1,4 +1,4 @@
-//! Tests playback: the first screen, caption pacing, stepping and scrubbing, undo, idling and
+//! Tests playback: timed captions, stepping and scrubbing, undo, idling and
 //! reduced motion.
 
 use serde_json::json;
@@ -9,13 +9,13 @@ use crate::server::{SUB_FOLDER, TestServer};
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test(
-        "the_first_screen_autoplays_and_has_few_controls",
-        "index.html",
-        first_screen,
+        "an_autoplaying_embed_shows_captions_long_enough_to_be_read",
+        "embed.html?scenario=welcome",
+        caption_pacing,
     ),
     test(
-        "captions_stay_long_enough_to_be_read",
-        "index.html",
+        "presentation_mode_shows_captions_long_enough_to_be_read",
+        "index.html#v=2&scenario=welcome&present=1",
         caption_pacing,
     ),
     test(
@@ -51,33 +51,15 @@ pub(super) const TESTS: &[BrowserTest] = &[
     },
 ];
 
-/// Maximum number of controls visible on the first screen.
-const MAX_CONTROLS: u64 = 16;
-
-fn first_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.wait("playback to start", "return raftworks.state().playing")?;
-    browser.wait(
-        "a caption",
-        "return document.querySelector('.headline').innerText.length > 10",
-    )?;
-    let seen = "const seen = it => it.checkVisibility({ visibilityProperty: true }) && it.getClientRects().length; const { width, height } = document.querySelector('.stage').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
-    let seen = browser.run(seen)?;
-    let (controls, fraction) = (seen[0].as_u64(), seen[1].as_f64());
-    check(
-        &format!("at most {MAX_CONTROLS} controls are visible (found {controls:?})"),
-        controls <= Some(MAX_CONTROLS),
-    )?;
-    check(
-        &format!("the cluster view covers at least half of the screen (found {fraction:?})"),
-        fraction >= Some(0.5),
-    )
-}
-
 /// Script that plays from the start until playback pauses for user input, and returns how long each
 /// caption was shown.
 const CAPTION_DURATIONS: &str = "
 const stood = []; let [said, since] = ['', 0];
-raftworks.seek(0); raftworks.play();
+raftworks.open(`servers 3
+at 10ms say \"The first caption is here.\"
+at 11ms say \"And the second.\"
+at 12ms ask \"Done?\" right \"Yes\" wrong \"No\" because \"It is.\"`);
+raftworks.speed(1); raftworks.play();
 return new Promise(done => { const look = () => {
   const { caption, playing } = raftworks.state(), now = performance.now();
   if (caption !== said) { if (said) stood.push([said, now - since]); [said, since] = [caption, now]; }
@@ -88,7 +70,7 @@ return new Promise(done => { const look = () => {
 fn caption_pacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let durations = browser.run(CAPTION_DURATIONS)?;
     let durations = durations.as_array().cloned().unwrap_or_default();
-    check("captions were shown", !durations.is_empty())?;
+    check_eq("captions that were replaced", durations.len(), 2)?;
     for caption in &durations {
         let text = caption[0].as_str().unwrap_or_default();
         let words = text.split_whitespace().count();

@@ -23,6 +23,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "embed.html?scenario=welcome&autoplay=0",
         embed,
     ),
+    test(
+        "next_reveals_the_answer_to_an_open_question",
+        "embed.html?scenario=welcome&autoplay=0",
+        reveal,
+    ),
+    test(
+        "next_continues_after_a_question_in_an_autoplaying_embed",
+        "embed.html?scenario=welcome",
+        reveal,
+    ),
 ];
 
 const TEXT: &str = "servers 3\\nuntil 3s\\nwhen leader name leader as old\\nthen after 100ms ask \"Will it lead?\" wrong \"For ever\" right \"Until it crashes\" because \"Leaders lead while they live.\"\\nthen after 100ms crash old\\nthen after 300ms say \"It crashed.\"\\n";
@@ -64,7 +74,7 @@ fn by_mouse(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &browser.state()?["event"],
         &event,
     )?;
-    browser.click("[data-action=go-on]")?;
+    browser.click("[data-command=next-step]")?;
     browser.wait("playback to continue", "return raftworks.state().caption === 'It crashed.' && !document.querySelector('[data-part=question]')")?;
     // Answering does not affect the simulation.
     browser.run("raftworks.pause(); raftworks.seekTime(3000000)")?;
@@ -84,8 +94,8 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.press(&["Tab", "Enter"])?;
     browser.wait("the verdict", "const v = document.querySelector('[data-part=verdict]'); return v?.innerText.startsWith('Correct.') && v.parentElement.getAttribute('role') === 'status'")?;
     browser.wait(
-        "the continue button to get focus",
-        "return document.activeElement?.dataset.action === 'go-on'",
+        "Next to get focus",
+        "return document.activeElement?.dataset.command === 'next-step'",
     )?;
     browser.press(&["Enter"])?;
     browser
@@ -109,4 +119,21 @@ fn embed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             .as_str()
             .is_some_and(|verdict| verdict.starts_with("Correct.")),
     )
+}
+
+fn reveal(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    play(browser)?;
+    browser.click("[data-command=next-step]")?;
+    browser.wait_for_render()?;
+    let verdict = browser.text("[data-part=verdict]")?;
+    check_eq(
+        "the explanation",
+        &*verdict,
+        "Leaders lead while they live.",
+    )?;
+    let choice = browser.text(".choice.right .mine")?;
+    check_eq("the note on the choice", &*choice, "correct answer")?;
+    browser.click("[data-command=next-step]")?;
+    let continues = "return raftworks.state().caption === 'It crashed.'";
+    browser.wait("playback to continue", continues).map(drop)
 }

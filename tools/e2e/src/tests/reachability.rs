@@ -158,7 +158,7 @@ const ROUTES: &[Route] = &[
     route("start playback", &["[data-command=play]"], &["Space"], "raftworks.state().playing"),
     route("step back", &["[data-command=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
     route("step forward", &["[data-command=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
-    route("step to the next caption", &["[data-command=forward]"], &["Right"], "raftworks.state().event > before.event && !raftworks.state().playing").on_first_visit(),
+    route("start the course", &["[data-command=start-course]"], &["Right"], "!!raftworks.state().caption && !raftworks.state().playing").on_first_visit().changing_layout(),
     route("jump to the previous notable event", &[FIND, ">previous notable event"], &["Shift+Left"], "raftworks.state().event < before.event"),
     route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0"),
     route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[FIND, ">faster"]),

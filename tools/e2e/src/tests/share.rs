@@ -25,14 +25,17 @@ pub(super) const TESTS: &[BrowserTest] = &[
     ),
     test(
         "a_navigation_wins_over_a_pending_url_update",
-        "index.html",
+        "index.html#tab=explore",
         navigation_race,
     ),
 ];
 
 /// The playground's delayed URL update can run between a navigation and its `hashchange` event.
 fn navigation_race(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.wait("the URL to be written", "return location.hash !== ''")?;
+    browser.wait(
+        "the URL to be written",
+        "return location.hash.includes('v=')",
+    )?;
     browser.run(
         "const before = location.hash; location.hash = 'v=2&scenario=split-vote'; history.replaceState(null, '', before)",
     )?;

@@ -1,0 +1,27 @@
+// Returns what the user sees of the current step, once pending changes have been drawn.
+const look = () => {
+  const one = (selector) => document.querySelector(selector);
+  const shown = (selector) => [...document.querySelectorAll(selector)].filter((it) => it.getClientRects().length);
+  const box = (it) => it.getBoundingClientRect();
+  const bounds = (it) => it && ["left", "top", "width", "height"].map((side) => Math.round(box(it)[side])).join(" ");
+  const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const isOnTop = (it) => it.contains(document.elementFromPoint(box(it).left + box(it).width / 2, box(it).top + box(it).height / 2));
+  const { playing, time_us, scenario } = raftworks.state();
+  return {
+    playing, time_us, scenario,
+    isCourse: !!one(".player.learn"),
+    text: one(".sentence")?.innerText.replace(/\s+/g, " ").trim(),
+    step: one("[data-part=step]")?.innerText,
+    playButton: one("[data-command=play]").getAttribute("aria-label"),
+    layout: ["[data-command=previous-step]", "[data-command=next-step]", ".stage"].map((it) => bounds(one(it))),
+    filled: shown(".pill:not(.is-line)").length,
+    focus: document.activeElement.dataset.command ?? null,
+    unreachable: shown(".step-controls button, .your-turn button").filter((it) => !isOnTop(it)).length,
+    covering: shown(".pill").filter((it) => shown(".server .body").some((server) => overlap(box(it), box(server)))).length,
+  };
+};
+return new Promise((done) => {
+  let frames = 4;
+  const wait = () => (frames-- > 0 ? requestAnimationFrame(wait) : done(look()));
+  wait();
+});
