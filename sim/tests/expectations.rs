@@ -100,7 +100,7 @@ fn unmet_expectations_report_the_observed_state() {
         ("expect x=5 on 1 at 2100ms", "server 1: down"),
         ("expect commit 9 by 1s", "server 1: committed 2"),
         ("expect log 1: 1 1 1 at 1s", "server 1: log 1 1"),
-        ("expect converged at 515ms", "server 2: log to"),
+        ("expect converged at 515ms", "server 2: log ends at entry 1"),
         ("expect term 2 at 1s", "server 1: term 1"),
         ("expect x=5 on exactly 2 of all at 1s", "server 3: x=5"),
         ("expect exactly 2 leaders from 0s to 1s", "it happened once"),

@@ -138,6 +138,6 @@ fn loss_is_reported_once_if_the_incomplete_log_wins() {
         let (violations, values) = force_on_unequal_survivors(steps, seed);
         assert_eq!(values, [Some("1".to_owned()), Some("1".to_owned())]);
         assert_eq!(violations.len(), 1, "seed {seed}: {violations:?}");
-        assert!(violations[0].contains("from entry 3 to entry 3 is lost"));
+        assert!(violations[0].contains("lost from index 3 through index 3"));
     }
 }

@@ -219,7 +219,7 @@ fn ineffective_actions_report_a_reason() {
             "option lease drift 1%\nat 1s campaign follower",
             "lease may be valid",
         ),
-        ("at 0s snapshot 3", "applied nothing"),
+        ("at 0s snapshot 3", "no newly applied entries"),
         ("at 0s cut 1 -> 1", "no link to itself"),
         (
             "server 1 campaign off\nserver 2 campaign off\nat 1s settle",
@@ -227,7 +227,7 @@ fn ineffective_actions_report_a_reason() {
         ),
         (
             "members 1 2 3 witnesses 3\nat 1s write x=1\nat 2s force members 3 on 3",
-            "may not lead",
+            "not eligible to be leader",
         ),
     ] {
         let skipped = play(&format!("servers 3\nuntil 3s\n{text}\n")).1.concat();

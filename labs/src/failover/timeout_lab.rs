@@ -373,7 +373,7 @@ mod tests {
     #[test]
     fn invalid_fields_are_reported_and_nothing_is_measured() {
         for (fields, reason) in [
-            (["80", "", "", ""], "Round trip"),
+            (["80", "", "", ""], "Round-trip time"),
             (["80ms", "20ms", "", ""], "a time from 80 ms"),
             (["", "", "", "1us"], "a time from 1"),
         ] {

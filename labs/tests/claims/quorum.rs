@@ -439,7 +439,10 @@ fn advice_is_possible_and_improves_availability() {
         };
         let holds = after.is_some_and(|after| {
             let (old, new) = (availability(fork, 0.01), availability(&after, 0.01));
-            let numbers = || text.split(' ').filter_map(|word| word.parse::<f64>().ok());
+            let numbers = || {
+                text.split([' ', '%'])
+                    .filter_map(|word| word.parse::<f64>().ok())
+            };
             let is_quoted = |it: f64| numbers().any(|percent| (percent - 100.0 * it).abs() < 1e-4);
             new > old && is_quoted(old) && is_quoted(new) && after.confirms(&[], true)
         });

@@ -195,7 +195,7 @@ fn log_detail(detail: &ViolationDetail) -> String {
             server,
             first,
             last,
-        } => t!("violation-given-up", first, last, server),
+        } => t!("violation-lost-by-force", first, last, server),
         ViolationDetail::CommittedRemoved {
             server,
             index,

@@ -614,8 +614,8 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
             last,
         } => write!(
             f,
-            "committed entries {first} to {last} were lost: the configuration was forced on \
-             server {server}, which lacks them"
+            "committed data was lost from index {first} through index {last}: the configuration \
+             was forced on server {server}, which lacks it"
         ),
         ViolationDetail::CommittedRemoved {
             server,
