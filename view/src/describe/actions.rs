@@ -3,9 +3,12 @@
 
 use std::fmt::Display;
 
-use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, SkipReason};
+use raftworks_sim::{
+    Action, Attack, Fault, MemberChange, ReadMode, Selector, ServerId, SkipReason,
+};
 
-use super::names::value_or_nothing;
+use super::faults::{fault_targets, link_action_text, link_change, server_fault_text};
+use super::names::{message, value_or_nothing};
 use super::refusals::skip_reason;
 use super::sentence::sentence;
 use super::{Sentence, servers};
@@ -41,6 +44,7 @@ pub(super) fn action_sentence(
 pub(super) fn targets(action: &Action) -> [Option<&Selector>; 2] {
     match action {
         Action::Attack(attack) => attack_targets(attack),
+        Action::Fault(fault) => fault_targets(fault),
         _ => action.selectors(),
     }
 }
@@ -60,11 +64,17 @@ pub(super) fn action_text(
         Action::TimeOut(_) => t!("action-time-out", servers = first),
         Action::Campaign(_) => t!("action-campaign", servers = first),
         Action::Cut { .. } if all => t!("action-cut-all").to_owned(),
-        Action::Cut { .. } => t!("action-cut", from = first, to = second),
         Action::Restore { .. } if all => t!("action-restore-all").to_owned(),
-        Action::Restore { .. } => t!("action-restore", from = first, to = second),
-        Action::SetLink { change, .. } if all => t!("action-set-all-links", change),
-        Action::SetLink { change, .. } => t!("action-set-link", from = first, to = second, change),
+        Action::SetLink { change, .. } if all => {
+            t!("action-set-all-links", change = link_change(change))
+        }
+        Action::Cut { .. }
+        | Action::Restore { .. }
+        | Action::SetLink { .. }
+        | Action::Fault(Fault::Clog { .. } | Fault::Unclog { .. } | Fault::Flap { .. }) => {
+            let route = t!("action-route-from", from = first, to = second);
+            link_action_text(action, &route).unwrap_or_default()
+        }
         Action::Partition(_) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
         Action::Partition(_) => t!("action-partition", sides = sides.join(t!("action-and"))),
         Action::Heal => t!("action-heal").to_owned(),
@@ -102,14 +112,11 @@ pub(super) fn action_text(
             t!("action-force-members", members, servers = first)
         }
         Action::Switch(setting) => t!("action-switch", setting),
-        Action::Drop(id) => t!("action-dropped", message = id),
-        Action::Duplicate(id) => t!("action-duplicated", message = id),
-        Action::Hold(id) => t!("action-held", message = id),
-        Action::Release(id) => t!("action-released", message = id),
-        Action::Fault(fault) if fault.is_outside_fault_model() => {
-            t!("action-outside-contract", fault)
-        }
-        Action::Fault(fault) => t!("action-fault", fault),
+        Action::Drop(id) => t!("action-dropped", message = message(*id)),
+        Action::Duplicate(id) => t!("action-duplicated", message = message(*id)),
+        Action::Hold(id) => t!("action-held", message = message(*id)),
+        Action::Release(id) => t!("action-released", message = message(*id)),
+        Action::Fault(fault) => server_fault_text(fault, first),
         Action::Attack(Attack::Tap { .. }) if all => t!("action-attack-tap-all").to_owned(),
         Action::Attack(attack) => attack_text(attack, [first, second]),
     }

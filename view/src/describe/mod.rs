@@ -17,6 +17,7 @@ mod commands;
 mod decisions;
 mod events;
 mod expectations;
+mod faults;
 mod names;
 mod parse_errors;
 mod phrases;
@@ -39,7 +40,9 @@ pub use names::{
 };
 pub use parse_errors::{parse_error, parse_problem};
 pub use phrases::{capitalize, number_word, servers_or_count};
-pub use planned_actions::{planned_action, planned_join_step, planned_step};
+pub use planned_actions::{
+    action_title, is_reverse, planned_action, planned_join_step, planned_step, without_effect,
+};
 pub use properties::{PropertyText, property_text};
 pub use refusals::skip_reason;
 pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};

@@ -3,9 +3,10 @@
 //! leader".
 
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
-use raftworks_sim::{Action, Selector};
+use raftworks_sim::{Action, Fault, Selector};
 
 use super::actions::{action_text, targets};
+use super::faults::link_action_text;
 use crate::t;
 
 /// Describes a recorded user action that lies after the playhead.
@@ -38,6 +39,47 @@ pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::A
         Directive::Ask(question) => t!("planned-scenario-asks", text = localize(&question.text)),
         Directive::Invite(_) | Directive::Name { .. } => t!("planned-scenario-line", step),
     }
+}
+
+/// Returns a short title for actions that are performed together, such as "Crash server 3". A pair
+/// that does the same to both directions of a link is described as one action.
+pub fn action_title(actions: &[Action]) -> String {
+    let both_ways = match actions {
+        [there, back, ..] if is_reverse(there, back) => both_ways_text(there),
+        _ => None,
+    };
+    let text = both_ways.or_else(|| actions.first().map(planned_text));
+    without_effect(&text.unwrap_or_default()).to_owned()
+}
+
+/// Shortens the sentence about an action to the part before its effect, without a final period.
+pub fn without_effect(sentence: &str) -> &str {
+    let action = sentence.split(':').next().unwrap_or_default();
+    action.trim_end_matches('.')
+}
+
+/// Returns whether `back` does to the opposite direction of some links what `there` does to them.
+pub fn is_reverse(there: &Action, back: &Action) -> bool {
+    let mut reversed = there.clone();
+    match &mut reversed {
+        Action::Cut { from, to }
+        | Action::Restore { from, to }
+        | Action::SetLink { from, to, .. }
+        | Action::Fault(
+            Fault::Clog { from, to } | Fault::Unclog { from, to } | Fault::Flap { from, to, .. },
+        ) => std::mem::swap(from, to),
+        _ => return false,
+    }
+    reversed == *back && there != back
+}
+
+fn both_ways_text(action: &Action) -> Option<String> {
+    let [from, to] = targets(action);
+    let (one, other) = (selector_text(from?), selector_text(to?));
+    if matches!(action, Action::Cut { .. }) && to == Some(&Selector::All) {
+        return Some(t!("action-isolate", sides = one));
+    }
+    link_action_text(action, &t!("action-route-between", one, other))
 }
 
 fn planned_text(action: &Action) -> String {
@@ -152,13 +194,58 @@ mod tests {
             ),
             (
                 "set all -> all latency 5ms",
-                "All links: latency 5ms.",
-                "Alle Verbindungen: „latency 5ms“.",
+                "Change all links (latency 5.0 ms).",
+                "Alle Verbindungen werden geändert (Latenz 5,0 ms).",
             ),
         ] {
             assert!(describe(text).contains(english), "{}", describe(text));
             let actual = in_german(|| describe(text));
             assert!(actual.contains(german), "{actual}");
+        }
+    }
+
+    #[test]
+    fn titles_describe_faults_in_words() {
+        for (lines, expected) in [
+            ("crash 3", "Crash server 3"),
+            (
+                "cut 2 -> 3; cut 3 -> 2",
+                "Cut the link between server 2 and server 3",
+            ),
+            (
+                "cut 2 -> 3; cut 3 -> 4",
+                "Cut the link from server 2 to server 3",
+            ),
+            (
+                "cut 2 -> all; cut all -> 2",
+                "Isolate server 2 from the rest of the cluster",
+            ),
+            (
+                "clog 1 -> 2; clog 2 -> 1",
+                "Clog the link between server 1 and server 2",
+            ),
+            (
+                "set 1 -> 2 loss 30% bandwidth off",
+                "Change the link from server 1 to server 2 (loss 30%, unlimited bandwidth)",
+            ),
+            (
+                "disk 3 latency 20ms~80ms",
+                "Set the disk latency of server 3 to mostly 20 ms to 80 ms",
+            ),
+            ("disk leader corrupt", "Corrupt the disk of the leader"),
+            (
+                "clock 3 rate 120%",
+                "Run the clock of server 3 at 120% speed",
+            ),
+            (
+                "drop append 3 from 2 to 5 in term 4",
+                "Drop the AppendEntries from server 2 to server 5",
+            ),
+        ] {
+            let actions = lines.split("; ").map(|line| parse_action(line).unwrap());
+            let actions: Vec<Action> = actions.collect();
+            assert_eq!(action_title(&actions), expected);
+            assert_ne!(in_german(|| action_title(&actions)), action_title(&actions));
         }
     }
 }

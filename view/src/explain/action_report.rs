@@ -8,7 +8,7 @@ use raftworks_sim::analysis::replicas::ReplicaComparison;
 use raftworks_sim::check::history::Moment;
 use raftworks_sim::{Action, Event, EventKind, Run, RunAction};
 
-use crate::describe::{event_sentence, servers};
+use crate::describe::{action_title, event_sentence, is_reverse, servers, without_effect};
 use crate::i18n::duration;
 use crate::panels::inspector::{InfoCard, InspectorField};
 use crate::t;
@@ -41,10 +41,18 @@ pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
         time: event.time,
     };
     let report = ImpactReport::measure(world, action, world.now());
-    // Drop the part of the sentence that describes the immediate effect.
-    let sentence = event_sentence(event).text;
-    let title = sentence.split(':').next().unwrap_or_default();
-    (!report.is_unavailable).then(|| report_card(title.trim_end_matches('.'), &report))
+    (!report.is_unavailable).then(|| report_card(&title(event, prefix), &report))
+}
+
+/// Names the action of `event`, together with its reverse if `actions` has one at the same time.
+fn title(event: &Event, actions: &[RunAction]) -> String {
+    let simultaneous = || actions.iter().filter(|it| it.time == event.time);
+    if let EventKind::Acted { action, .. } = &event.kind
+        && let Some(back) = simultaneous().find(|it| is_reverse(action, &it.action))
+    {
+        return action_title(&[action.clone(), back.action.clone()]);
+    }
+    without_effect(&event_sentence(event).text).to_owned()
 }
 
 /// Returns the first event that was not skipped among the simultaneous actions that end `actions`.
@@ -168,6 +176,26 @@ mod tests {
         let (caught_up, replicas) = values_after("heal");
         assert!(caught_up.starts_with("after "), "{caught_up}");
         assert_eq!(replicas, "agree");
+    }
+
+    #[test]
+    fn report_is_titled_in_words() {
+        for (lines, title) in [
+            (
+                "cut 3 -> 4; cut 4 -> 3",
+                "Cut the link between server 3 and server 4",
+            ),
+            ("disk 4 full", "Fill the disk of server 4"),
+            ("add server", "Add server 6 to the cluster"),
+        ] {
+            let mut run = run_of("servers 5\nat 10ms timeout 1\n", 1_000_000);
+            for line in lines.split("; ") {
+                run.act(Time(1_000_000), parse_action(line).unwrap());
+            }
+            run.seek_time(Time(2_000_000));
+            let card = action_report(&ActionReporter::default(), &run).unwrap();
+            assert_eq!(card.title, title);
+        }
     }
 
     #[test]
