@@ -124,6 +124,7 @@ status-stale-leader =
         [one] { $servers } hält sich noch für den Leader, kann aber keine neuen Schreibzugriffe committen.
        *[other] { $servers } halten sich noch für Leader, können aber keine neuen Schreibzugriffe committen.
     }
+status-locked-out-leader = Server { $leader } hält sich noch für den Leader, obwohl ihn die erzwungene Konfiguration von Server { $server } ausschließt.
 status-leader-lacks-quorum =
     { $count ->
         [0] Server { $leader } braucht zum Committen { $needed } von { $voters } Votern, und keiner ist verfügbar.
@@ -241,6 +242,40 @@ preflight-why-lost = Zwei Leader könnten gleichzeitig committen, oder ein Serve
 preflight-afterwards = Danach: { $state }
 preflight-first = Zuerst: { $remedy }
 preflight-anyway = Trotzdem: { $label }
+
+## Significant events
+
+news-earlier = Zuvor: { $event }
+news-elected = Server { $leader } hat die Wahl für Term { $term } gewonnen.
+news-deposed = Ein höherer Term von Server { $from } hat Server { $leader } abgesetzt.
+news-no-quorum = Server { $leader } trat zurück: Er hörte von keinem Quorum.
+news-disk-stalled = Server { $leader } trat zurück: Seine Festplatte war zu langsam.
+news-stepped-down = Server { $leader } ist als Leader zurückgetreten.
+news-pre-vote = PreVote hat eine Störung durch Server { $server } verhindert.
+news-pre-vote-details = Server { $server } blieb trotz Timeout in Term { $term }, und Server { $leader } blieb Leader.
+news-overwritten-entry = { $servers }: Eintrag { $first } wurde überschrieben.
+news-overwritten-entries = { $servers }: Einträge { $first } bis { $last } wurden überschrieben.
+news-overwritten-details = Die neuen Einträge kamen von Server { $leader }.
+news-snapshot-started = Server { $leader } begann, Server { $follower } einen Snapshot zu senden.
+news-snapshot-installed = Server { $follower } hat einen Snapshot von Server { $leader } installiert.
+news-snapshot-details = Er umfasst das Log bis Eintrag { $last }.
+news-dropped = { $message } wurde verworfen.
+news-dropped-entry = Die Nachricht enthielt Eintrag { $index }.
+news-entry-resent = Der Leader hat Eintrag { $index } erneut gesendet, diesmal mit Erfolg.
+news-client-retried = Der Client hat es inzwischen erneut versucht.
+news-later-message = Eine spätere Nachricht dieser Art ist angekommen.
+news-appended-again = Deine wiederholte Anfrage erhielt einen weiteren Eintrag.
+news-applied-once = Sie wird höchstens einmal angewendet.
+news-appended-again-details = Sie war Eintrag { $first } auf Server { $first_leader } und wurde Eintrag { $index } auf Server { $leader }.
+news-started = Server { $server } ist mit leerem Log gestartet.
+news-started-details = Ein neuer Server wird erst Learner, dann Voter.
+news-learner = Server { $server } wurde als Learner aufgenommen.
+news-learner-details = Ein Learner erhält das Log, stimmt aber nicht ab.
+news-caught-up = Server { $server } hat zum Leader aufgeholt.
+news-caught-up-details = Ein Learner wird erst befördert, wenn er aufgeholt hat.
+news-voter = Server { $server } ist Voter geworden.
+news-voter-details = Das Quorum betrug damit { $quorum } von { $voters } Votern.
+news-refused = Der Leader hat die Aufnahme von Server { $server } abgelehnt.
 
 ## Report on the last action
 

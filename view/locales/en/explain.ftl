@@ -124,6 +124,7 @@ status-stale-leader =
         [one] { $servers } still considers itself the leader, but cannot commit new writes.
        *[other] { $servers } still consider themselves leaders, but cannot commit new writes.
     }
+status-locked-out-leader = Server { $leader } still considers itself the leader, although the forced configuration of server { $server } excludes it.
 status-leader-lacks-quorum =
     { $count ->
         [0] Server { $leader } needs { $needed } of { $voters } voters to commit, and none are available.
@@ -241,6 +242,40 @@ preflight-why-lost = Two leaders could commit at once, or a server that lacks co
 preflight-afterwards = Afterwards: { $state }
 preflight-first = { $remedy } first
 preflight-anyway = { $label } anyway
+
+## Significant events
+
+news-earlier = Earlier: { $event }
+news-elected = Server { $leader } won the election for term { $term }.
+news-deposed = Server { $leader } was deposed by a higher term from server { $from }.
+news-no-quorum = Server { $leader } stepped down: it did not hear from a quorum.
+news-disk-stalled = Server { $leader } stepped down: its disk was too slow.
+news-stepped-down = Server { $leader } stepped down as leader.
+news-pre-vote = PreVote kept server { $server } from disrupting the cluster.
+news-pre-vote-details = Server { $server } timed out but stayed in term { $term }, so server { $leader } remained the leader.
+news-overwritten-entry = Entry { $first } on { $servers } was overwritten.
+news-overwritten-entries = Entries { $first } to { $last } on { $servers } were overwritten.
+news-overwritten-details = The new entries came from server { $leader }.
+news-snapshot-started = Server { $leader } began to send a snapshot to server { $follower }.
+news-snapshot-installed = Server { $follower } installed a snapshot from server { $leader }.
+news-snapshot-details = It covers the log up to entry { $last }.
+news-dropped = { $message } was dropped.
+news-dropped-entry = It carried entry { $index }.
+news-entry-resent = The leader sent entry { $index } again, and this time it arrived.
+news-client-retried = The client has retried since.
+news-later-message = A later one has arrived.
+news-appended-again = Your request was resent and got another entry.
+news-applied-once = It is applied at most once.
+news-appended-again-details = It was entry { $first } on server { $first_leader }, and became entry { $index } on server { $leader }.
+news-started = Server { $server } started with an empty log.
+news-started-details = A new server joins as a learner before it becomes a voter.
+news-learner = Server { $server } was added as a learner.
+news-learner-details = A learner receives the log, but does not vote.
+news-caught-up = Server { $server } caught up with the leader.
+news-caught-up-details = A learner is promoted only after it has caught up.
+news-voter = Server { $server } became a voter.
+news-voter-details = That made the quorum { $quorum } of { $voters } voters.
+news-refused = The leader refused to add server { $server }.
 
 ## Report on the last action
 

@@ -533,3 +533,22 @@ fn leader_needs_both_quorums_of_a_joint_configuration() {
     };
     assert_eq!(heal.consequence, Some(expected));
 }
+
+#[test]
+fn promotion_is_offered_exactly_when_the_leader_accepts_it() {
+    let mut run = run_of("servers 4\nmembers 1 2 3\nat 1s add learner 4\n", 990_000);
+    let mut offered = Vec::new();
+    while run.next_event_by(raftworks_sim::Time(1_200_000)).is_some() {
+        let groups = controls(&run, Selection::Server(ServerId(4)), LinkScope::default());
+        let mut all = groups.iter().flat_map(|group| &group.controls);
+        let is_enabled = all.any(|it| it.key == ControlId::AddVoter.key() && it.enabled);
+        let promote = parse_action("add voter 4").unwrap();
+        let mut world = run.world().clone();
+        let kind = &world.act(run.world().now(), promote).kind;
+        let is_accepted = matches!(kind, raftworks_sim::EventKind::Acted { skipped: None, .. });
+        assert_eq!(is_enabled, is_accepted);
+        offered.push(is_enabled);
+    }
+    offered.dedup();
+    assert_eq!(offered, [false, true]);
+}

@@ -1,6 +1,7 @@
 //! Explanations of what is happening in a run, and why.
 //!
 //! - `status`: the cluster's health in a sentence, such as that a majority is down, with remedies.
+//! - `news`: the latest significant event, such as a deposed leader, combined with the status.
 //! - `narration`: the caption next to the cluster view.
 //! - `answer_feedback`: feedback on answers to questions and bets.
 //! - `why`: chains of causes, such as why a server was elected.
@@ -13,5 +14,6 @@ pub mod answer_feedback;
 pub mod confirmation;
 pub mod counterexample;
 pub mod narration;
+pub mod news;
 pub mod status;
 pub mod why;

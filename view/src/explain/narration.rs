@@ -1,9 +1,10 @@
 //! Chooses the caption, a short text next to the drawing of the cluster that tells the user what is
 //! happening.
 //!
-//! During playback this is the scenario's own caption or, failing that, a summary of the cluster's
-//! status. While paused it is usually a description of the last event, together with the Raft
-//! paper's terms for it. The [`Audience`] determines when the scenario's caption takes precedence.
+//! This is the scenario's own caption or, failing that, the latest [`news`] about the cluster.
+//! While the user steps through single events, it is usually a description of the last one, with the
+//! Raft paper's terms for it. The [`Audience`] determines when the scenario's caption takes
+//! precedence.
 
 use std::sync::Arc;
 
@@ -11,6 +12,7 @@ use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_sim::{EventKind, Run, Term, World};
 
 use crate::describe::Sentence;
+use crate::explain::news;
 use crate::explain::status::{Suggestion, cluster_status};
 use crate::i18n::{localize, localize_marked};
 use crate::markup::emphasis;
@@ -18,9 +20,6 @@ use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
 use crate::timeline::caption_pacing::split_first_sentence;
 use crate::{describe, t};
-
-/// Maximum length of a headline that consists of several sentences, in characters.
-const MAX_HEADLINE_CHARS: usize = 60;
 
 /// A piece of a caption: either text or an inline icon.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,7 +37,7 @@ pub enum CaptionSource {
     Scenario,
     /// A description of the last event.
     Event,
-    /// A summary of the cluster's status.
+    /// The cluster's status and its latest significant event.
     Status,
 }
 
@@ -66,7 +65,7 @@ pub struct Narration {
 pub enum Audience {
     /// A user following the tutorial. The scenario's caption always takes precedence.
     Learner,
-    /// A user exploring freely, who sees the last event while paused.
+    /// A user exploring freely, who sees the last event while stepping.
     Explorer,
     /// A visitor to a page that embeds the player. The scenario's caption takes precedence until
     /// the visitor acts.
@@ -104,6 +103,8 @@ pub fn narration(
         let mut actions = run.actions().iter().rev();
         actions.any(|it| it.number == event.number && !it.action.is_request())
     });
+    // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
+    let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
     let prefers_scenario = match audience {
         Audience::Learner => true,
         // An invited action is part of the script, so its caption stays.
@@ -114,7 +115,7 @@ pub fn narration(
         Some(caption)
             if prefers_scenario
                 || is_new_caption
-                || (playhead.playing && !caption.remember && is_undisturbed) =>
+                || (!is_stepping && !caption.remember && is_undisturbed) =>
         {
             narration.source = CaptionSource::Scenario;
             (narration.headline, narration.details) = split_caption(world, &caption.text);
@@ -129,15 +130,11 @@ pub fn narration(
                 )];
             }
         }
-        _ if playhead.playing || is_user_action => {
+        _ if !is_stepping || is_user_action => {
             let status = cluster_status(world, diagnoser.diagnose(world));
             narration.source = CaptionSource::Status;
-            let (mut headline, mut rest) = (status.headline.as_str(), "");
-            if headline.chars().count() > MAX_HEADLINE_CHARS {
-                (headline, rest) = split_first_sentence(headline);
-            }
-            headline.clone_into(&mut narration.headline);
-            let details = format!("{rest} {}", status.details).trim().to_owned();
+            let (headline, details) = news::caption(world, &status);
+            narration.headline = headline;
             if !details.is_empty() {
                 narration.details = vec![CaptionPiece::Text(details)];
             }
@@ -288,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn playing_shows_the_scenario_caption_and_pausing_the_event() {
+    fn playing_shows_the_scenario_caption_and_stepping_the_event() {
         let text = "servers 3\nclient pause 20ms\nwhen leader say \"Somebody leads. The leader writes.\"\n";
         let run = run_of(text, 1_000_000);
         let playing = at(&run, true);

@@ -9,9 +9,11 @@
 //! - `runs`: generates the scenarios.
 //! - `fork`: experiments on copies of a cluster.
 //! - `status`: the oracles for the status.
+//! - `news`: the oracles for significant events.
 //! - `reports`: the oracles for everything else.
 
 mod fork;
+mod news;
 mod reports;
 mod runs;
 mod status;
@@ -23,11 +25,17 @@ use std::sync::Arc;
 
 use raftworks_sim::analysis::diagnosis::{Diagnoser, Problem, ServerFault};
 use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
-use raftworks_sim::{Action, Host, Run, Selector, Time, World};
+use raftworks_sim::{Action, Host, Run, Scenario, Selector, Time, World};
 use raftworks_view::explain::status::{Claim, ClusterStatus, Promise, Suggestion, cluster_status};
 
 /// Number of moments to check in each run.
 const MOMENTS: usize = 2;
+
+/// Seeds that once exposed a false statement. No servers are added to their runs.
+const REGRESSION_SEEDS: &[u64] = &[
+    6_500, 7_777, 13_428, 14_675, 26_662, 31_251, 31_859, 38_992, 40_764, 45_345, 47_652, 55_270,
+    56_171, 58_401, 61_419, 62_263, 62_597,
+];
 
 /// The results of checking some runs.
 #[derive(Default)]
@@ -55,13 +63,23 @@ impl Tally {
     }
 }
 
+/// Returns the scenario for `seed` and the time up to which to check it. A third of them add servers.
+fn generate(seed: u64, rng: &mut runs::Rng) -> (Scenario, Time) {
+    let (mut scenario, until) = runs::generate(seed, rng);
+    if seed.is_multiple_of(3) && !REGRESSION_SEEDS.contains(&seed) {
+        runs::add_servers(&mut scenario, until, rng);
+    }
+    (scenario, until)
+}
+
 /// Checks the runs of `seeds`, after passing each status through `tamper`.
 fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)) -> Tally {
     let mut tally = Tally::default();
     for seed in seeds {
         let rng = &mut runs::Rng(seed);
-        let (scenario, until) = runs::generate(seed, rng);
-        let mut run = Run::new(Arc::new(scenario), seed);
+        let (scenario, until) = generate(seed, rng);
+        let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
+        let mut news = news::Reports::default();
         let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
         times.sort_unstable();
         let (mut diagnoser, mut commits) = (Diagnoser::default(), reports::Commits::default());
@@ -71,6 +89,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)
             for time in [earlier, time] {
                 while run.next_event_by(Time(time)).is_some() {
                     commits.observe(run.world());
+                    news.observe(run.world());
                 }
                 diagnoser.diagnose(run.world());
             }
@@ -91,6 +110,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)
                 &runs::action(rng, world),
                 &mut tally,
             );
+            news.check(&run, &mut runs::Rng(time), &mut tally);
             if !probe.is_answered {
                 tally.stalls += 1;
                 tally
@@ -132,10 +152,7 @@ fn every_statement_about_a_random_run_is_true() {
         &tally.unexplained[..tally.unexplained.len().min(20)]
     );
     if seeds.end - seeds.start == 1 {
-        println!(
-            "{}",
-            runs::generate(seeds.start, &mut runs::Rng(seeds.start)).0
-        );
+        println!("{}", generate(seeds.start, &mut runs::Rng(seeds.start)).0);
         return assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
     }
     assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
@@ -146,6 +163,12 @@ fn every_statement_about_a_random_run_is_true() {
         "Causes",
         "RestoresWrites",
         "WritesStop",
+        "Elected",
+        "SteppedDown",
+        "Overwritten",
+        "SnapshotSent",
+        "Dropped",
+        "Joining",
     ] {
         assert!(tally.checked.contains_key(kind), "{kind} was never checked");
     }
@@ -153,11 +176,7 @@ fn every_statement_about_a_random_run_is_true() {
 
 #[test]
 fn seeds_that_exposed_false_statements_pass() {
-    let seeds = [
-        6_500, 7_777, 13_428, 14_675, 26_662, 31_251, 31_859, 38_992, 40_764, 45_345, 47_652,
-        55_270, 56_171, 58_401, 61_419, 62_263, 62_597,
-    ];
-    let failures = fuzz(seeds.into_iter(), |_, _| {}).failures;
+    let failures = fuzz(REGRESSION_SEEDS.iter().copied(), |_, _| {}).failures;
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 

@@ -59,7 +59,6 @@ const ACTIONS: &str = "crash S; crash S; crash A; crash leader; pause S; restart
     switch server A campaign off + switch server B campaign off; switch limit log-entries 3; switch limit command-bytes 1; wipe A; \
     switch limit messages-per-second 2; switch election-timeout 55ms..60ms; switch apply 1s; \
     transfer A; crash A + transfer A; remove A; remove leader; add learner A; add voter A; \
-    add server; add server; add server + add server; add server + crash leader; \
     reconfigure A stay; snapshot all; write x=1; write x=2 to A; read x to A; cas y nothing 1; \
     crash followers + force members A on A; isolate A + force members A on A; \
     forge append from A to B in term 99; steal-keys A; switch rule R off";
@@ -111,4 +110,17 @@ pub(crate) fn generate(seed: u64, rng: &mut Rng) -> (Scenario, Time) {
             .extend(actions.map(|action| ScenarioStep::at(at, action)));
     }
     (scenario, Time(until_us))
+}
+
+/// Adds one or two servers to `scenario`, and a disturbance at about the same time.
+pub(crate) fn add_servers(scenario: &mut Scenario, until: Time, rng: &mut Rng) {
+    let at = Time(rng.between(0, until.0 * 2 / 3));
+    let added = rng.between(1, 2);
+    for _ in 0..added {
+        scenario.steps.push(ScenarioStep::at(at, Action::AddServer));
+    }
+    let later = at.after_us(rng.between(0, 4 * scenario.cluster.heartbeat_us));
+    let actions = actions(rng, scenario.cluster.servers + added).into_iter();
+    let steps = actions.map(|action| ScenarioStep::at(later, action));
+    scenario.steps.extend(steps);
 }

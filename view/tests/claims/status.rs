@@ -208,6 +208,12 @@ impl Oracle<'_> {
                 !host(world, *leader).is_running()
                     && for_members(&|it| it.all().iter().all(follows))
             }
+            Claim::LockedOutLeader(leader, server) => {
+                let configuration = node(server).configuration();
+                leads(leader)
+                    && !configuration.contains(*leader)
+                    && configuration.locked_out().count() > 0
+            }
             Claim::StaleLeaders(ids) => ids.iter().all(|id| {
                 let (term, last) = (node(id).term(), node(id).log().last().index);
                 let commits = |later: &World| {

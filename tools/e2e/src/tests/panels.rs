@@ -12,6 +12,11 @@ const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test(
+        "a_server_can_be_added_and_every_panel_survives_rewinding",
+        RUN,
+        add_server,
+    ),
+    test(
         "the_event_list_follows_the_playhead_and_is_searchable",
         RUN,
         events,
@@ -393,6 +398,35 @@ fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "all servers to leave the joint configuration",
         "return raftworks.state().servers.every(s => s.configuration.outgoing.length === 0 && s.configuration.voters.length === 5)",
     )?;
+    check_eq("violations", &browser.state()?["violations"], &json!([]))
+}
+
+fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open(browser, "servers 5\nseed 3\nclient pause 100ms\n", 1_000)?;
+    run_command(browser, "change membership")?;
+    browser.click("[data-action=add-member]")?;
+    wait_for_text(browser, ".headline", "Server 6 started with an empty log.")?;
+    browser.run("raftworks.seekTime(2000000)")?;
+    wait_for_text(browser, ".headline", "Server 6 became a voter.")?;
+    browser.wait(
+        "a sixth row",
+        "return !!document.querySelector('[data-member=\"6\"]')",
+    )?;
+    // The selected server does not exist before it is added.
+    browser.click("[data-key=server-6] .body")?;
+    browser.press(&["v"])?;
+    browser.click("[data-command=close-panel]")?;
+    let tabs = "[...document.querySelectorAll('[role=tab][data-tab]')]";
+    let count = browser.wait("the tabs", &format!("return {tabs}.length"))?;
+    for tab in 0..count.as_u64().unwrap_or_default() {
+        browser.run(&format!("{tabs}[{tab}].click()"))?;
+        for (time_us, servers) in [(500_000, 5), (2_000_000, 6)] {
+            browser.run(&format!("raftworks.seekTime({time_us})"))?;
+            browser.wait_for_render()?;
+            let actual = browser.run("return raftworks.state().servers.length")?;
+            check_eq("servers", &actual, &json!(servers))?;
+        }
+    }
     check_eq("violations", &browser.state()?["violations"], &json!([]))
 }
 

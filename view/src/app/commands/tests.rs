@@ -14,6 +14,15 @@ fn palette_items(text: &str) -> Vec<CommandItem> {
 }
 
 #[test]
+fn search_finds_adding_a_server_by_its_number() {
+    let all = palette_items("servers 5\n");
+    for query in ["add server", "add 6", "new node"] {
+        let first = matching_commands(&all, query).remove(0);
+        assert_eq!(first.command, UiCommand::Act(vec![Action::AddServer]));
+    }
+}
+
+#[test]
 fn search_matches_common_terms_and_symptoms() {
     let all = palette_items("servers 3\nclient pause 20ms\nat 900ms crash 2\n");
     let first = |query: &str| {

@@ -51,6 +51,9 @@ pub enum Claim {
     LeaderFailureUnnoticed(ServerId),
     /// These servers consider themselves leaders, but cannot commit a new write.
     StaleLeaders(Vec<ServerId>),
+    /// The first server considers itself leader, but the second uses a forced configuration that
+    /// locks it out.
+    LockedOutLeader(ServerId, ServerId),
     /// A leader is connected to fewer working voters than it needs.
     LeaderLacksQuorum {
         /// The leader.
@@ -179,6 +182,9 @@ impl Claim {
             Claim::NoLeader => t!("status-no-leader").to_owned(),
             Claim::LeaderFailureUnnoticed(leader) => t!("status-unnoticed", leader),
             Claim::StaleLeaders(ids) => about_servers!(ids, "status-stale-leader"),
+            Claim::LockedOutLeader(leader, server) => {
+                t!("status-locked-out-leader", leader, server)
+            }
             Claim::LeaderLacksQuorum {
                 leader,
                 needed,

@@ -50,6 +50,9 @@ pub(super) fn summarize(world: &World, diagnosis: &Diagnosis) -> Summary {
         Outlook::Recovering => cluster.recovering(),
         Outlook::Stalled | Outlook::Blocked => cluster.stalled(),
     };
+    if let Some(claim) = cluster.locked_out_leader(&summary.details) {
+        summary.details.insert(0, claim);
+    }
     if let Some(violation) = world.violations().first() {
         summary
             .details
@@ -377,6 +380,23 @@ impl<'a> Cluster<'a> {
             |it: &&Host| it.disk().state() != DiskState::Full && !self.analysis.can_commit(it);
         let stale = self.leaders().filter(|_| needs_quorum).filter(lacks_quorum);
         listing(Claim::StaleLeaders, stale.map(Host::id).collect())
+    }
+
+    /// Names a leader that a forced reconfiguration has left behind, unless `claims` already do.
+    fn locked_out_leader(&self, claims: &[Claim]) -> Option<Claim> {
+        let is_named = |id| {
+            let mut claims = claims.iter();
+            claims.any(|it| matches!(it, Claim::StaleLeaders(ids) if ids.contains(&id)))
+        };
+        let mut leaders = self.leaders().map(Host::id).filter(|&id| !is_named(id));
+        leaders.find_map(|leader| {
+            let excludes = |host: &&Host| {
+                let mut locked_out = host.node().configuration().locked_out();
+                locked_out.any(|id| id == leader)
+            };
+            let server = self.running().find(excludes)?;
+            Some(Claim::LockedOutLeader(leader, server.id()))
+        })
     }
 
     fn faults(&self) -> Vec<Claim> {

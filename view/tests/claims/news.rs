@@ -1,0 +1,209 @@
+//! The oracles for significant events. They compare the cluster before and after the event that was
+//! reported, and ignore the servers' own notes, from which the reports are made.
+
+use std::collections::BTreeMap;
+
+use raftworks_sim::{
+    Action, Address, ClientId, Command, EventKind, Index, JoinStage, MessageId, Role, Run,
+    ServerId, SignificantEvent, SimNode, StepDownReason, World,
+};
+
+use crate::Tally;
+use crate::fork::timeout_us;
+use crate::runs::Rng;
+
+/// Number of reports to check at each moment, starting with the latest. Each takes a replay.
+const CHECKED_REPORTS: usize = 3;
+
+/// The significant events of a run.
+#[derive(Clone, Default)]
+pub(crate) struct Reports {
+    /// The index of the event at which each report first appeared.
+    unchecked: Vec<(u64, SignificantEvent)>,
+    current: Vec<SignificantEvent>,
+    /// The sequence numbers of the user's requests that leaders have had at the end of their logs.
+    requests: BTreeMap<(ServerId, Index), Vec<u64>>,
+}
+
+impl Reports {
+    pub(crate) fn observe(&mut self, world: &World) {
+        if !world.significant_events().eq(&self.current) {
+            let all: Vec<SignificantEvent> = world.significant_events().cloned().collect();
+            let new = all.iter().filter(|it| !self.current.contains(it));
+            self.unchecked
+                .extend(new.map(|it| (world.events() - 1, it.clone())));
+            self.current = all;
+        }
+        for host in world.hosts().iter().filter(|host| host.is_leader()) {
+            let at = (host.id(), host.node().log().last().index);
+            if let Some(sequence) = user_request(world, at) {
+                let known = self.requests.entry(at).or_default();
+                known.extend(Some(sequence).filter(|it| known.last() != Some(it)));
+            }
+        }
+    }
+
+    /// Checks the latest reports, and those that follow if a random message is dropped.
+    pub(crate) fn check(&mut self, run: &Run, rng: &mut Rng, tally: &mut Tally) {
+        self.check_latest(run, tally);
+        let world = run.world();
+        let ids: Vec<MessageId> = world.in_flight_messages().map(|it| it.id).collect();
+        let Some(last) = ids.len().checked_sub(1) else {
+            return;
+        };
+        let (mut fork, mut reports) = (run.fork(), self.clone());
+        let id = ids[rng.between(0, last as u64) as usize];
+        fork.act(world.now(), Action::Drop(id));
+        reports.observe(fork.world());
+        let deadline = world.now().after_us(timeout_us(world));
+        while reports.unchecked.len() < CHECKED_REPORTS && fork.next_event_by(deadline).is_some() {
+            reports.observe(fork.world());
+        }
+        reports.check_latest(&fork, tally);
+    }
+
+    fn check_latest(&mut self, run: &Run, tally: &mut Tally) {
+        let unchecked = std::mem::take(&mut self.unchecked);
+        for (number, report) in unchecked.iter().rev().take(CHECKED_REPORTS) {
+            let mut cursor = run.cursor_at(*number);
+            let before = cursor.world().clone();
+            let after = cursor.step(run).unwrap();
+            let is_replayed = after.significant_events().any(|it| it == report);
+            tally.check(report, is_replayed && self.holds(report, &before, after));
+        }
+    }
+
+    fn holds(&self, report: &SignificantEvent, before: &World, after: &World) -> bool {
+        let (old, new) = (|id| node(before, id), |id| node(after, id));
+        let is_from = |id| delivered(after).is_some_and(|it| it.from == Address::Server(id));
+        match *report {
+            SignificantEvent::Elected { leader, term } => {
+                new(leader).is_leader() && new(leader).term() == term && !old(leader).is_leader()
+            }
+            SignificantEvent::SteppedDown { leader, reason } => {
+                let has_reason = match reason {
+                    StepDownReason::HigherTerm { from, .. } => {
+                        is_from(from) && new(leader).term() > old(leader).term()
+                    }
+                    StepDownReason::NoQuorum => old(leader).config().check_quorum,
+                    StepDownReason::DiskStalled => old(leader).config().check_disk,
+                    _ => true,
+                };
+                old(leader).is_leader() && !new(leader).is_leader() && has_reason
+            }
+            SignificantEvent::DisruptionPrevented {
+                server,
+                leader,
+                term,
+            } => {
+                old(server).role() == Role::PreCandidate
+                    && new(leader).is_leader()
+                    && [old(server), new(server), new(leader)].map(SimNode::term) == [term; 3]
+            }
+            SignificantEvent::Overwritten {
+                ref servers,
+                first,
+                last,
+                leader,
+            } => {
+                let is_overwritten = |&id: &ServerId| {
+                    let (old, new) = (old(id).log(), new(id).log());
+                    // With a rule disabled, a follower may replace entries with equal ones.
+                    let differs = old.term_at(first) != new.term_at(first)
+                        || !after.ever_disabled_rules().is_empty();
+                    old.last().index == last && new.last().index >= first && differs
+                };
+                is_from(leader) && servers.iter().any(is_overwritten)
+            }
+            SignificantEvent::SnapshotSent {
+                leader,
+                follower,
+                last,
+                is_installed,
+            } => {
+                let covered = |node: &SimNode| node.snapshot().map(|it| it.last.index);
+                if is_installed {
+                    is_from(leader) && covered(new(follower)) >= Some(last)
+                } else {
+                    let progress = new(leader).follower(follower);
+                    progress.is_some_and(|it| it.snapshot.is_some())
+                        && covered(new(leader)) >= Some(last)
+                }
+            }
+            SignificantEvent::Dropped {
+                message,
+                entry,
+                is_retried,
+            } => {
+                let is_gone = after.in_flight_message(message).is_none();
+                if is_retried {
+                    is_retry(message, entry, before, after)
+                } else {
+                    is_gone && before.in_flight_message(message).is_some()
+                }
+            }
+            SignificantEvent::AppendedAgain { earlier, later } => {
+                let known = self.requests.get(&earlier).map_or(&[][..], Vec::as_slice);
+                user_request(before, later).is_none()
+                    && user_request(after, later).is_some_and(|it| known.contains(&it))
+            }
+            SignificantEvent::Joining(server, ref stage) => {
+                has_reached(server, stage, before, after)
+            }
+        }
+    }
+}
+
+fn is_retry(dropped: MessageId, entry: Option<Index>, before: &World, after: &World) -> bool {
+    let (Address::Server(_), Address::Server(to)) = (dropped.from, dropped.to) else {
+        let mut sent = after.last_event().unwrap().sent.iter();
+        return sent.any(|it| [dropped.from, dropped.to].contains(&it.from));
+    };
+    let route = |id: MessageId| (id.kind, id.from, id.to);
+    let has_entry = |world, index| node(world, to).log().last().index >= index;
+    let is_new = |index| {
+        let term = |world| node(world, to).log().term_at(index);
+        term(before) != term(after) || !after.ever_disabled_rules().is_empty()
+    };
+    delivered(after).map(route) == Some(route(dropped))
+        && entry.is_none_or(|index| has_entry(after, index) && is_new(index))
+}
+
+fn has_reached(server: ServerId, stage: &JoinStage, before: &World, after: &World) -> bool {
+    let mut leaders = after.hosts().iter().filter(|host| host.is_leader());
+    let mut any_leader = |holds: &dyn Fn(&SimNode) -> bool| leaders.any(|it| holds(it.node()));
+    match *stage {
+        JoinStage::Started => {
+            before.host(server).is_none() && node(after, server).log().last().index == Index(0)
+        }
+        JoinStage::Learner => any_leader(&|it| {
+            it.configuration().contains(server) && !it.configuration().is_voter(server)
+        }),
+        JoinStage::CaughtUp => any_leader(&|it| it.has_caught_up(server)),
+        JoinStage::Voter { quorum, voters } => any_leader(&|it| {
+            let members = it.configuration().members().unwrap();
+            it.configuration().is_voter(server)
+                && it.configuration_index() <= it.commit_index()
+                && (members.quorums().commit, members.voters().len()) == (quorum, voters)
+        }),
+        JoinStage::Refused(_) => after.joining_servers().all(|id| id != server),
+    }
+}
+
+fn node(world: &World, id: ServerId) -> &SimNode {
+    world.host(id).unwrap().node()
+}
+
+fn delivered(world: &World) -> Option<MessageId> {
+    match world.last_event()?.kind {
+        EventKind::Delivered { message, .. } => Some(message),
+        _ => None,
+    }
+}
+
+/// Returns the sequence number of the user's request at this place in a server's log.
+fn user_request(world: &World, (server, index): (ServerId, Index)) -> Option<u64> {
+    let command = node(world, server).log().get(index)?.command();
+    let command = command.filter(|it| it.client() == ClientId::USER);
+    command.map(Command::sequence)
+}

@@ -1,0 +1,208 @@
+//! Tests the caption that Explore shows as things happen to a cluster.
+
+use std::sync::Arc;
+
+use raftworks_sim::analysis::diagnosis::Diagnoser;
+use raftworks_sim::scenario::parse_action;
+use raftworks_sim::{Action, Address, Body, Packet, Run, Scenario, ServerId, Time};
+use raftworks_view::explain::narration::{Audience, CaptionPiece, narration};
+use raftworks_view::i18n::{Language, with_language};
+use raftworks_view::timeline::Playhead;
+
+/// Returns five servers, led by server 1, after one second. `lines` are separated by `;`.
+fn cluster(lines: &str) -> Run {
+    let text = format!(
+        "servers 5\nat 10ms timeout 1\n{}",
+        lines.replace("; ", "\n")
+    );
+    let mut run = Run::new(Arc::new(Scenario::parse(&text).unwrap()), 1).with_event_index();
+    run.seek_time(Time(1_000_000));
+    run
+}
+
+/// Returns the headline and the details just after the latest event, separated by `|`.
+fn caption(run: &Run, playing: bool) -> String {
+    let playhead = Playhead {
+        time_us: run.world().now().0 + 1,
+        playing,
+        speed: 1.0,
+    };
+    let caption = narration(run, playhead, Audience::Explorer, &mut Diagnoser::default());
+    match &caption.details[..] {
+        [CaptionPiece::Text(details)] => format!("{} | {details}", caption.headline),
+        _ => caption.headline,
+    }
+}
+
+/// Plays on for this many milliseconds. Returns the caption after each significant event, and at
+/// the end.
+fn play(run: &mut Run, ms: u64) -> Vec<String> {
+    let deadline = run.world().now().after_us(ms * 1_000);
+    let (mut seen, mut events) = (Vec::new(), Vec::new());
+    while run.next_event_by(deadline).is_some() {
+        if !run.world().significant_events().eq(&events) {
+            events = run.world().significant_events().cloned().collect();
+            seen.push((run.moment(), caption(run, true)));
+        }
+    }
+    seen.push((run.moment(), caption(run, true)));
+    for (moment, text) in &seen {
+        run.seek(*moment);
+        assert_eq!(caption(run, false), *text, "after rewinding and pausing");
+        let german = with_language(Language::German, || caption(run, true));
+        assert!(german != *text && !german.contains('{'), "{german}");
+    }
+    seen.into_iter().map(|(_, text)| text).collect()
+}
+
+/// Asserts that the captions contain the `expected` texts in order, and the last caption the last.
+#[track_caller]
+fn assert_story(captions: &[String], expected: &[&str]) {
+    let mut rest = captions.iter();
+    let is_told = expected
+        .iter()
+        .all(|text| rest.any(|caption| caption.contains(text)));
+    let is_kept = captions.last().unwrap().contains(expected.last().unwrap());
+    assert!(is_told && is_kept, "{captions:#?}");
+}
+
+#[test]
+fn quiet_cluster_is_called_healthy() {
+    let captions = play(&mut cluster(""), 500);
+    assert_story(&captions, &["Server 1 leads a healthy cluster. | "]);
+}
+
+#[test]
+fn dropped_entry_is_reported_with_its_retry() {
+    let mut run = cluster("at 1s write x=1 to 1");
+    let id = loop {
+        run.step_forward();
+        let mut messages = run.world().in_flight_messages();
+        let found = messages.find(|it| {
+            matches!(&it.packet, Packet::Raft(message)
+                if matches!(&message.body, Body::AppendEntries { entries, .. } if !entries.is_empty()))
+                && it.id.to == Address::Server(ServerId(3))
+        });
+        if let Some(message) = found {
+            break message.id;
+        }
+    };
+    run.act(run.world().now(), Action::Drop(id));
+    let dropped = "AppendEntries from server 1 to server 3 was dropped. | ";
+    let expected = [
+        &*format!("{dropped}It carried entry 2."),
+        &*format!("{dropped}The leader sent entry 2 again, and this time it arrived."),
+    ];
+    assert_story(&play(&mut run, 2_000), &expected);
+}
+
+#[test]
+fn write_to_a_stale_leader_is_retried_and_overwritten() {
+    let mut run = cluster(
+        "at 1s partition 1 2 | rest; then after 160ms campaign 3; at 1500ms write x=1 to 1; \
+         at 4s heal",
+    );
+    let expected = [
+        "Server 3 won the election for term 2. | Servers 1 and 2 are partitioned from the rest. \
+         Server 1 still considers itself the leader",
+        "Your write x = 1 has been waiting since 1.500 s. | Your request was resent",
+        "Your request was resent and got another entry. | It is applied at most once.",
+    ];
+    assert_story(&play(&mut run, 2_900), &expected);
+    let overwritten = "Entries 2 to 3 on servers 1 and 2 were overwritten. | The new entries came \
+                       from server 3. Earlier: Server 1 was deposed by a higher term";
+    assert_story(&play(&mut run, 1_000), &[overwritten]);
+}
+
+#[test]
+fn retry_is_called_harmless_only_if_duplicates_are_detected() {
+    let retry = "at 1010ms write x=1 to 1; then duplicate request to 1";
+    let entries = "It was entry 2 on server 1, and became entry 3 on server 1.";
+    let harmless = format!("| It is applied at most once. {entries}");
+    assert_story(&play(&mut cluster(retry), 500), &[&harmless]);
+    let captions = play(&mut cluster(&format!("rule apply-once off; {retry}")), 500);
+    assert!(!captions.concat().contains("at most once"), "{captions:#?}");
+}
+
+#[test]
+fn rejoining_follower_deposes_the_leader_unless_pre_vote_is_on() {
+    let faults = "at 1s isolate 5; at 2s heal";
+    let captions = play(&mut cluster(faults), 3_000);
+    let deposed = "Server 1 was deposed by a higher term from server 5.";
+    assert_story(&captions, &[deposed, &format!("Earlier: {deposed}")]);
+
+    let prevented = "PreVote kept server 5 from disrupting the cluster. | Server 5 timed out but \
+                     stayed in term 1, so server 1 remained the leader.";
+    for faults in [faults, "at 1s cut 1 -> 5; at 0s switch stickiness on"] {
+        let mut run = cluster(&format!("option pre-vote on; {faults}"));
+        assert_story(&play(&mut run, 3_000), &[prevented]);
+    }
+}
+
+#[test]
+fn pre_vote_is_not_credited_when_the_leader_has_failed() {
+    let captions = play(&mut cluster("option pre-vote on; at 1s crash 1"), 2_000);
+    assert_story(
+        &captions,
+        &["won the election for term 2. | Server 1 is down."],
+    );
+    assert!(!captions.concat().contains("PreVote"), "{captions:#?}");
+}
+
+#[test]
+fn snapshot_is_reported_when_it_is_sent_and_installed() {
+    let mut run = cluster(
+        "option trailing 0; at 300ms crash 5; then write x=1; at 900ms snapshot 1; \
+         at 1100ms restart 5",
+    );
+    let installed =
+        "Server 5 installed a snapshot from server 1. | It covers the log up to entry 2.";
+    let expected = ["Server 1 began to send a snapshot to server 5.", installed];
+    assert_story(&play(&mut run, 2_000), &expected);
+}
+
+#[test]
+fn each_stage_of_adding_a_server_is_reported() {
+    let expected = [
+        "Server 6 started with an empty log. | ",
+        "Server 6 was added as a learner. | ",
+        "Server 6 caught up with the leader. | ",
+        "Server 6 became a voter. | That made the quorum four of six voters.",
+    ];
+    assert_story(
+        &play(&mut cluster("at 1010ms add server"), 1_000),
+        &expected,
+    );
+    let mut run = cluster("members 1 2 3 4 5 quorums 4 2; at 1010ms add server");
+    let refused = "The leader refused to add server 6. | ";
+    assert_story(&play(&mut run, 1_000), &[refused]);
+}
+
+#[test]
+fn newer_action_or_lost_quorum_replaces_the_event() {
+    for (action, expected) in [
+        ("crash 2", "Server 2 is down. A quorum remains. | "),
+        ("crash 2 3 4", "Three of six voters are down."),
+    ] {
+        let mut run = cluster("at 500ms add server");
+        run.act(Time(1_000_000), parse_action(action).unwrap());
+        let captions = play(&mut run, 1_000);
+        assert!(captions[0].starts_with(expected), "{captions:#?}");
+    }
+    // The event is newer than the fault here, but the fault matters more.
+    let captions = play(
+        &mut cluster("at 900ms crash 2 3 4; at 1010ms add server"),
+        100,
+    );
+    assert!(captions[0].starts_with("Three of five voters are down."));
+    assert_story(&captions, &["Server 6 started with an empty log."]);
+}
+
+#[test]
+fn old_leader_is_mentioned_after_a_forced_reconfiguration() {
+    let mut run = cluster("at 1s isolate 5; then force members 5 on 5");
+    let old = "Server 1 still considers itself the leader, although the forced configuration of \
+               server 5 excludes it.";
+    assert!(caption(&run, true).contains(old), "{}", caption(&run, true));
+    assert_story(&play(&mut run, 2_000), &[old]);
+}
