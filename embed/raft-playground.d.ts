@@ -20,7 +20,7 @@ export class RaftPlaygroundElement extends HTMLElement {
   end: string;
   /** Initial playback rate. */
   speed: string;
-  /** Space-separated list of `picture`, `logs`, `sequence` and `requests`. */
+  /** Space-separated list of `cluster`, `logs`, `sequence` and `requests`. */
   views: string;
   controls: "" | "full" | "basic" | "none";
   theme: "" | "auto" | "light" | "dark";

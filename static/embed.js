@@ -121,7 +121,7 @@
     report();
     addEventListener("raftworks:change", report);
     addEventListener("resize", reportHeight);
-    // The picture changes with every frame, but only these parts affect the height.
+    // The cluster view changes with every frame, but only these parts affect the height.
     const content = new MutationObserver((changes) => {
       const matters = ({ target }) => !(target.parentElement ?? target).closest(".stage, .time, .transport");
       if (changes.some(matters)) reportHeight();

@@ -32,7 +32,7 @@ pub(crate) struct RenderArguments {
     #[arg(long, value_name = "WHEN")]
     to: Option<String>,
     /// View to render
-    #[arg(long, value_enum, default_value_t = RenderView::Picture)]
+    #[arg(long, value_enum, default_value_t = RenderView::Cluster)]
     view: RenderView,
     /// Write the SVG to this file and print a Markdown image link [default: standard output]
     #[arg(short, long, value_name = "FILE.svg", value_parser = parse_svg_path)]
@@ -59,7 +59,7 @@ pub(crate) struct RenderArguments {
 #[derive(Clone, Copy, ValueEnum)]
 enum RenderView {
     /// The servers and the messages in flight
-    Picture,
+    Cluster,
     /// Each server's log, aligned by index
     Logs,
     /// A sequence diagram of the messages
@@ -69,7 +69,7 @@ enum RenderView {
 impl From<RenderView> for ImageSubject {
     fn from(view: RenderView) -> ImageSubject {
         match view {
-            RenderView::Picture => ImageSubject::Cluster,
+            RenderView::Cluster => ImageSubject::Cluster,
             RenderView::Logs => ImageSubject::Logs,
             RenderView::Sequence => ImageSubject::Sequence,
         }

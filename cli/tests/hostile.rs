@@ -189,7 +189,7 @@ fn svg_text(svg: &str, tag: &str) -> String {
 fn rendered_svgs_are_well_formed_and_show_the_text() {
     for text in strings() {
         let path = file("a.raft", scenario_with(&text).as_bytes());
-        for view in ["picture", "logs", "sequence"] {
+        for view in ["cluster", "logs", "sequence"] {
             for when in [["--at", "150ms"], ["--to", "150ms"]] {
                 let output = raftworks(&["render", &path, "--view", view, when[0], when[1]]);
                 assert!(output.status.success(), "{}", stderr(&output));

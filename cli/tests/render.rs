@@ -36,7 +36,7 @@ fn times_default_to_the_start_and_end_of_the_run() {
 #[test]
 fn every_view_can_be_animated_between_captions() {
     for (view, part) in [
-        ("picture", "election-timer"),
+        ("cluster", "election-timer"),
         ("logs", "log-head"),
         ("sequence", "needle"),
     ] {
@@ -60,7 +60,7 @@ fn every_view_can_be_animated_between_captions() {
 fn labels_stay_readable_on_a_phone() {
     // The width of a README on a 390 px screen.
     const PHONE_WIDTH: f64 = 358.0;
-    for view in ["picture", "logs", "sequence"] {
+    for view in ["cluster", "logs", "sequence"] {
         let svg = render(&["--view", view, "--from", "500ms", "--to", "1s"]);
         let document = roxmltree::Document::parse(&svg).expect("XML");
         let number =

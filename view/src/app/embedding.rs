@@ -28,7 +28,7 @@ pub enum EmbedView {
 
 /// The values of the `views` attribute.
 pub const VIEWS: [(&str, EmbedView); 4] = [
-    ("picture", EmbedView::Cluster),
+    ("cluster", EmbedView::Cluster),
     ("logs", EmbedView::Panel(Panel::Logs)),
     ("sequence", EmbedView::Sequence),
     ("requests", EmbedView::Panel(Panel::Requests)),

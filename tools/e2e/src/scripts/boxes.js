@@ -9,7 +9,7 @@ const record = (name, selector, format) => {
 };
 const bounds = (box) => round(box.left, box.top, box.width, box.height);
 record("the first line", ".headline", (box) => round(box.left, box.top));
-record("the picture", ".stage", bounds);
+record("the cluster view", ".stage", bounds);
 record("the transport", ".transport", bounds);
 record("the bar", ".bar", bounds);
 for (const { dataset } of document.querySelectorAll(".stage [data-key^=server]")) {

@@ -284,7 +284,7 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground scenario=figure-7 views='picture logs sequence'></raft-playground>");
+        const [player] = mount("<raft-playground scenario=figure-7 views='cluster logs sequence'></raft-playground>");
         document.body.style.maxWidth = "none";
         await player.state();
         const isUnclipped = (it) => it.scrollHeight <= it.clientHeight + 1;

@@ -55,7 +55,7 @@ fn set_body(browser: &Browser<'_>, elements: &str) -> TestResult {
 fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_body(
         browser,
-        "<raft-playground scenario=leader-crash start=1s views='picture logs' controls=basic height=480></raft-playground>",
+        "<raft-playground scenario=leader-crash start=1s views='cluster logs' controls=basic height=480></raft-playground>",
     )?;
     let servers = browser.run("return all()[0].state().then(it => it.servers.length)")?;
     check_eq("servers", servers, 5.into())?;

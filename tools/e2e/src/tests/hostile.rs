@@ -256,7 +256,7 @@ fn svg(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     for (index, (_, scenario)) in cases()?.iter().enumerate() {
         site.write("scenario.raft", scenario)?;
-        for (view, option) in [("picture", "--at"), ("sequence", "--to")] {
+        for (view, option) in [("cluster", "--at"), ("sequence", "--to")] {
             let name = format!("{index}-{view}.svg");
             let mut render = Command::new(raftworks()?);
             render.args([

@@ -31,7 +31,7 @@ fn import(browser: &Browser<'_>, url: &str) -> TestResult {
 fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
-        const [player] = mount("<raft-playground src=/element-test.raft views='picture logs' lang=de start=1s></raft-playground>");
+        const [player] = mount("<raft-playground src=/element-test.raft views='cluster logs' lang=de start=1s></raft-playground>");
         const { servers, time_us } = await player.state();
         same("the run", [servers.length, time_us], [6, 1e6]);
         same("access to the frame", frameOf(player).contentDocument, null);

@@ -184,7 +184,7 @@ fn views(pairs: &Pairs) -> Result<Vec<EmbedView>, LinkError> {
     let Some(text) = value(pairs, "views") else {
         return Ok(Embedding::default().views);
     };
-    let expected = ExpectedValue::OneOf("picture, logs, sequence, requests");
+    let expected = ExpectedValue::OneOf("cluster, logs, sequence, requests");
     let parse = |name| find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, expected));
     let mut views: Vec<EmbedView> = text
         .split_whitespace()
@@ -247,7 +247,7 @@ mod tests {
             let query = format!("?scenario=welcome&{invalid}");
             assert!(decode_embed(&query, "").is_err(), "{invalid}");
         }
-        let query = "?scenario=welcome&views=picture+logs&controls=none";
+        let query = "?scenario=welcome&views=cluster+logs&controls=none";
         let embedding = decode_embed(query, "").unwrap().embedding;
         assert_eq!(
             embedding.views,
