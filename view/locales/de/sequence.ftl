@@ -14,6 +14,17 @@ sequence-read-index-reply = Index { $index }
 sequence-read = lesen
 sequence-write = schreiben
 sequence-done = ok
+sequence-heartbeat = Heartbeat
+sequence-vote-granted = Stimme erteilt
+sequence-vote-refused = Stimme verweigert
+sequence-acknowledged = Ack { $index }
+sequence-rejected = abgelehnt
+sequence-folded = { $count ->
+    [one] 1 Heartbeat
+   *[other] { $count } Heartbeats
+}
+sequence-unfold = Heartbeats
+sequence-unfold-title = Auch Heartbeats zeigen, die nichts geändert haben
 sequence-cut = getrennt
 sequence-healed = verbunden
 sequence-votes = Stimmen

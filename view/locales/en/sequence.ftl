@@ -14,6 +14,17 @@ sequence-read-index-reply = index { $index }
 sequence-read = read
 sequence-write = write
 sequence-done = ok
+sequence-heartbeat = heartbeat
+sequence-vote-granted = vote granted
+sequence-vote-refused = vote refused
+sequence-acknowledged = ack { $index }
+sequence-rejected = rejected
+sequence-folded = { $count ->
+    [one] 1 heartbeat
+   *[other] { $count } heartbeats
+}
+sequence-unfold = Heartbeats
+sequence-unfold-title = Unfold the heartbeats that changed nothing
 sequence-cut = cut
 sequence-healed = restored
 sequence-votes = Votes

@@ -222,7 +222,7 @@ impl<'a> Plot<'a> {
             let Some(summary) = self.event_index.summaries().get(number as usize) else {
                 break;
             };
-            if !self.shows(summary) {
+            if !self.shows(summary) || self.is_folded(summary) {
                 continue;
             }
             let Some(geometry) = self.geometry(number, summary) else {

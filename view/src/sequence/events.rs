@@ -3,17 +3,20 @@
 
 use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
 
-use super::display_list::{
-    DiagramShape, DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel,
-};
+use super::display_list::{DiagramShape, DisplayList, Paint, ShapeStyle};
+use super::heartbeats::Folds;
+use super::placement::{LabelPlacer, along_arrow};
 use super::{
     DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot, labels,
     term_paint,
 };
 use crate::selection::hover::HoverTarget;
 
-/// Maximum number of events in view for which arrows are labelled.
-const MAX_LABELLED_EVENTS: u64 = 260;
+/// Maximum number of arrows in view for which labels are drawn.
+const MAX_LABELLED_ARROWS: usize = 200;
+
+/// A message and the ends of its arrow.
+type Arrow<'a> = (&'a EventSummary, (f64, f64), (f64, f64));
 
 pub(super) fn draw(
     list: &mut DisplayList,
@@ -23,12 +26,7 @@ pub(super) fn draw(
     in_flight: &[InFlightArrow],
 ) {
     let (first, end) = plot.range_with_lookahead();
-    let labelled = end - first <= MAX_LABELLED_EVENTS;
-    // Avoid overlapping the leader labels that are already on the lanes.
-    let leader_labels = list.labels.iter().filter(|label| !label.centred);
-    let mut label_positions: Vec<(f64, f64)> = leader_labels
-        .map(|label| (label.x + 30.0, label.y))
-        .collect();
+    let (mut arrows, mut folds) = (Vec::new(), Folds::default());
     for number in first..end {
         let Some(summary) = plot.event_index.summaries().get(number as usize) else {
             break;
@@ -39,11 +37,16 @@ pub(super) fn draw(
         match plot.geometry(number, summary) {
             Some(EventGeometry::Arrow { from, to }) => {
                 let is_highlighted = is_highlighted(number, summary, highlight);
+                let is_chosen = is_highlighted && highlight.external_hover.is_none();
+                if plot.is_folded(summary) && !is_chosen {
+                    if number < now.moment && to.0 <= plot.width {
+                        folds.add(summary, from.0, to.0);
+                    }
+                    continue;
+                }
                 draw_arrow(list, summary, from, to, is_highlighted);
-                let wants_label = plot.category(summary) != Some(EventCategory::Heartbeats);
-                if labelled && wants_label && number < now.moment {
-                    let text = labels::arrow_label(summary);
-                    label(list, &mut label_positions, text, summary, (from, to));
+                if number < now.moment && from.0 < plot.width {
+                    arrows.push((summary, from, to));
                 }
                 if summary.lane().is_some() && to.0 <= plot.width {
                     draw_marks(list, plot, summary, to);
@@ -59,9 +62,17 @@ pub(super) fn draw(
             _ => {}
         }
     }
-    for arrow in in_flight {
+    for arrow in in_flight
+        .iter()
+        .filter(|arrow| !plot.folds_in_flight(arrow))
+    {
         draw_in_flight(list, plot, arrow, now);
     }
+    let mut placer = LabelPlacer::new(list);
+    if arrows.len() <= MAX_LABELLED_ARROWS {
+        label_arrows(list, plot, &mut placer, &arrows);
+    }
+    folds.draw(list, plot, &mut placer);
 }
 
 fn is_highlighted(number: u64, summary: &EventSummary, highlight: Highlight) -> bool {
@@ -143,45 +154,36 @@ fn draw_arrow(
     list.add(style, DiagramShape::Poly(head));
 }
 
-/// Labels an arrow with the message's contents, unless the arrow is too short or the label would
-/// overlap another.
-fn label(
+/// Labels as many arrows as there is room for: first requests, then replies, then heartbeats.
+fn label_arrows(
     list: &mut DisplayList,
-    label_positions: &mut Vec<(f64, f64)>,
-    text: String,
-    summary: &EventSummary,
-    (from, to): ((f64, f64), (f64, f64)),
+    plot: &Plot<'_>,
+    placer: &mut LabelPlacer,
+    arrows: &[Arrow<'_>],
 ) {
-    let long = (to.1 - from.1).abs() > 24.0 && (to.0 - from.0).abs() > 6.0;
-    if text.is_empty() || !long {
-        return;
-    }
-    // Place the label closer to the sender, to make its origin clear.
-    let fraction = 0.36;
-    let (x, y) = (
-        from.0 + (to.0 - from.0) * fraction,
-        from.1 + (to.1 - from.1) * fraction + 4.0,
-    );
-    let half_width = 7.0 + 3.4 * text.chars().count() as f64;
-    if label_positions
-        .iter()
-        .any(|(a, b)| (a - x).abs() < 2.0 * half_width && (b - y).abs() < 13.0)
-    {
-        return;
-    }
-    label_positions.push((x, y));
-    let paint = match summary.message() {
-        Some(MessageKind::Request | MessageKind::Response) => Paint::Ink,
-        _ => term_paint(summary.term().0),
+    let is_reply = |summary: &EventSummary| summary.message().is_some_and(MessageKind::is_reply);
+    let rank = |summary: &EventSummary| match plot.category(summary) {
+        Some(EventCategory::Heartbeats) => 2 + usize::from(is_reply(summary)),
+        _ => usize::from(is_reply(summary)),
     };
-    list.labels.push(TextLabel {
-        x,
-        y,
-        text,
-        paint,
-        centred: true,
-        background: LabelBackground::Plate,
-    });
+    // Replies to heartbeats, which rank last, stay unlabelled.
+    let ranked = (0..3).flat_map(|wanted| arrows.iter().filter(move |it| rank(it.0) == wanted));
+    for &(summary, from, to) in ranked {
+        // The arrows of a broadcast and of its replies are furthest apart at the followers.
+        let (near, far) = if is_reply(summary) {
+            (from, to)
+        } else {
+            (to, from)
+        };
+        let positions = along_arrow(plot, near, far);
+        let paint = match summary.message() {
+            Some(MessageKind::Request | MessageKind::Response) => Paint::Ink,
+            _ => term_paint(summary.term().0),
+        };
+        if !placer.place(list, &labels::arrow_label(summary), paint, &positions) {
+            placer.place(list, &labels::short_arrow_label(summary), paint, &positions);
+        }
+    }
 }
 
 /// Draws the markers for an event's effects, such as an election or a commit, on its lane.
@@ -306,14 +308,8 @@ fn draw_cluster_event(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSu
     if matches!(summary.tag, EventTag::Cut | EventTag::Heal) {
         let divider = ShapeStyle::stroke(4, Paint::Muted, 14, 100).dashed();
         list.line(divider, [x, plot.top, x, plot.height]);
-        list.labels.push(TextLabel {
-            x: x + 4.0,
-            y: plot.height - 5.0,
-            text: labels::partition_label(summary.tag == EventTag::Cut).to_owned(),
-            paint: Paint::Muted,
-            centred: false,
-            background: LabelBackground::Plate,
-        });
+        let text = labels::partition_label(summary.tag == EventTag::Cut);
+        LabelPlacer::new(list).place(list, text, Paint::Muted, &[(x, plot.height - 9.0)]);
         return;
     }
     for lane in (0..32).filter(|lane| targets & (1 << lane) != 0) {

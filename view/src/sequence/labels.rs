@@ -3,7 +3,7 @@
 use raftworks_sim::{Event, EventFlags, EventSummary, MessageKind};
 
 use super::EventCategory;
-use crate::describe::event_sentence;
+use crate::describe::{event_sentence, message_name};
 use crate::i18n::time;
 use crate::t;
 
@@ -37,12 +37,45 @@ pub fn event_number(number: u64) -> String {
     format!("#{number}")
 }
 
-/// Returns the label of a message's arrow, such as the indexes of its entries. It is empty for a
-/// heartbeat.
-pub fn arrow_label(summary: &EventSummary) -> String {
+/// Returns the label of folded heartbeats, such as "12 heartbeats".
+pub(super) fn fold_label(count: usize) -> String {
+    t!("sequence-folded", count)
+}
+
+/// Returns the label of a message's arrow, such as "`AppendEntries` 4–6".
+pub(super) fn arrow_label(summary: &EventSummary) -> String {
+    let Some(kind) = summary.message() else {
+        return String::new();
+    };
+    let (name, index) = (message_name(kind), summary.index());
+    let refused = summary.flags.intersects(EventFlags::NEGATIVE);
+    let label = match kind {
+        // The index does not record the contents of a message that the user dropped.
+        _ if summary.flags.intersects(EventFlags::ACTION) => name,
+        MessageKind::AppendEntries if summary.count() == 0 => t!("sequence-heartbeat"),
+        MessageKind::AppendEntries => return format!("{name} {}", short_arrow_label(summary)),
+        MessageKind::InstallSnapshot => return format!("{name} {index}"),
+        MessageKind::AppendEntriesReply if refused => t!("sequence-rejected"),
+        MessageKind::AppendEntriesReply => return t!("sequence-acknowledged", index),
+        MessageKind::RequestVoteReply if refused => t!("sequence-vote-refused"),
+        MessageKind::RequestVoteReply => t!("sequence-vote-granted"),
+        MessageKind::RequestVote
+        | MessageKind::RequestPreVote
+        | MessageKind::InstallSnapshotReply => name,
+        _ => return short_arrow_label(summary),
+    };
+    label.to_owned()
+}
+
+/// Returns the label for an arrow that has no room for [`arrow_label`], such as "4–6". It is empty
+/// for a heartbeat.
+pub(super) fn short_arrow_label(summary: &EventSummary) -> String {
     let (index, count) = (summary.index(), u64::from(summary.count()));
     let refused = summary.flags.intersects(EventFlags::NEGATIVE);
-    let Some(kind) = summary.message() else {
+    let Some(kind) = summary
+        .message()
+        .filter(|_| !summary.flags.intersects(EventFlags::ACTION))
+    else {
         return String::new();
     };
     let label = match kind {

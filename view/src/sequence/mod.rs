@@ -9,14 +9,17 @@
 //! - `lanes`, `events`, `density`: the background, the detailed view and the zoomed-out view.
 //! - `viewport`, `coordinates`: zoom and pan, and the mapping to pixels.
 //! - `display_list`: the output.
-//! - `labels`: text and legend.
+//! - `labels`, `placement`: text and legend, and the positions of labels.
+//! - `heartbeats`: the folding of heartbeats that change nothing.
 
 mod coordinates;
 mod density;
 pub mod display_list;
 mod events;
+mod heartbeats;
 pub mod labels;
 mod lanes;
+mod placement;
 pub mod viewport;
 
 #[cfg(test)]
@@ -70,6 +73,8 @@ pub struct DiagramFilter {
     pub hidden_categories: u8,
     /// Whether to show only events that involve the selected lane.
     pub selected_lane_only: bool,
+    /// Whether to draw an arrow for each idle heartbeat, rather than only count them.
+    pub unfolds_heartbeats: bool,
 }
 
 impl DiagramFilter {
@@ -129,6 +134,8 @@ pub struct InFlightArrow {
     pub progress: f64,
     /// Message type.
     pub kind: MessageKind,
+    /// Whether the message carries log entries.
+    pub has_entries: bool,
     /// The message's term, which determines its colour.
     pub term: u64,
 }

@@ -44,6 +44,17 @@ fn window_around(time_us: f64) -> ViewWindow {
     }
 }
 
+fn unfolded() -> DiagramFilter {
+    DiagramFilter {
+        unfolds_heartbeats: true,
+        ..DiagramFilter::default()
+    }
+}
+
+fn texts(list: &DisplayList) -> Vec<&str> {
+    list.labels.iter().map(|label| &*label.text).collect()
+}
+
 fn count(list: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
     let shapes = list.batches().iter().flat_map(|(_, shapes)| shapes);
     shapes.filter(|shape| wanted(shape)).count()
@@ -52,7 +63,7 @@ fn count(list: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
 #[test]
 fn messages_are_arrows_from_sender_to_receiver() {
     let run = run_of(FAULTS, 2_000_000);
-    let (window, filter) = (window_around(300_000.0), DiagramFilter::default());
+    let (window, filter) = (window_around(300_000.0), unfolded());
     let plot = plot(&run, window, &filter);
     let (first, end) = plot.range();
     assert!(end - first > 10 && !plot.is_dense());
@@ -224,6 +235,7 @@ fn future_is_dimmed_and_in_flight_messages_are_drawn() {
         to: 1,
         progress: 0.5,
         kind: message.id.kind,
+        has_entries: false,
         term: 1,
     }];
     let window = window_around(fresh.world().now().0 as f64);
@@ -277,4 +289,79 @@ fn selection_is_highlighted_and_svg_export_is_complete() {
     assert_eq!(svg.matches("<rect").count(), 1 + plates.count());
     assert_eq!(svg.matches("<path").count(), list.batches().len());
     assert!(svg.contains("width=\"764\"") && !svg.contains("NaN") && !svg.contains("--"));
+}
+
+#[test]
+fn messages_are_labelled_with_their_names() {
+    let run = run_of(
+        "servers 3\nat 10ms timeout 1\nat 200ms write x=1 to 1\n",
+        400_000,
+    );
+    let list = render(
+        &run,
+        ViewWindow::default(),
+        &DiagramFilter::default(),
+        Highlight::default(),
+    );
+    let texts = texts(&list);
+    for label in ["RequestVote", "vote granted", "AppendEntries 2", "ack 1"] {
+        let count = texts.iter().filter(|text| **text == label).count();
+        assert_eq!(count, 2, "{label} in {texts:?}");
+    }
+}
+
+#[test]
+fn labels_never_overlap() {
+    let run = run_of(FAULTS, 2_000_000);
+    for (from, filter) in
+        (0..16).flat_map(|step| [(step, unfolded()), (step, DiagramFilter::default())])
+    {
+        let window = ViewWindow {
+            from: f64::from(from) * 100_000.0,
+            ..ViewWindow::default()
+        };
+        let list = render(&run, window, &filter, Highlight::default());
+        let plates: Vec<_> = list
+            .labels
+            .iter()
+            .filter_map(|it| it.plate_rect())
+            .collect();
+        assert!(plates.len() > 3, "{:?}", texts(&list));
+        for (index, plate) in plates.iter().enumerate() {
+            let overlaps = |other: &[f64; 4]| super::placement::overlap(*plate, *other);
+            assert!(
+                !plates[..index].iter().any(overlaps),
+                "{plate:?} in {window:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
+    let run = run_of(
+        "servers 3\nat 10ms timeout 1\nat 1s cut 1 -> 3\n",
+        1_100_000,
+    );
+    let draw = |from, filter| {
+        let window = ViewWindow {
+            from,
+            ..ViewWindow::default()
+        };
+        render(&run, window, &filter, Highlight::default())
+    };
+    let arrow_heads = |list: &DisplayList| count(list, |it| matches!(it, DiagramShape::Poly(_)));
+    let (folded, all) = (
+        draw(500_000.0, DiagramFilter::default()),
+        draw(500_000.0, unfolded()),
+    );
+    assert_eq!(arrow_heads(&folded), 0);
+    // 400 ms hold eight heartbeats to each of two followers.
+    assert!(
+        texts(&folded).contains(&"16 heartbeats"),
+        "{:?}",
+        texts(&folded)
+    );
+    assert!(arrow_heads(&all) >= 32 && !texts(&all).contains(&"16 heartbeats"));
+    assert!(texts(&draw(900_000.0, DiagramFilter::default())).contains(&"heartbeat"));
 }

@@ -241,7 +241,14 @@ fn show_sequence(browser: &Browser<'_>) -> TestResult {
 
 fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_sequence(browser)?;
-    for action in ["zoom-in", "zoom-out", "zoom-all", "by-event", "by-time"] {
+    for action in [
+        "unfold-heartbeats",
+        "zoom-in",
+        "zoom-out",
+        "zoom-all",
+        "by-event",
+        "by-time",
+    ] {
         check_redraws(browser, action, || {
             browser.click(&format!("[data-action={action}]"))
         })?;

@@ -61,6 +61,8 @@ pub(crate) enum DiagramMsg {
     ToggleLane(usize),
     /// Toggles showing only the events that involve the selected server.
     ToggleSelectedOnly,
+    /// Folds or unfolds the idle heartbeats.
+    ToggleHeartbeats,
     PointerDown(PointerEvent),
     PointerMove(PointerEvent),
     PointerUp(PointerEvent),
@@ -156,6 +158,7 @@ impl Component for SequenceDiagram {
                 let mut filter = surface.filter.borrow_mut();
                 filter.selected_lane_only = !filter.selected_lane_only;
             }
+            DiagramMsg::ToggleHeartbeats => surface.filter.borrow_mut().unfolds_heartbeats ^= true,
             DiagramMsg::PointerDown(event) => render = self.on_pointer_down(&event),
             DiagramMsg::PointerMove(event) => render = self.on_pointer_move(ctx, &event),
             DiagramMsg::PointerUp(event) => render = self.on_pointer_up(ctx, &event),

@@ -11,6 +11,7 @@ use crate::panels::canvas::{PAN_STEP, ZOOM_STEP};
 
 pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html {
     let window = diagram.surface.window.get();
+    let is_unfolded = diagram.surface.filter.borrow().unfolds_heartbeats;
     let send = |label: &str, name: &str, title: &'static str, message: fn() -> DiagramMsg| {
         button(label, name, title, link.callback(move |()| message()))
     };
@@ -39,6 +40,7 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
                 { pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| DiagramMsg::Compact(false))) }
                 { pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| DiagramMsg::Compact(true))) }
             </div>
+            { pressed(t!("sequence-unfold"), "unfold-heartbeats", t!("sequence-unfold-title"), is_unfolded, link.callback(|_| DiagramMsg::ToggleHeartbeats)) }
             { filter_menu(diagram, link) }
             <details class="menu">
                 <summary class="button" data-action="diagram-save">{ t!("sequence-save") }</summary>

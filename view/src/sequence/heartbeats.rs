@@ -1,0 +1,115 @@
+//! Folds idle heartbeats, which would otherwise bury every other message.
+//!
+//! A heartbeat is idle if the leader's timer sent it, it arrived, and it changed no term, role or
+//! log. Idle heartbeats and their replies are not drawn. A bracket below the leader's lane counts
+//! them instead.
+
+use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
+
+use super::display_list::{DisplayList, Paint, ShapeStyle};
+use super::placement::LabelPlacer;
+use super::{InFlightArrow, Plot, labels};
+
+/// The effects that make a heartbeat or its reply worth drawing.
+const NOTABLE: [EventFlags; 8] = [
+    EventFlags::TERM,
+    EventFlags::STEP_DOWN,
+    EventFlags::COMMIT,
+    EventFlags::REFUSED,
+    EventFlags::NEGATIVE,
+    EventFlags::REMOVED,
+    EventFlags::REPLY,
+    EventFlags::VIOLATION,
+];
+
+impl Plot<'_> {
+    /// Returns whether the event is the delivery of a folded heartbeat or of its reply.
+    pub(super) fn is_folded(&self, summary: &EventSummary) -> bool {
+        let is_notable = NOTABLE.iter().any(|flag| summary.flags.intersects(*flag));
+        let (Some(kind), Some(cause)) = (summary.message(), summary.cause()) else {
+            return false;
+        };
+        summary.tag == EventTag::Delivered
+            && !is_notable
+            && self.folds(kind, summary.count() > 0, cause)
+    }
+
+    /// Returns whether a message that is still in flight is folded.
+    pub(super) fn folds_in_flight(&self, arrow: &InFlightArrow) -> bool {
+        self.folds(arrow.kind, arrow.has_entries, arrow.cause)
+    }
+
+    fn folds(&self, kind: MessageKind, has_entries: bool, cause: u64) -> bool {
+        let cause = self.event_index.summaries().get(cause as usize);
+        let Some(cause) = cause.filter(|_| !self.filter.unfolds_heartbeats) else {
+            return false;
+        };
+        match kind {
+            MessageKind::AppendEntries => !has_entries && cause.tag == EventTag::Deadline,
+            MessageKind::AppendEntriesReply => self.is_folded(cause),
+            _ => false,
+        }
+    }
+}
+
+/// The folded heartbeats of one leader in one term.
+struct Fold {
+    lane: usize,
+    term: u64,
+    from_x: f64,
+    to_x: f64,
+    count: usize,
+}
+
+/// The folds in view.
+#[derive(Default)]
+pub(super) struct Folds(Vec<Fold>);
+
+impl Folds {
+    /// Counts a folded event that was sent at `from_x` and delivered at `to_x`.
+    pub(super) fn add(&mut self, summary: &EventSummary, from_x: f64, to_x: f64) {
+        let is_heartbeat = summary.message() == Some(MessageKind::AppendEntries);
+        let Some(lane) = summary.sender_lane().filter(|_| is_heartbeat) else {
+            return;
+        };
+        let term = summary.term().0;
+        match self
+            .0
+            .iter_mut()
+            .find(|fold| (fold.lane, fold.term) == (lane, term))
+        {
+            Some(fold) => (fold.to_x, fold.count) = (to_x, fold.count + 1),
+            None => self.0.push(Fold {
+                lane,
+                term,
+                from_x,
+                to_x,
+                count: 1,
+            }),
+        }
+    }
+
+    /// Draws a bracket for each fold, with its count wherever there is room.
+    pub(super) fn draw(&self, list: &mut DisplayList, plot: &Plot<'_>, placer: &mut LabelPlacer) {
+        let style = ShapeStyle::stroke(2, Paint::Muted, 10, 70);
+        for fold in &self.0 {
+            let Some(lane_y) = plot.y_of(fold.lane) else {
+                continue;
+            };
+            let (left, right) = (fold.from_x.max(0.0), fold.to_x);
+            let y = lane_y + (plot.row_height() / 2.0).min(17.0);
+            list.line(style, [left, y, right, y]);
+            for x in [left, right] {
+                list.line(style, [x, y - 4.0, x, y]);
+            }
+            let positions = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9]
+                .map(|fraction| (left + (right - left) * fraction, y));
+            placer.place(
+                list,
+                &labels::fold_label(fold.count),
+                Paint::Muted,
+                &positions,
+            );
+        }
+    }
+}
