@@ -173,6 +173,11 @@ pub(crate) const VIEWS: &[PageView] = &[
         RUN,
         "await press('[data-command=properties]'); await there('[data-part=linearizability]')",
     ),
+    view(
+        "commands",
+        RUN,
+        "raftworks.act('snapshot 1'); raftworks.act('partition 1 3 | rest'); if (innerWidth > 520) await press('[data-action=show-commands]')",
+    ),
     view("sides", RUN, "key('x'); await there('[data-part=sides]')"),
     view(
         "sequence",

@@ -317,26 +317,6 @@ palette-nothing-found = Keine Treffer. Versuche einen kürzeren Suchbegriff oder
 
 help-title = Hilfe
 help-keys-title = Tastenkürzel
-help-legend-title = Server, Nachricht oder Verbindung anklicken
-help-legend-hint = Für das ausgewählte Element erscheinen sein Zustand und die möglichen Aktionen. Legende:
-help-legend-leader = Leader: Sechseck, L
-help-legend-candidate = Kandidat: gestrichelt, K, mit erhaltenen Stimmen
-help-legend-follower = Follower: Kreis, F
-help-legend-learner = Learner: blass; stimmt nicht ab
-help-legend-witness = Witness: hohl; stimmt ab, speichert aber keine Befehle
-help-legend-outside = kein Mitglied: gepunktet
-help-legend-timer = Zeit bis zum Election-Timeout
-help-legend-request = Anfrage mit Anzahl der Einträge; leer bei einem Heartbeat
-help-legend-reply = Antwort: + angenommen, − abgelehnt
-help-legend-committed = Eintrag, der als committet bekannt ist
-help-legend-uncommitted = Eintrag, der noch ersetzt werden kann
-help-legend-unsynced = noch nicht persistierter Eintrag
-help-legend-configuration = Konfigurationseintrag: unterstrichen
-help-legend-compacted = in den Snapshot kompaktierter Eintrag
-help-legend-commit = commitIndex: höchster als committet bekannter Eintrag
-help-legend-applied = lastApplied: höchster auf die Zustandsmaschine angewendeter Eintrag
-help-legend-match-index = matchIndex: höchster Eintrag, den ein Follower bestätigt hat
-help-legend-next-index = nextIndex: nächster Eintrag, der an einen Follower gesendet wird
 
 ## Errors in share links
 

@@ -220,8 +220,13 @@ log-entry-title = Eintrag { $index } aus Term { $term }, { $payload }:
 log-from-the-beginning = von Anfang an
 log-in-memory = nur im Speicher
 log-of-term = Konflikt (Term { $term })
+log-snapshot-to = Snapshot bis { $index }
+log-snapshot-short = Snap { $index }
+log-show-commands = Befehle zeigen
+log-no-leader = Ohne Leader gibt es weder matchIndex noch nextIndex.
+log-one-leader = matchIndex und nextIndex führt der Leader S{ $server }.
+log-one-of-several-leaders = matchIndex und nextIndex bei Leader S{ $server } (Term { $term }). Wähle S{ $other } für dessen Werte.
 log-progress = commitIndex { $commit }, lastApplied { $applied }, letzter Index { $last }
-log-at-the-leader = { $progress }; beim Leader: matchIndex { $match_index }, nextIndex { $next_index }
 
 ## Checks on a whole run
 

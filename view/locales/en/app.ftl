@@ -318,26 +318,6 @@ palette-nothing-found = No matches. Try a shorter search, or type a full action 
 
 help-title = Help
 help-keys-title = Keyboard shortcuts
-help-legend-title = Click a server, message or link
-help-legend-hint = Selecting an item shows its full state and the available actions. Legend:
-help-legend-leader = leader: hexagon, L
-help-legend-candidate = candidate: dashed, C, with votes received
-help-legend-follower = follower: circle, F
-help-legend-learner = learner: pale; does not vote
-help-legend-witness = witness: hollow; votes but stores no commands
-help-legend-outside = non-member: dotted
-help-legend-timer = time left before the election timeout
-help-legend-request = request, with its number of entries; empty for a heartbeat
-help-legend-reply = reply: + accepted, − refused
-help-legend-committed = entry known to be committed
-help-legend-uncommitted = entry that may still be replaced
-help-legend-unsynced = entry not yet persisted to disk
-help-legend-configuration = configuration entry: underlined
-help-legend-compacted = entry compacted into the snapshot
-help-legend-commit = commitIndex: highest entry known to be committed
-help-legend-applied = lastApplied: highest entry applied to the state machine
-help-legend-match-index = matchIndex: highest entry known to be replicated on a follower
-help-legend-next-index = nextIndex: next entry to send to a follower
 
 ## Errors in share links
 

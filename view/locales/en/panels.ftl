@@ -220,8 +220,13 @@ log-entry-title = Entry { $index } of term { $term }, { $payload }:
 log-from-the-beginning = from the start
 log-in-memory = in memory only
 log-of-term = conflict (term { $term })
+log-snapshot-to = snapshot to { $index }
+log-snapshot-short = snap { $index }
+log-show-commands = Show commands
+log-no-leader = There is no leader to track matchIndex and nextIndex.
+log-one-leader = matchIndex and nextIndex are tracked by the leader, S{ $server }.
+log-one-of-several-leaders = matchIndex and nextIndex on leader S{ $server } (term { $term }). Select S{ $other } to see its values.
 log-progress = commitIndex { $commit }, lastApplied { $applied }, last index { $last }
-log-at-the-leader = { $progress }; on the leader: matchIndex { $match_index }, nextIndex { $next_index }
 
 ## Checks on a whole run
 

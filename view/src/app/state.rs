@@ -184,6 +184,8 @@ pub struct AppState {
     pub panel: Panel,
     /// The main visualization.
     pub main_view: MainView,
+    /// Whether log cells show their commands in *Explore*, once the user has chosen.
+    pub commands_choice: Option<bool>,
     /// The selection, shared by all views.
     pub selection: Selection,
     /// Whether an action was just applied to the selection. This hides the context menu so that it
@@ -222,6 +224,8 @@ pub enum UiChange {
     ShowPanel(Panel),
     /// Switches the main visualization.
     SetMainView(MainView),
+    /// Shows or hides the commands in log cells.
+    ShowCommands(bool),
     /// Selects an element. While a partition is being defined, moves a server to the other side
     /// instead.
     Select(Selection),
@@ -271,6 +275,12 @@ impl AppState {
         let embedding = self.embedding.as_ref();
         let may_act = embedding.is_none_or(|it| it.controls == EmbedControls::Full);
         may_act && !self.is_presenting && !self.is_menu_dismissed
+    }
+
+    /// Returns whether the user wants log cells to show their commands, or `None` if the scenario
+    /// decides.
+    pub fn shows_commands(&self) -> Option<bool> {
+        self.commands_choice.filter(|_| self.tab == Tab::Explore)
     }
 
     /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
@@ -338,6 +348,7 @@ impl AppState {
                 next.is_sheet_open = true;
             }
             UiChange::SetMainView(main_view) => next.main_view = main_view,
+            UiChange::ShowCommands(is_shown) => next.commands_choice = Some(is_shown),
             UiChange::Select(selection) => next.select(selection),
             UiChange::ActionApplied => next.is_menu_dismissed = true,
             UiChange::SetConfirmation(ref confirmation) => {

@@ -12,7 +12,7 @@ use std::ops::Range;
 
 use raftworks_sim::{Address, ServerId};
 
-use crate::markup::svg::Point;
+use crate::markup::svg::{Anchor, Point};
 
 /// Viewport width below which labels go above and below the servers.
 const NARROW_WIDTH: f64 = 400.0;
@@ -30,6 +30,14 @@ const MIN_RADIUS_FOR_TERM: f64 = 23.0;
 const MIN_RADIUS_FOR_LABELS: f64 = 15.0;
 /// Viewport height below which labels are always dropped.
 const MIN_HEIGHT_FOR_LABELS: f64 = 180.0;
+/// Viewport width below which wide cells, which show commands, may go above and below the servers.
+const NARROW_WIDTH_WITH_COMMANDS: f64 = 700.0;
+/// Minimum fraction of the viewport's width that cells with commands leave to the ring.
+const MIN_RING_FRACTION: f64 = 0.32;
+/// Minimum number of log cells per server.
+const MIN_COLUMNS: u64 = 3;
+/// Gap between two log cells.
+pub(super) const CELL_GAP: f64 = 2.0;
 
 /// The area available for a drawing.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -57,6 +65,25 @@ pub enum LabelSide {
     Below,
 }
 
+/// Positions of the two rows of a server's label.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LabelPosition {
+    /// Baseline of the text, which is usually the role.
+    pub(super) text: Point,
+    pub(super) anchor: Anchor,
+    /// Top left corner of the log.
+    pub(super) log: Point,
+}
+
+/// One way to arrange the labels. A layout tries several and keeps the first that fits.
+#[derive(Clone, Copy)]
+struct LabelStyle {
+    shows_commands: bool,
+    narrow: bool,
+    /// Number of log cells per server, or 0 for no labels at all.
+    columns: u64,
+}
+
 /// Positions and sizes of the elements of the cluster view, in CSS pixels.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClusterLayout {
@@ -70,6 +97,8 @@ pub struct ClusterLayout {
     pub cell_width: f64,
     /// Number of log cells shown per server.
     pub columns: u64,
+    /// Whether log cells show their command as well as their term.
+    pub shows_commands: bool,
     /// Whether the viewport is so narrow that labels go above and below the servers.
     pub narrow: bool,
     /// Whether labels are drawn at all.
@@ -84,39 +113,81 @@ impl ClusterLayout {
     /// Lays out `servers` servers and the clients with the given IDs, dropping the labels if they
     /// do not fit.
     pub fn new(viewport: Viewport, servers: usize, clients: Range<u32>) -> ClusterLayout {
-        let layout = ClusterLayout::fitted(viewport, servers, clients.clone(), true);
-        let is_tight = layout.radius < MIN_RADIUS_FOR_LABELS && layout.labels_all();
-        if is_tight || viewport.height < MIN_HEIGHT_FOR_LABELS || layout.has_label_on_a_server() {
-            return ClusterLayout::fitted(viewport, servers, clients, false);
+        let narrow = viewport.width < NARROW_WIDTH;
+        let max_columns = match viewport {
+            _ if narrow && servers > MAX_LABELLED_SERVERS => 0,
+            _ if viewport.is_presentation => 4,
+            _ if narrow || viewport.height < SHORT_HEIGHT => 5,
+            _ => 6,
+        };
+        let fit = |columns| {
+            let style = LabelStyle {
+                shows_commands: false,
+                narrow,
+                columns,
+            };
+            ClusterLayout::fitted(viewport, servers, clients.clone(), style)
+        };
+        let mut labelled = (MIN_COLUMNS..=max_columns).rev().map(fit);
+        labelled
+            .find(ClusterLayout::is_legible)
+            .unwrap_or_else(|| fit(0))
+    }
+
+    /// Widens the log cells so that they show their commands. Returns the layout unchanged if that
+    /// would leave too little space for the servers.
+    #[must_use]
+    pub fn with_commands(self) -> ClusterLayout {
+        let (viewport, servers) = (self.viewport, self.servers.len());
+        if !self.has_labels || !self.labels_all() {
+            return self;
         }
-        layout
+        let is_possible = |narrow: bool| match narrow {
+            true => viewport.width < NARROW_WIDTH_WITH_COMMANDS,
+            false => !self.narrow,
+        };
+        let styles = (MIN_COLUMNS..=self.columns.min(5))
+            .rev()
+            .flat_map(|columns| {
+                [false, true].map(|narrow| LabelStyle {
+                    shows_commands: true,
+                    narrow,
+                    columns,
+                })
+            });
+        let mut layouts = styles
+            .filter(|style| is_possible(style.narrow))
+            .map(|style| ClusterLayout::fitted(viewport, servers, self.clients.clone(), style));
+        let wider = layouts.find(|layout| {
+            let ring_width = viewport.width - layout.side_margins(servers);
+            layout.is_legible()
+                && layout.radius >= 0.7 * self.radius
+                && ring_width >= MIN_RING_FRACTION * viewport.width
+        });
+        wider.unwrap_or(self)
     }
 
     fn fitted(
         viewport: Viewport,
         servers: usize,
         clients: Range<u32>,
-        has_labels: bool,
+        style: LabelStyle,
     ) -> ClusterLayout {
         let (width, height) = (viewport.width.max(1.0), viewport.height.max(1.0));
-        let narrow = width < NARROW_WIDTH;
+        let LabelStyle {
+            shows_commands,
+            narrow,
+            columns,
+        } = style;
         let mut scale = match (narrow, viewport.is_presentation) {
             (true, _) => (width / 440.0).clamp(0.72, 0.9),
             (_, true) => (width / 610.0).min(height / 430.0).clamp(0.66, 3.0),
             _ => (width / 800.0).min(height / 600.0).clamp(0.66, 3.0),
         };
-        let cell_width = if narrow {
-            13.0
-        } else {
-            (17.5 * scale).max(13.0)
-        };
-        let columns = match viewport {
-            Viewport {
-                is_presentation: true,
-                ..
-            } => 4,
-            _ if narrow || height < SHORT_HEIGHT => 5,
-            _ => 6,
+        let cell_width = match (shows_commands, narrow) {
+            (true, _) => 32.0 * scale.max(1.0),
+            (false, true) => 14.0,
+            (false, false) => (17.5 * scale).max(14.0),
         };
         let mut layout = ClusterLayout {
             viewport,
@@ -124,8 +195,9 @@ impl ClusterLayout {
             radius: 37.0 * scale,
             cell_width,
             columns,
+            shows_commands,
             narrow,
-            has_labels,
+            has_labels: columns > 0,
             centre: Point::default(),
             servers: Vec::new(),
             clients,
@@ -174,7 +246,7 @@ impl ClusterLayout {
         let width_in_radii = 2.0 * furthest.fold(0.5, f64::max);
         let lowest = (0..count).map(|index| angle(index).cos());
         let height_in_radii = 1.0 - lowest.fold(0.0, f64::min);
-        let label = self.cell_width + 27.0;
+        let label = self.cell_height() + self.index_height() + 19.0;
         let (above, below) = (
             if self.has_labels && sides.contains(&LabelSide::Above) {
                 label
@@ -188,33 +260,21 @@ impl ClusterLayout {
             },
         );
         let above = above + self.client_row_height();
-        let side_margins = if !self.has_labels {
-            2.0 * r + 32.0 * k
-        } else if self.narrow {
-            self.log_tail_width().max(2.0 * r + 28.0 * k) + 16.0
-        } else {
-            let labels = 2.0 * (self.log_tail_width() + self.label_offset()) + 48.0 * k;
-            // If only a few servers are labelled, the ring can take more of the width.
-            let max_fraction = if count > MAX_LABELLED_SERVERS {
-                0.35
-            } else {
-                1.0
-            };
-            labels.min(max_fraction * width)
-        };
         let bottom_margin = if self.viewport.has_corner_buttons && !self.narrow && height < 600.0 {
             34.0
         } else {
             0.0
         };
         let padding = if self.narrow { 28.0 } else { 84.0 * k };
-        let max_rx = (width - side_margins).max(20.0) / width_in_radii;
+        let max_rx = (width - self.side_margins(count)).max(20.0) / width_in_radii;
         let max_ry = (height - 2.0 * r - padding - above - below - bottom_margin).max(20.0)
             / height_in_radii;
         // Stretch the ring into a slight ellipse if there is space. Labels above and below the
         // servers need a wider one.
         let max_aspect = if self.narrow { 2.0 } else { 1.3 };
-        let (rx, ry) = (max_rx.min(max_aspect * max_ry), max_ry.min(1.16 * max_rx));
+        let max_stretch = if self.shows_commands { 1.35 } else { 1.16 };
+        let rx = max_rx.min(max_aspect * max_ry);
+        let ry = max_ry.min(max_stretch * max_rx);
         let spare = height - bottom_margin - above - below - height_in_radii * ry;
         self.centre = Point {
             x: width / 2.0,
@@ -225,6 +285,26 @@ impl ClusterLayout {
             y: self.centre.y - ry * angle(index).cos(),
         };
         self.servers = (0..count).map(at).zip(sides).collect();
+    }
+
+    /// Returns the width that a ring of `count` servers must leave free, on both sides together.
+    fn side_margins(&self, count: usize) -> f64 {
+        let (k, r) = (self.scale, self.radius);
+        if !self.has_labels {
+            return 2.0 * r + 40.0 * k;
+        }
+        if self.narrow {
+            return self.log_tail_width().max(2.0 * r + 28.0 * k) + 16.0;
+        }
+        let padding = if self.shows_commands { 32.0 } else { 48.0 };
+        let labels = 2.0 * (self.log_tail_width() + self.label_offset()) + padding * k;
+        // If only a few servers are labelled, the ring can take more of the width.
+        let max_fraction = if count > MAX_LABELLED_SERVERS {
+            0.35
+        } else {
+            1.0
+        };
+        labels.min(max_fraction * self.viewport.width)
     }
 
     fn side(&self, angle: f64, count: usize) -> LabelSide {
@@ -251,26 +331,61 @@ impl ClusterLayout {
         })
     }
 
-    /// Returns whether a label overlaps a server. This can happen only in a narrow viewport with
-    /// more than five servers.
-    fn has_label_on_a_server(&self) -> bool {
-        let covers = |(at, side): &(Point, LabelSide)| {
-            let offset = self.radius + 14.0 + self.cell_height() / 2.0;
-            let middle = at.offset(
-                0.0,
-                if *side == LabelSide::Above {
-                    -offset
-                } else {
-                    offset
-                },
-            );
-            self.servers.iter().any(|(other, _)| {
-                let dx = ((other.x - middle.x).abs() - self.log_tail_width() / 2.0).max(0.0);
-                let dy = ((other.y - middle.y).abs() - self.cell_height() / 2.0).max(0.0);
-                dx * dx + dy * dy < (self.radius + 8.0 * self.scale).powi(2)
-            })
+    /// Returns whether the servers are large enough, and the labels clear of each other.
+    fn is_legible(&self) -> bool {
+        let may_overlap = self.shows_commands || self.servers.len() > 5;
+        let is_tight = self.radius < MIN_RADIUS_FOR_LABELS || (may_overlap && self.has_overlap());
+        self.viewport.height >= MIN_HEIGHT_FOR_LABELS && !(is_tight && self.labels_all())
+    }
+
+    /// Returns whether a log overlaps another log, or a server other than its own.
+    fn has_overlap(&self) -> bool {
+        let (width, height) = (
+            self.log_tail_width(),
+            self.cell_height() + self.index_height(),
+        );
+        let ids = || (1..=self.servers.len() as u64).map(ServerId);
+        let overlaps = |id: ServerId, other: ServerId| {
+            let (log, other_log) = (self.label(id).log, self.label(other).log);
+            let server = self.server(other).0;
+            let nearest = Point {
+                x: server.x.clamp(log.x, log.x + width),
+                y: server.y.clamp(log.y, log.y + height),
+            };
+            let is_on_log =
+                (log.x - other_log.x).abs() < width + 8.0 && (log.y - other_log.y).abs() < height;
+            is_on_log || nearest.distance(server) < self.radius + 8.0 * self.scale
         };
-        self.narrow && self.servers.len() > 5 && self.servers.iter().any(covers)
+        ids().any(|id| ids().any(|other| id != other && overlaps(id, other)))
+    }
+
+    /// Returns the position of a server's label.
+    pub(super) fn label(&self, id: ServerId) -> LabelPosition {
+        let ((at, side), k) = (self.server(id), self.scale);
+        let (width, height) = (
+            self.log_tail_width(),
+            self.cell_height() + self.index_height(),
+        );
+        let (clearance, beside) = (self.radius + 8.0 * k + 3.0, at.y + 11.0 * k - height / 2.0);
+        let middle = at.x + self.label_shift(at);
+        let (x, anchor, top) = match side {
+            LabelSide::Right => (at.x + self.label_offset(), Anchor::Start, beside),
+            LabelSide::Left => (at.x - self.label_offset(), Anchor::End, beside),
+            LabelSide::Above => (middle, Anchor::Middle, at.y - clearance - height),
+            LabelSide::Below => (middle, Anchor::Middle, at.y + clearance + 3.0),
+        };
+        let y = match side {
+            LabelSide::Below => top + height + (15.0 * k).max(14.0),
+            _ => top - (7.0 * k).max(6.0),
+        };
+        LabelPosition {
+            text: Point { x, y },
+            anchor,
+            log: Point {
+                x: anchor.left_edge(x, width),
+                y: top,
+            },
+        }
     }
 
     /// Returns the distance from a server's centre to a label beside it.
@@ -282,7 +397,7 @@ impl ClusterLayout {
 
     /// Returns the horizontal shift of a label above or below the server at `at`. In a large
     /// cluster, labels shift outwards to avoid the neighbouring server.
-    pub fn label_shift(&self, at: Point) -> f64 {
+    fn label_shift(&self, at: Point) -> f64 {
         if self.labels_all() || self.narrow {
             return 0.0;
         }
@@ -291,12 +406,21 @@ impl ClusterLayout {
 
     /// Returns the width of the log tail shown in a label.
     pub fn log_tail_width(&self) -> f64 {
-        self.columns as f64 * (self.cell_width + 2.0) - 2.0
+        (self.columns as f64 * (self.cell_width + CELL_GAP) - CELL_GAP).max(0.0)
     }
 
     /// Returns the height of a log cell.
     pub fn cell_height(&self) -> f64 {
-        self.cell_width + 3.0
+        if self.shows_commands {
+            self.cell_width
+        } else {
+            self.cell_width + 3.0
+        }
+    }
+
+    /// Returns the height of the row of indexes below the log cells.
+    pub(super) fn index_height(&self) -> f64 {
+        13.0 * self.scale.max(1.0)
     }
 
     /// Returns a server's centre and the side of its label. Unknown IDs map to the centre of the
@@ -375,23 +499,6 @@ impl ClusterLayout {
             at.offset(radius * angle.sin(), -radius * angle.cos())
         })
     }
-
-    /// Returns the start, control point and end of a quadratic Bézier curve that divides the ring.
-    /// The curve crosses the ring just after the servers at the zero-based indexes `first` and
-    /// `second`.
-    pub fn partition_curve(&self, first: usize, second: usize) -> [Point; 3] {
-        let count = self.servers.len().max(1);
-        let between = |index: usize| {
-            let (a, b) = (
-                self.servers[index % count].0,
-                self.servers[(index + 1) % count].0,
-            );
-            self.centre.lerp(a.lerp(b, 0.5), 1.42)
-        };
-        let (from, to) = (between(first), between(second));
-        let middle = from.lerp(to, 0.5).lerp(self.centre, 0.6);
-        [from, middle, to]
-    }
 }
 
 #[cfg(test)]
@@ -442,6 +549,50 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn logs_with_commands_stay_inside_the_viewport_and_clear_of_each_other() {
+        let layouts = layouts().map(ClusterLayout::with_commands);
+        for layout in layouts.filter(|layout| layout.shows_commands) {
+            assert!(!layout.has_overlap(), "{layout:?}");
+            for id in 1..=layout.servers.len() as u64 {
+                let LabelPosition { text, log, .. } = layout.label(ServerId(id));
+                let right = log.x + layout.log_tail_width();
+                assert!(log.x >= 0.0 && right <= layout.viewport.width, "{layout:?}");
+                assert!(
+                    text.y >= 10.0 && text.y <= layout.viewport.height,
+                    "{layout:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn commands_fit_in_a_window_in_an_embed_and_on_a_phone() {
+        let columns = |servers, (width, height)| {
+            let viewport = Viewport {
+                width,
+                height,
+                ..Viewport::default()
+            };
+            let layout = ClusterLayout::new(viewport, servers, 0..1).with_commands();
+            layout.shows_commands.then_some(layout.columns)
+        };
+        let sizes = [
+            (816.0, 656.0),
+            (516.0, 477.0),
+            (358.0, 446.0),
+            (300.0, 120.0),
+        ];
+        assert_eq!(
+            sizes.map(|size| columns(5, size)),
+            [Some(5), Some(5), Some(3), None]
+        );
+        assert_eq!(
+            sizes.map(|size| columns(3, size)),
+            [Some(5), Some(5), Some(4), None]
+        );
     }
 
     #[test]

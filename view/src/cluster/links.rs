@@ -1,32 +1,41 @@
-//! Draws the lines between the servers in the cluster diagram: network links and the boundary of a
-//! partition. After an invariant is violated, it also draws arrows for the messages that led to the
-//! violation.
+//! Draws the lines between the servers in the cluster view: the network links and, after a property
+//! is violated, arrows for the messages that led to the violation.
 
-use std::fmt::Write as _;
-
-use raftworks_sim::{Host, Role, ServerId, World};
+use raftworks_sim::{DelayDistribution, DistributionShape, Host, Role, ServerId, World};
 
 use super::partitions::connected_components;
 use super::{ClusterLayout, DrawOptions, Motion, SvgPart};
-use crate::markup::svg::{Anchor, Drawing, Point, polyline};
+use crate::i18n::duration;
+use crate::markup::svg::{Anchor, Drawing, Point, curve_to, polyline, text_width};
 use crate::markup::term_colours;
 use crate::selection::hover::HoverTarget;
 use crate::selection::{Selection, lane_of};
 use crate::t;
+
+/// Multiple of the cluster's configured latency from which a link counts as slow.
+const SLOW_FACTOR: u64 = 2;
+/// Maximum cluster size in which the links across a partition are drawn.
+const MAX_SERVERS_WITH_ALL_LINKS: usize = 7;
+/// Maximum number of slow links that are labelled with their latency.
+const MAX_LATENCY_LABELS: usize = 6;
 
 /// The state of a link that affects how it is drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct LinkView {
     pub(super) ends: (ServerId, ServerId),
     /// Whether the link is cut in the forward and in the reverse direction.
-    is_cut: (bool, bool),
+    pub(super) is_cut: (bool, bool),
+    /// Typical latency in the forward and in the reverse direction, if that direction is slow.
+    pub(super) slow_us: (Option<u64>, Option<u64>),
+    /// Whether to label the link with its latency, if it is slow.
+    pub(super) has_label: bool,
     /// Whether the link works and has a leader or candidate at one end.
-    is_active: bool,
-    is_selected: bool,
+    pub(super) is_active: bool,
+    pub(super) is_selected: bool,
 }
 
-/// Returns the links to draw. Large clusters omit links that are idle, intact and not selected, to
-/// avoid clutter.
+/// Returns the links to draw. To avoid clutter, larger clusters omit the links that cross a
+/// partition, and the largest also those that are idle and healthy. A selected link is always drawn.
 pub(super) fn links(
     world: &World,
     layout: &ClusterLayout,
@@ -34,6 +43,11 @@ pub(super) fn links(
 ) -> Vec<LinkView> {
     let hosts = world.hosts();
     let is_busy = |host: &Host| host.node().role() != Role::Follower;
+    let threshold_us = typical_us(world.settings().link.latency).saturating_mul(SLOW_FACTOR);
+    let slow_us = |from: &Host, to: &Host| {
+        let latency_us = typical_us(world.link(from.id(), to.id())?.settings.latency);
+        (latency_us >= threshold_us.max(1)).then_some(latency_us)
+    };
     let mut links = Vec::new();
     for (index, a) in hosts.iter().enumerate() {
         for b in &hosts[index + 1..] {
@@ -43,6 +57,11 @@ pub(super) fn links(
             links.push(LinkView {
                 ends: (a.id(), b.id()),
                 is_cut: (forward_cut, reverse_cut),
+                slow_us: (
+                    slow_us(a, b).filter(|_| !forward_cut),
+                    slow_us(b, a).filter(|_| !reverse_cut),
+                ),
+                has_label: true,
                 is_active: works
                     && (is_busy(a) || is_busy(b))
                     && options.violation_arrows.is_empty(),
@@ -50,28 +69,69 @@ pub(super) fn links(
             });
         }
     }
-    if !layout.labels_all() {
-        links.retain(|link| link.is_active || link.is_selected || link.is_cut != (false, false));
+    if links.iter().filter(|link| link.is_slow()).count() > MAX_LATENCY_LABELS {
+        for link in &mut links {
+            link.has_label = link.is_selected;
+        }
+    }
+    if hosts.len() > MAX_SERVERS_WITH_ALL_LINKS {
+        let sides = connected_components(world, options);
+        let side = |id: ServerId| sides.get(lane_of(id));
+        links.retain(|link| {
+            let is_faulty = link.is_cut != (false, false) || (link.is_slow() && link.has_label);
+            let is_wanted = layout.labels_all() || link.is_active || is_faulty;
+            link.is_selected || (is_wanted && side(link.ends.0) == side(link.ends.1))
+        });
     }
     links
 }
 
+/// Returns the median of a delay.
+fn typical_us(delay: DelayDistribution) -> u64 {
+    match delay.shape {
+        DistributionShape::Uniform => u64::midpoint(delay.min_us, delay.max_us),
+        DistributionShape::LogNormal => delay.min_us.saturating_mul(delay.max_us).isqrt(),
+    }
+}
+
 impl LinkView {
+    fn is_slow(&self) -> bool {
+        self.slow_us != (None, None)
+    }
+
+    /// Describes the latency of a slow link, with the direction unless both are equally slow.
+    fn latency_label(&self) -> Option<String> {
+        let (a, b) = self.ends;
+        let (from, to, latency_us) = match self.slow_us {
+            (Some(forward), Some(reverse)) if forward == reverse => return Some(duration(forward)),
+            (forward, reverse) if forward >= reverse => (a, b, forward?),
+            (_, reverse) => (b, a, reverse?),
+        };
+        Some(format!("S{from}→S{to} {}", duration(latency_us)))
+    }
+
     pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
         let ((a, b), (forward_cut, reverse_cut)) = (self.ends, self.is_cut);
-        let mut class = "link".to_owned();
         let states = [
             (self.is_active, " used"),
             (forward_cut && reverse_cut, " cut"),
             (forward_cut != reverse_cut, " one-way"),
+            (self.is_slow(), " slow"),
             (self.is_selected, " chosen"),
         ];
-        for (_, name) in states.into_iter().filter(|(is_set, _)| *is_set) {
-            class.push_str(name);
-        }
+        let class = super::with_states("link".to_owned(), &states);
         let (from, to) = link_endpoints(layout, a, b);
         let mut drawing = Drawing::default();
-        drawing.line("line", from, to);
+        let mut accessible_name = link_name(a, b, forward_cut, reverse_cut);
+        if let Some(latency) = self.latency_label() {
+            drawing.path("line", &wave(from, to, layout.scale), None);
+            accessible_name += &t!("cluster-slow", latency);
+            if self.has_label {
+                draw_latency(&mut drawing, layout, (from, to), &latency);
+            }
+        } else {
+            drawing.line("line", from, to);
+        }
         if forward_cut != reverse_cut {
             // The arrow points along the direction that still works.
             let (from, to) = if forward_cut { (to, from) } else { (from, to) };
@@ -81,7 +141,7 @@ impl LinkView {
         SvgPart {
             key: format!("link-{a}-{b}"),
             class,
-            accessible_name: link_name(a, b, forward_cut, reverse_cut),
+            accessible_name,
             selection: Selection::Link(a, b),
             hover_target: HoverTarget::between(lane_of(a), lane_of(b)).to_string(),
             markup: drawing.into_markup(),
@@ -90,7 +150,52 @@ impl LinkView {
     }
 }
 
-fn link_endpoints(layout: &ClusterLayout, a: ServerId, b: ServerId) -> (Point, Point) {
+/// Returns a wavy path, which makes a slow link look longer than the others.
+fn wave(from: Point, to: Point, scale: f64) -> String {
+    let length = from.distance(to).max(1.0);
+    let bends = (length / (9.0 * scale)).round().max(2.0);
+    let swing = 5.5 * scale / length;
+    let (mut dx, mut dy) = ((from.y - to.y) * swing, (to.x - from.x) * swing);
+    let mut path = polyline([from], false);
+    for bend in 0..bends as u32 {
+        let at = |part: f64| from.lerp(to, (f64::from(bend) + part) / bends);
+        path += &curve_to(at(0.5).offset(dx, dy), at(1.0));
+        (dx, dy) = (-dx, -dy);
+    }
+    path
+}
+
+/// Labels a slow link, unless the label would hide most of it.
+fn draw_latency(
+    drawing: &mut Drawing,
+    layout: &ClusterLayout,
+    (from, to): (Point, Point),
+    label: &str,
+) {
+    let size = (12.0 * layout.scale).max(11.0);
+    let width = text_width(label, size) + size;
+    if (to.x - from.x).abs() < width + 16.0 && (to.y - from.y).abs() < 4.0 * size {
+        return;
+    }
+    // Several links can cross in the centre of the ring.
+    let is_central = from.lerp(to, 0.5).distance(layout.centre) < size;
+    let at = from.lerp(to, if is_central { 0.3 } else { 0.5 });
+    drawing.rectangle(
+        "behind",
+        at.offset(-width / 2.0, -0.7 * size),
+        (width, 1.4 * size),
+        0.7 * size,
+    );
+    drawing.text(
+        "note",
+        at.offset(0.0, 0.35 * size),
+        size,
+        Anchor::Middle,
+        label,
+    );
+}
+
+pub(super) fn link_endpoints(layout: &ClusterLayout, a: ServerId, b: ServerId) -> (Point, Point) {
     let (from, to) = (layout.server(a).0, layout.server(b).0);
     let gap = (layout.radius + 11.0 * layout.scale) / from.distance(to).max(1.0);
     let gap = gap.min(0.5);
@@ -109,40 +214,6 @@ fn arrow_head(drawing: &mut Drawing, class: &str, tip: Point, from: Point, scale
         foot.offset(uy * half_width, -ux * half_width),
     ];
     drawing.path(class, &polyline(corners, true), None);
-}
-
-/// Draws the partition line, if there are exactly two sides and each is contiguous on the ring.
-pub(super) fn partition_line(world: &World, layout: &ClusterLayout) -> Option<SvgPart> {
-    let sides = connected_components(world);
-    let count = sides.len();
-    let first = sides.first()?;
-    let second = sides.iter().find(|side| *side != first)?;
-    if sides.iter().any(|side| side != first && side != second) {
-        return None;
-    }
-    let changes = (0..count).filter(|&index| sides[index] != sides[(index + 1) % count]);
-    let changes: Vec<usize> = changes.collect();
-    let [one, other] = changes.as_slice() else {
-        return None;
-    };
-    let [from, middle, to] = layout.partition_curve(*one, *other);
-    let mut path = polyline([from], false);
-    let number = crate::markup::number::tenths;
-    let _ = write!(
-        path,
-        "Q{} {} {} {}",
-        number(middle.x),
-        number(middle.y),
-        number(to.x),
-        number(to.y)
-    );
-    let mut drawing = Drawing::default();
-    drawing.path("partition", &path, None);
-    Some(SvgPart::decorative(
-        "partition",
-        "cut-line",
-        drawing.into_markup(),
-    ))
 }
 
 /// Draws an arrow for each message that led to a violation.

@@ -1,7 +1,5 @@
 //! Draws the in-flight messages in the cluster view.
 
-use std::borrow::Cow;
-
 use raftworks_sim::{
     Address, Body, CommandKind, DeliveryOutcome, Host, InFlightMessage, Invocation, MessageId,
     MessageKind, Packet, ResponseBody, World,
@@ -9,45 +7,94 @@ use raftworks_sim::{
 
 use super::motion::message_path;
 use super::{CaptionTopic, ClusterLayout, DrawOptions, Motion, SvgPart};
-use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::markup::svg::{Anchor, Drawing, Point, text_width};
 use crate::markup::term_colours::term_class;
+use crate::panels::logs::payload_label;
 use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
 use crate::{describe, t};
+
+/// The meaning of a message, which determines its symbol.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum Symbol {
+    RequestVote,
+    RequestPreVote,
+    Heartbeat,
+    /// `AppendEntries` with entries, labelled with their number or with a command.
+    Entries(String),
+    InstallSnapshot,
+    TimeoutNow,
+    Accepted,
+    Refused,
+    Read,
+    Write,
+    CompareAndSet,
+    Succeeded,
+    Redirect,
+    Key,
+}
+
+impl Symbol {
+    fn text(&self) -> &str {
+        match self {
+            Symbol::RequestVote => "?",
+            Symbol::RequestPreVote => "¿",
+            Symbol::Heartbeat => "",
+            Symbol::Entries(label) => label,
+            Symbol::InstallSnapshot => "S",
+            Symbol::TimeoutNow => "!",
+            Symbol::Accepted => "+",
+            Symbol::Refused => "−",
+            Symbol::Read => "R",
+            Symbol::Write => "W",
+            Symbol::CompareAndSet => "C",
+            Symbol::Succeeded => "✓",
+            Symbol::Redirect => "→",
+            Symbol::Key => "K",
+        }
+    }
+}
 
 /// The appearance of an in-flight message. Its position is computed separately for each frame.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
 pub(super) struct MessageMarker {
-    id: MessageId,
-    /// Whether the message is a reply. Replies are drawn hollow.
-    reply: bool,
-    /// Symbol drawn inside the circle.
-    symbol: Cow<'static, str>,
-    /// Whether the message is a client request or response.
-    client: bool,
+    pub(super) id: MessageId,
+    pub(super) symbol: Symbol,
     /// Whether the message will be lost.
-    will_be_lost: bool,
+    pub(super) will_be_lost: bool,
     /// Whether delivery is on hold.
-    held: bool,
+    pub(super) held: bool,
     /// Whether an attacker forged or modified the message.
-    forged: bool,
-    /// Whether the message carries log entries.
-    has_entries: bool,
+    pub(super) forged: bool,
     /// Whether to draw an explanatory note beside the message.
-    has_note: bool,
-    is_selected: bool,
+    pub(super) has_note: bool,
+    pub(super) is_selected: bool,
     /// The message's endpoints and entries, for hover highlighting.
-    hover_target: HoverTarget,
+    pub(super) hover_target: HoverTarget,
 }
 
 impl MessageMarker {
+    /// Creates the marker of an unselected message that will arrive.
+    pub(super) fn new(id: MessageId, symbol: Symbol, hover_target: HoverTarget) -> MessageMarker {
+        MessageMarker {
+            id,
+            symbol,
+            will_be_lost: false,
+            held: false,
+            forged: false,
+            has_note: false,
+            is_selected: false,
+            hover_target,
+        }
+    }
+
     /// Draws the message at the origin: a circle with its symbol, and a trail that points back to
-    /// the sender.
+    /// the sender. Replies are hollow.
     pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
         let k = layout.scale.max(0.75);
-        let size = match (self.reply, self.symbol.is_empty()) {
-            (_, true) => 7.0 * k,
+        let size = match (self.id.kind.is_reply(), &self.symbol) {
+            (_, Symbol::Heartbeat) => 7.0 * k,
             (true, _) => 9.0 * k,
             _ => 11.0 * k,
         };
@@ -67,16 +114,7 @@ impl MessageMarker {
         ] {
             drawing.line(class, back(size + tail * near), back(size + tail * far));
         }
-        drawing.circle("mark", Point::default(), size + 4.0, None);
-        drawing.circle("body", Point::default(), size, None);
-        if !self.symbol.is_empty() {
-            let font_size = (13.0 * k).max(11.0);
-            let below = Point {
-                x: 0.0,
-                y: font_size * 0.35,
-            };
-            drawing.text("sign", below, font_size, Anchor::Middle, &self.symbol);
-        }
+        self.draw_body(&mut drawing, size, (13.0 * k).max(11.0));
         if self.has_note && !layout.narrow {
             // Extend the note back over the trail, so that the receiver never covers it.
             let dx = layout.endpoint(self.id.to).0.x - layout.endpoint(self.id.from).0.x;
@@ -103,21 +141,50 @@ impl MessageMarker {
         }
     }
 
+    /// Draws the circle and its symbol. A long symbol stretches the circle into a pill.
+    fn draw_body(&self, drawing: &mut Drawing, radius: f64, font_size: f64) {
+        let (origin, text) = (Point::default(), self.symbol.text());
+        for (class, radius) in [("mark", radius + 4.0), ("body", radius)] {
+            if text.chars().count() > 2 {
+                let width = text_width(text, font_size) + 1.3 * radius;
+                drawing.rectangle(
+                    class,
+                    origin.offset(-width / 2.0, -radius),
+                    (width, 2.0 * radius),
+                    radius,
+                );
+            } else {
+                drawing.circle(class, origin, radius, None);
+            }
+        }
+        if !text.is_empty() {
+            drawing.text(
+                "sign",
+                origin.offset(0.0, font_size * 0.35),
+                font_size,
+                Anchor::Middle,
+                text,
+            );
+        }
+    }
+
     fn class(&self) -> String {
-        let mut class = ["message ", &self.term_class()].concat();
+        let is_client = matches!(self.id.kind, MessageKind::Request | MessageKind::Response);
+        let colour = if is_client {
+            "of-client".to_owned()
+        } else {
+            term_class(self.id.term)
+        };
         let states = [
-            (self.reply, " reply"),
-            (self.client, " client-message"),
+            (self.id.kind.is_reply(), " reply"),
+            (is_client, " client-message"),
             (self.will_be_lost, " doomed"),
             (self.held, " held"),
             (self.forged, " forged"),
-            (self.has_entries, " carries"),
+            (matches!(self.symbol, Symbol::Entries(_)), " carries"),
             (self.is_selected, " chosen"),
         ];
-        for (_, name) in states.into_iter().filter(|(is_set, _)| *is_set) {
-            class.push_str(name);
-        }
-        class
+        super::with_states(["message ", &colour].concat(), &states)
     }
 
     /// Returns the accessible name, for screen readers.
@@ -133,15 +200,6 @@ impl MessageMarker {
             name.push_str(t!("cluster-will-not-arrive"));
         }
         name
-    }
-
-    /// Returns the CSS class that sets the colour.
-    fn term_class(&self) -> String {
-        if self.client {
-            "of-client".to_owned()
-        } else {
-            term_class(self.id.term)
-        }
     }
 }
 
@@ -161,7 +219,8 @@ pub(super) fn messages(
         .in_flight_messages()
         .find(is_write)
         .map(|in_flight| in_flight.id);
-    let annotated = annotated.filter(|_| options.topic == Some(CaptionTopic::Writes));
+    let annotated =
+        annotated.filter(|_| options.topic == Some(CaptionTopic::Writes) && !layout.shows_commands);
     let is_drawn = |end: Address| match end {
         Address::Server(_) => true,
         Address::Client(id) => layout.clients().contains(&id.0),
@@ -172,7 +231,14 @@ pub(super) fn messages(
     let view = |in_flight: &InFlightMessage| MessageMarker {
         has_note: annotated == Some(in_flight.id),
         is_selected: options.selection == Selection::Message(in_flight.id),
-        ..message(in_flight, world.hosts().len())
+        will_be_lost: in_flight.outcome != DeliveryOutcome::Arrives,
+        held: in_flight.held_at.is_some(),
+        forged: in_flight.tampering.is_some(),
+        ..MessageMarker::new(
+            in_flight.id,
+            symbol(&in_flight.packet, layout.shows_commands),
+            HoverTarget::from_message(in_flight, world.hosts().len()),
+        )
     };
     messages.map(view).collect()
 }
@@ -187,61 +253,47 @@ fn carries_entries(in_flight: &InFlightMessage) -> bool {
     }
 }
 
-/// Builds the view of a message, unselected and without a note.
-fn message(in_flight: &InFlightMessage, servers: usize) -> MessageMarker {
-    let client = matches!(
-        in_flight.id.kind,
-        MessageKind::Request | MessageKind::Response
-    );
-    let will_be_lost = in_flight.outcome != DeliveryOutcome::Arrives;
-    MessageMarker {
-        id: in_flight.id,
-        reply: in_flight.id.kind.is_reply(),
-        symbol: symbol(&in_flight.packet),
-        client,
-        will_be_lost,
-        held: in_flight.held_at.is_some(),
-        forged: in_flight.tampering.is_some(),
-        has_entries: carries_entries(in_flight),
-        has_note: false,
-        is_selected: false,
-        hover_target: HoverTarget::from_message(in_flight, servers),
-    }
-}
-
 /// Returns the symbol for a packet.
-fn symbol(packet: &Packet) -> Cow<'static, str> {
+fn symbol(packet: &Packet, shows_commands: bool) -> Symbol {
     match packet {
         Packet::Raft(message) => match &message.body {
-            Body::RequestVote { .. } => "?".into(),
-            Body::AppendEntries { entries, .. } if entries.is_empty() => "".into(),
-            Body::AppendEntries { entries, .. } => entries.len().to_string().into(),
+            Body::RequestVote { .. } => Symbol::RequestVote,
+            Body::AppendEntries { entries, .. } => match (entries.last(), entries.len()) {
+                (None, _) => Symbol::Heartbeat,
+                (Some(last), 1) if shows_commands => Symbol::Entries(payload_label(&last.payload)),
+                (Some(last), _) if shows_commands => {
+                    Symbol::Entries(["…", &payload_label(&last.payload)].concat())
+                }
+                (_, count) => Symbol::Entries(count.to_string()),
+            },
             Body::RequestVoteReply { granted: true }
             | Body::AppendEntriesAccepted { .. }
             | Body::InstallSnapshotReply { .. }
-            | Body::RequestPreVoteReply { granted: true, .. } => "+".into(),
+            | Body::RequestPreVoteReply { granted: true, .. } => Symbol::Accepted,
             Body::RequestVoteReply { granted: false }
             | Body::RequestPreVoteReply { granted: false, .. }
             | Body::ReadIndexReply { index: None, .. }
-            | Body::AppendEntriesRejected { .. } => "−".into(),
-            Body::RequestPreVote { .. } => "¿".into(),
-            Body::InstallSnapshot { .. } => "S".into(),
-            Body::TimeoutNow => "!".into(),
-            Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => "R".into(),
+            | Body::AppendEntriesRejected { .. } => Symbol::Refused,
+            Body::RequestPreVote { .. } => Symbol::RequestPreVote,
+            Body::InstallSnapshot { .. } => Symbol::InstallSnapshot,
+            Body::TimeoutNow => Symbol::TimeoutNow,
+            Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => Symbol::Read,
         },
         Packet::Request(request) => match request.invocation {
             Invocation::Command(ref command) => match command.kind() {
-                CommandKind::Set { .. } => "W".into(),
-                CommandKind::CompareAndSet { .. } => "C".into(),
-                CommandKind::Get => "R".into(),
+                CommandKind::Set { .. } => Symbol::Write,
+                CommandKind::CompareAndSet { .. } => Symbol::CompareAndSet,
+                CommandKind::Get => Symbol::Read,
             },
-            Invocation::Read { .. } => "R".into(),
+            Invocation::Read { .. } => Symbol::Read,
         },
         Packet::Response(response) => match response.body {
-            ResponseBody::Done { .. } | ResponseBody::Value { .. } => "✓".into(),
-            ResponseBody::NotLeader { .. } => "→".into(),
-            ResponseBody::Overwritten | ResponseBody::Busy | ResponseBody::Failed => "−".into(),
+            ResponseBody::Done { .. } | ResponseBody::Value { .. } => Symbol::Succeeded,
+            ResponseBody::NotLeader { .. } => Symbol::Redirect,
+            ResponseBody::Overwritten | ResponseBody::Busy | ResponseBody::Failed => {
+                Symbol::Refused
+            }
         },
-        Packet::Key { .. } => "K".into(),
+        Packet::Key { .. } => Symbol::Key,
     }
 }

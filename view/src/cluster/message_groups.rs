@@ -22,11 +22,11 @@ pub(super) type Endpoints = (Address, Address);
 /// All in-flight messages from one sender to one receiver.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct MessageGroup {
-    endpoints: Endpoints,
-    count: usize,
+    pub(super) endpoints: Endpoints,
+    pub(super) count: usize,
     /// Highest term among the messages.
-    term: Term,
-    hover_target: HoverTarget,
+    pub(super) term: Term,
+    pub(super) hover_target: HoverTarget,
 }
 
 /// Returns whether there are too many in-flight messages to draw individually.

@@ -6,14 +6,15 @@
 //! [`Painter`] draws them once per event. Between events, [`poses`] gives the positions of the
 //! messages and the state of the election timeout rings for each frame.
 //!
-//! - `server`, `client`, `message`, `message_groups`, `links`, `partitions`, `logs`: the drawn
-//!   elements.
-//! - `layout`, `painter`, `motion`: positioning, assembly and animation.
+//! - `server`, `client`, `message`, `message_groups`, `links`, `partitions`, `cells`, `logs`: the
+//!   drawn elements.
+//! - `layout`, `painter`, `motion`, `timers`: positioning, assembly and animation.
 //! - `cluster.css`: the colour palette and the styles of all drawn elements.
 //! - `legend`, `what_if_overlay`: the key to the shapes, and the overlay that labs use.
 //! - `animated_svg`, `thumbnail`, `export_style`: self-contained SVG files.
 
 pub mod animated_svg;
+mod cells;
 mod client;
 pub mod export_style;
 pub mod layout;
@@ -27,6 +28,7 @@ mod painter;
 mod partitions;
 mod server;
 pub mod thumbnail;
+mod timers;
 mod what_if_overlay;
 
 use std::ops::Range;
@@ -35,14 +37,14 @@ use std::rc::Rc;
 pub use layout::{ClusterLayout, Viewport};
 use message_groups::Endpoints;
 pub use motion::{
-    AnimationFrame, Pose, election_timeout_left, message_opacity, message_position, nearest, poses,
-    position_of,
+    AnimationFrame, Pose, message_opacity, message_position, nearest, poses, position_of,
 };
 pub use painter::Painter;
 pub use raftworks_sim::scenario::CaptionTopic;
 use raftworks_sim::scenario::{Directive, ScenarioStep};
 use raftworks_sim::{Action, ServerId, World};
 pub use server::{VoteStatus, votes};
+pub use timers::ElectionTimers;
 pub use what_if_overlay::WhatIfOverlay;
 
 use crate::markup::svg::Point;
@@ -129,6 +131,14 @@ impl SvgPart {
             motion: Motion::Static,
         }
     }
+}
+
+/// Appends the name of each state that is set to `class`. The names start with a space.
+fn with_states(mut class: String, states: &[(bool, &str)]) -> String {
+    for (_, name) in states.iter().filter(|(is_set, _)| *is_set) {
+        class.push_str(name);
+    }
+    class
 }
 
 /// Draws the cluster without caching and returns the parts from back to front.

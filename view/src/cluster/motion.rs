@@ -4,14 +4,17 @@
 //! Between two events, only the in-flight messages and the election timeout rings change. This
 //! module computes their state at a given time, without redrawing anything.
 
-use raftworks_sim::{DeliveryOutcome, Host, InFlightMessage, Time, World};
+use raftworks_sim::{DeliveryOutcome, InFlightMessage, Time, World};
 
 use super::layout::ClusterLayout;
 use super::links::links;
 use super::message_groups::{Endpoints, by_direction, has_too_many_messages};
-use super::{DrawOptions, Motion, SvgPart};
+use super::{DrawOptions, ElectionTimers, Motion, SvgPart};
 use crate::markup::svg::Point;
 use crate::selection::Selection;
+
+/// Opacity of a message just before it is lost.
+const MIN_OPACITY: f64 = 0.55;
 
 /// The time and motion style of an animation frame.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,13 +54,14 @@ pub fn poses(world: &World, layout: &ClusterLayout, frame: AnimationFrame) -> Ve
         }
     } else {
         for message in world.in_flight_messages() {
-            let at = message_position(layout, message, frame);
+            let at = message_position(world, layout, message, frame);
             let opacity = message_opacity(message, frame.now_us);
             poses.push((Motion::Message(message.id), Pose::At(at, opacity)));
         }
     }
+    let timers = ElectionTimers::new(world);
     for host in world.hosts() {
-        let left = election_timeout_left(world, host, frame.now_us);
+        let left = timers.left(host, frame.now_us);
         poses.push((Motion::ElectionTimer(host.id()), Pose::Ring(left)));
     }
     poses
@@ -72,6 +76,7 @@ pub fn position_of(
 ) -> Option<Point> {
     match part.motion {
         Motion::Message(id) => Some(message_position(
+            world,
             layout,
             world.in_flight_message(id)?,
             frame,
@@ -100,13 +105,41 @@ fn group_position(
 }
 
 /// Returns the position of a message in this frame.
+///
+/// Messages that would cover each other on a link line up instead, in the order of their progress.
 pub fn message_position(
+    world: &World,
     layout: &ClusterLayout,
     message: &InFlightMessage,
     frame: AnimationFrame,
 ) -> Point {
-    let [from, to] = message_path(layout, (message.id.from, message.id.to));
-    from.lerp(to, progress(message, frame))
+    let endpoints = (message.id.from, message.id.to);
+    let [from, to] = message_path(layout, endpoints);
+    let own = progress(message, frame);
+    let (mut ahead, mut behind, mut is_older) = (Vec::new(), 0.0, true);
+    for other in world
+        .in_flight_messages()
+        .filter(|it| (it.id.from, it.id.to) == endpoints)
+    {
+        let fraction = progress(other, frame);
+        if std::ptr::eq(other, message) {
+            is_older = false;
+        } else if fraction > own || (is_older && fraction >= own) {
+            ahead.push(fraction);
+        } else {
+            behind += 1.0;
+        }
+    }
+    let width = if layout.shows_commands { 36.0 } else { 23.0 } * layout.scale.max(0.75);
+    let spacing =
+        (width / from.distance(to).max(1.0)).min(1.0 / (ahead.len() as f64 + behind).max(1.0));
+    ahead.sort_by(f64::total_cmp);
+    let limits = ahead
+        .iter()
+        .zip(1..)
+        .map(|(fraction, rank)| fraction - f64::from(rank) * spacing);
+    let fraction = limits.fold(own, f64::min);
+    from.lerp(to, fraction.max(behind * spacing))
 }
 
 /// Returns the fraction of its path that a message has covered, from 0 to 1. With reduced motion,
@@ -131,43 +164,21 @@ fn progress(message: &InFlightMessage, frame: AnimationFrame) -> f64 {
 pub(super) fn message_path(layout: &ClusterLayout, (from, to): Endpoints) -> [Point; 2] {
     let ((from, gap), (to, other_gap)) = (layout.endpoint(from), layout.endpoint(to));
     let length = from.distance(to).max(1.0);
-    let offset = 4.0 * layout.scale / length;
+    let offset = 7.0 * layout.scale / length;
     let (dx, dy) = (-(to.y - from.y) * offset, (to.x - from.x) * offset);
     let near = (gap / length).min(0.45);
     let far = 1.0 - (other_gap / length).min(0.45);
     [near, far].map(|fraction| from.lerp(to, fraction).offset(dx, dy))
 }
 
-/// Returns the opacity of a message. Messages that will be lost fade from 1 to 0.1; all others stay
-/// at 1.
+/// Returns the opacity of a message. Messages that will be lost fade; all others stay at 1.
 pub fn message_opacity(message: &InFlightMessage, now_us: u64) -> f64 {
     if message.outcome == DeliveryOutcome::Arrives {
         return 1.0;
     }
     let total_us = message.ends_at.0.saturating_sub(message.sent_at.0).max(1) as f64;
     let elapsed_us = now_us.saturating_sub(message.sent_at.0) as f64;
-    (1.0 - ((elapsed_us / total_us) - 0.4) / 0.6).clamp(0.1, 1.0)
-}
-
-/// Returns the time left until a server's election timeout, as a fraction from 0 to 1.
-///
-/// The fraction is relative to the longest election timeout in the cluster, so that all rings have
-/// the same scale. It is 0 for a leader and for a server that is down.
-pub fn election_timeout_left(world: &World, host: &Host, now_us: u64) -> f64 {
-    let node = host.node();
-    if !host.is_up() || node.is_leader() {
-        return 0.0;
-    }
-    let Some(deadline) = node.deadline() else {
-        return 0.0;
-    };
-    // The deadline is on the server's local clock, so convert the time to that clock too.
-    let now = host.clock().local_time(Time(now_us));
-    let left = deadline.0.saturating_sub(now.0) as f64;
-    let hosts = world.hosts().iter();
-    let longest = hosts.map(|host| host.node().config().election_timeout_max_us);
-    let longest = longest.max().unwrap_or(0).max(1);
-    (left / longest as f64).clamp(0.0, 1.0)
+    1.0 - (1.0 - MIN_OPACITY) * (elapsed_us / total_us).min(1.0)
 }
 
 /// Returns the server, client or message nearest to `at` within `reach` pixels, or failing that,
@@ -193,7 +204,7 @@ pub fn nearest(
         .filter(|_| is_ungrouped)
         .map(|message| {
             let distance =
-                at.distance(message_position(layout, message, frame)) - 9.0 * layout.scale;
+                at.distance(message_position(world, layout, message, frame)) - 9.0 * layout.scale;
             (distance, Selection::Message(message.id))
         });
     let elements = servers.chain(clients).chain(messages);
@@ -201,7 +212,7 @@ pub fn nearest(
     let links = links.map(|link| {
         let (a, b) = link.ends;
         let (from, to) = (layout.server(a).0, layout.server(b).0);
-        (distance_to_segment(at, from, to), Selection::Link(a, b))
+        (at.distance_to_segment(from, to), Selection::Link(a, b))
     });
     closest_within(elements, reach).or_else(|| closest_within(links, reach))
 }
@@ -210,11 +221,4 @@ fn closest_within(all: impl Iterator<Item = (f64, Selection)>, reach: f64) -> Op
     let near = all.filter(|(distance, _)| *distance <= reach);
     let nearest = near.min_by(|a, b| a.0.total_cmp(&b.0));
     nearest.map(|(_, selection)| selection)
-}
-
-fn distance_to_segment(at: Point, a: Point, b: Point) -> f64 {
-    let (dx, dy) = (b.x - a.x, b.y - a.y);
-    let along = (at.x - a.x) * dx + (at.y - a.y) * dy;
-    let fraction = (along / (dx * dx + dy * dy).max(1.0)).clamp(0.0, 1.0);
-    at.distance(a.lerp(b, fraction))
 }

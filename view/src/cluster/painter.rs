@@ -8,9 +8,10 @@ use std::rc::Rc;
 
 use raftworks_sim::World;
 
-use super::links::{LinkView, links, partition_line, violation_arrows};
+use super::links::{LinkView, links, violation_arrows};
 use super::message::{MessageMarker, messages};
 use super::message_groups::{MessageGroup, has_too_many_messages, message_groups};
+use super::partitions::partition;
 use super::what_if_overlay::quorum_outlines;
 use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
 use crate::i18n::{self, Language};
@@ -55,10 +56,10 @@ impl Painter {
         let add = |parts: &mut Vec<Rc<SvgPart>>, more: Vec<SvgPart>| {
             parts.extend(more.into_iter().map(Rc::new));
         };
+        parts.extend(partition(world, layout, options).map(Rc::new));
         add(&mut parts, quorum_outlines(world, layout, options));
         let links = links(world, layout, options).into_iter().map(PartKey::Link);
         self.links.redraw(links.collect(), layout, &mut parts);
-        parts.extend(partition_line(world, layout).map(Rc::new));
         let in_flight_keys = in_flight_keys(world, layout, options);
         self.messages.redraw(in_flight_keys, layout, &mut parts);
         add(&mut parts, violation_arrows(world, layout, options));

@@ -1,18 +1,20 @@
 //! Draws a server in the cluster view.
 //!
 //! The shape shows the role, the colour and number show the term, and a draining ring shows the
-//! election timeout. A label beside the server shows its log, votes or stored value, depending on
-//! the caption's topic.
+//! election timeout. A label beside the server shows its role, the end of its log and, during an
+//! election, its votes. While the caption is about values, they replace the role.
 
 use raftworks_sim::{
-    Body, DeliveryOutcome, Host, Index, Message, Packet, Payload, Role, ServerId, Term, World,
+    Body, DeliveryOutcome, Host, Index, Message, Packet, Role, ServerId, Term, World,
 };
 
-use super::layout::{ClusterLayout, LabelSide};
+use super::cells::CellStyle;
+use super::layout::{ClusterLayout, LabelPosition, LabelSide};
 use super::{CaptionTopic, DrawOptions, Motion};
 use crate::describe::role_name;
-use crate::markup::svg::{Anchor, Drawing, Point, polyline, split_in_half};
+use crate::markup::svg::{Anchor, Drawing, Point, polyline, split_in_half, text_width};
 use crate::markup::term_colours::term_class;
+use crate::panels::logs::LogWindow;
 use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
 use crate::selection::hover::HoverTarget;
 use crate::selection::lane_of;
@@ -39,6 +41,106 @@ impl VoteStatus {
             VoteStatus::Refused => "pip refused",
             VoteStatus::Pending => "pip",
         }
+    }
+}
+
+/// Draws one dot per vote, in a row that is anchored at `at` and no wider than a log.
+pub(super) fn draw_votes(
+    drawing: &mut Drawing,
+    layout: &ClusterLayout,
+    votes: &[VoteStatus],
+    at: Point,
+    anchor: Anchor,
+) {
+    let count = votes.len().max(1) as f64;
+    let available_width = layout.log_tail_width() / count;
+    let radius = (6.0 * layout.scale).max(4.5).min(available_width * 0.4);
+    let step = available_width.min(radius * 2.7);
+    let left = anchor.left_edge(at.x, step * count);
+    for (index, vote) in votes.iter().enumerate() {
+        let x = left + step * (index as f64 + 0.5);
+        drawing.circle(vote.class(), Point { x, y: at.y }, radius, None);
+    }
+}
+
+/// The appearance of a server, without its label.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ServerShape {
+    pub(super) id: ServerId,
+    pub(super) term: Term,
+    /// The role, or `None` if the server is down.
+    pub(super) role: Option<Role>,
+    pub(super) membership: MemberRole,
+    pub(super) is_paused: bool,
+    /// Whether the server is involved in a violation.
+    pub(super) is_violator: bool,
+    /// Width of the election timeout ring at scale 1, if it is shown.
+    pub(super) ring_width: Option<f64>,
+}
+
+impl ServerShape {
+    /// Returns the CSS classes for the server's term and status.
+    pub(super) fn class(self) -> String {
+        let states = [
+            (self.role.is_none(), " down"),
+            (self.is_paused, " paused"),
+            (self.membership == MemberRole::Learner, " learner"),
+            (self.membership == MemberRole::Witness, " witness"),
+            (self.membership == MemberRole::NonMember, " outside"),
+            (self.is_violator, " wrong"),
+        ];
+        super::with_states(["server ", &term_class(self.term)].concat(), &states)
+    }
+
+    pub(super) fn draw(self, drawing: &mut Drawing, layout: &ClusterLayout) {
+        let (at, k, r) = (layout.server(self.id).0, layout.scale, layout.radius);
+        let hexagon = |radius| polyline(ClusterLayout::hexagon(at, radius), true);
+        drawing.circle("mark", at, r + 12.0 * k, None);
+        match self.role {
+            Some(Role::Leader) => {
+                if self.is_violator {
+                    drawing.path("violation-edge", &hexagon(r * 1.34), None);
+                }
+                drawing.path("body", &hexagon(r * 1.02), Some(6.0 * k));
+            }
+            Some(Role::Candidate | Role::PreCandidate) => {
+                drawing.circle("body", at, r - 5.0 * k, None);
+                drawing.circle("edge", at, r - 0.5 * k, Some(3.5 * k));
+            }
+            Some(Role::Follower) | None => drawing.circle("body", at, r, None),
+        }
+        if let Some(width) = self.ring_width {
+            for class in ["track", "election-timer"] {
+                drawing.circle(class, at, r + 6.5 * k, Some(width * k));
+            }
+        }
+        self.draw_name(drawing, layout, at);
+    }
+
+    fn draw_name(self, drawing: &mut Drawing, layout: &ClusterLayout, at: Point) {
+        let (k, name) = (layout.scale, format!("S{}", self.id));
+        if !layout.has_terms() {
+            let size = (layout.radius * 0.8).clamp(11.0, 16.0);
+            return drawing.text(
+                "name",
+                at.offset(0.0, size * 0.36),
+                size,
+                Anchor::Middle,
+                name,
+            );
+        }
+        let (name_size, term_size) = ((21.0 * k).max(16.0), (12.0 * k).max(11.0));
+        let lift = if layout.narrow { 2.0 } else { 3.0 };
+        drawing.text(
+            "name",
+            at.offset(0.0, lift * k),
+            name_size,
+            Anchor::Middle,
+            name,
+        );
+        let below = at.offset(0.0, 8.0 * k + term_size * 0.82);
+        let term = t!("picture-term", term = self.term);
+        drawing.text("term", below, term_size, Anchor::Middle, term);
     }
 }
 
@@ -134,28 +236,34 @@ fn is_vote_on_its_way(world: &World, voter: ServerId, candidate: &Host) -> bool 
 }
 
 impl ServerDrawer<'_> {
+    fn shape(&self) -> ServerShape {
+        let (id, node) = (self.host.id(), self.host.node());
+        let has_ring = self.is_up() && !self.is_leader() && self.options.what_if.is_none();
+        let is_about_timers = self.options.topic == Some(CaptionTopic::ElectionTimer);
+        ServerShape {
+            id,
+            term: node.term(),
+            role: self.is_up().then_some(node.role()),
+            membership: effective_configuration(self.world)
+                .map_or(MemberRole::Voter, |it| member_role(it, id)),
+            is_paused: self.host.is_paused(),
+            is_violator: self.violation_label().is_some(),
+            ring_width: has_ring.then_some(if is_about_timers { 6.0 } else { 3.0 }),
+        }
+    }
+
     /// Returns the CSS classes for the server's term, status and highlighting.
     fn class(&self) -> String {
-        let (host, id) = (self.host, self.host.id());
-        let mut class = ["server ", &term_class(host.node().term())].concat();
-        let membership =
-            effective_configuration(self.world).map_or(MemberRole::Voter, |it| member_role(it, id));
-        let is_selected = self.options.selection == selection::Selection::Server(id);
+        let id = self.host.id();
         let states = [
-            (!self.is_up(), " down"),
-            (host.is_paused(), " paused"),
-            (membership == MemberRole::Learner, " learner"),
-            (membership == MemberRole::Witness, " witness"),
-            (membership == MemberRole::NonMember, " outside"),
-            (is_selected, " chosen"),
+            (
+                self.options.selection == selection::Selection::Server(id),
+                " chosen",
+            ),
             (self.options.invited.contains(&id), " invited"),
             (self.options.partition_side.contains(&id), " on-side"),
-            (self.violation_label().is_some(), " wrong"),
         ];
-        for (_, name) in states.into_iter().filter(|(is_set, _)| *is_set) {
-            class.push_str(name);
-        }
-        class
+        super::with_states(self.shape().class(), &states)
     }
 
     fn violation_label(&self) -> Option<&str> {
@@ -221,247 +329,116 @@ impl ServerDrawer<'_> {
     /// Renders the server and its label as SVG.
     fn draw(&self) -> String {
         let mut drawing = Drawing::default();
-        let (at, side) = self.layout.server(self.host.id());
-        self.draw_body(&mut drawing, at);
+        self.shape().draw(&mut drawing, self.layout);
         let needs_label = self.layout.labels_all()
             || self.is_leader()
             || self.options.selection == selection::Selection::Server(self.host.id())
             || self.violation_label().is_some();
         if needs_label && self.layout.has_labels {
-            self.draw_label(&mut drawing, at, side);
+            self.draw_label(&mut drawing);
         }
         drawing.into_markup()
     }
 
-    fn draw_body(&self, drawing: &mut Drawing, at: Point) {
-        let (k, r) = (self.layout.scale, self.layout.radius);
-        drawing.circle("mark", at, r + 12.0 * k, None);
-        if self.violation_label().is_some() && self.is_leader() {
-            let edge = polyline(ClusterLayout::hexagon(at, r * 1.34), true);
-            drawing.path("violation-edge", &edge, None);
-        }
-        if self.is_leader() {
-            let shape = polyline(ClusterLayout::hexagon(at, r * 1.02), true);
-            drawing.path("body", &shape, Some(6.0 * k));
-        } else if self.is_candidate() {
-            drawing.circle("body", at, r - 5.0 * k, None);
-            drawing.circle("edge", at, r - 0.5 * k, Some(3.5 * k));
+    /// Draws the label: a line of text, the votes of a candidate, and the log.
+    fn draw_label(&self, drawing: &mut Drawing) {
+        let (layout, id) = (self.layout, self.host.id());
+        let (at, side) = layout.server(id);
+        let mut label = layout.label(id);
+        let size = (14.5 * layout.scale).max(13.0);
+        let is_beside = matches!(side, LabelSide::Left | LabelSide::Right);
+        if self
+            .options
+            .what_if
+            .is_none_or(|overlay| overlay.shows_logs)
+        {
+            self.draw_log(drawing, label.log);
         } else {
-            drawing.circle("body", at, r, None);
-        }
-        if self.is_up() && !self.is_leader() && self.options.what_if.is_none() {
-            let stroke_width = if self.options.topic == Some(CaptionTopic::ElectionTimer) {
-                6.0 * k
-            } else {
-                3.0 * k
+            label.text.y = match side {
+                LabelSide::Left | LabelSide::Right => at.y + 0.35 * size,
+                LabelSide::Above => at.y - layout.radius - 14.0,
+                LabelSide::Below => at.y + layout.radius + 12.0 + size,
             };
-            let ring = r + 6.5 * k;
-            drawing.circle("track", at, ring, Some(stroke_width));
-            drawing.circle("election-timer", at, ring, Some(stroke_width));
         }
-        let id = self.host.id();
-        if self.layout.has_terms() {
-            let term_size = (12.0 * k).max(11.0);
-            let name_size = (21.0 * k).max(16.0);
-            let lift = if self.layout.narrow { 2.0 } else { 3.0 };
-            let term = t!("picture-term", term = self.host.node().term());
-            drawing.text(
-                "name",
-                at.offset(0.0, lift * k),
-                name_size,
-                Anchor::Middle,
-                format_args!("S{id}"),
-            );
-            let below = at.offset(0.0, 8.0 * k + term_size * 0.82);
-            drawing.text("term", below, term_size, Anchor::Middle, term);
-        } else {
-            let size = (r * 0.8).clamp(11.0, 16.0);
-            drawing.text(
-                "name",
-                at.offset(0.0, size * 0.36),
-                size,
-                Anchor::Middle,
-                format_args!("S{id}"),
-            );
+        let votes = match self.options.what_if {
+            None if self.violation_label().is_none() => votes(self.world, self.host),
+            _ => Vec::new(),
+        };
+        // Above and below a server there is room for only one line, which the votes take.
+        let lift = if is_beside { 1.55 } else { 0.35 };
+        draw_votes(
+            drawing,
+            layout,
+            &votes,
+            label.text.offset(0.0, -lift * size),
+            label.anchor,
+        );
+        if is_beside || votes.is_empty() {
+            self.draw_text(drawing, label, size);
         }
     }
 
-    /// Draws the label: a line of text, and a row of votes or log cells.
-    fn draw_label(&self, drawing: &mut Drawing, at: Point, side: LabelSide) {
-        let (layout, k) = (self.layout, self.layout.scale);
-        let (cell_height, tail) = (layout.cell_height(), layout.log_tail_width());
-        let size = (14.5 * k).max(13.0);
-        let topic = self.options.topic;
-        let (is_up, is_leader) = (self.is_up(), self.is_leader());
-        let in_lab = self.options.what_if.is_some();
-        let votes = if !in_lab && matches!(topic, None | Some(CaptionTopic::Votes)) {
-            votes(self.world, self.host)
-        } else {
-            Vec::new()
-        };
-        let rings_only = topic == Some(CaptionTopic::ElectionTimer) && is_up && !in_lab;
-        let has_log = topic != Some(CaptionTopic::ElectionTimer);
-        let has_second_row = match self.options.what_if {
-            Some(overlay) => overlay.shows_logs,
-            None => !votes.is_empty() || has_log,
-        };
+    /// Draws the role, or the values if the caption is about them.
+    fn draw_text(&self, drawing: &mut Drawing, label: LabelPosition, size: f64) {
+        let LabelPosition {
+            text: at, anchor, ..
+        } = label;
+        let (is_up, in_lab) = (self.is_up(), self.options.what_if.is_some());
+        if self.options.topic == Some(CaptionTopic::Values) && is_up && !in_lab {
+            let fits = |all: &String| text_width(all, size) <= self.layout.log_tail_width();
+            let values = self.all_values().filter(fits);
+            let values = values.unwrap_or_else(|| self.value_label());
+            return drawing.text("value", at, size, anchor, values);
+        }
         let class = if self.violation_label().is_some() {
             "role is-wrong"
-        } else if (in_lab && is_up) || is_leader || self.is_candidate() {
+        } else if (in_lab && is_up) || self.is_leader() || self.is_candidate() {
             "role is-strong"
         } else {
             "role"
         };
-        let x = at.x + layout.label_shift(at);
-        // Position and anchor of the text, and left and top edges of the row.
-        let (line, anchor, from, top) = match side {
-            LabelSide::Right | LabelSide::Left => {
-                let direction = if side == LabelSide::Right { 1.0 } else { -1.0 };
-                let edge = at.x + direction * layout.label_offset();
-                let (anchor, from) = if side == LabelSide::Right {
-                    (Anchor::Start, edge)
-                } else {
-                    (Anchor::End, edge - tail)
-                };
-                let lift = if has_second_row { -8.0 * k } else { 5.0 * k };
-                let line = Point {
-                    x: edge,
-                    y: at.y + lift,
-                };
-                (line, anchor, from, at.y + 1.0)
-            }
-            LabelSide::Above => {
-                let top = at.y - layout.radius - 14.0 - cell_height;
-                let y = if has_second_row {
-                    top - 7.0
-                } else {
-                    top + cell_height
-                };
-                (Point { x, y }, Anchor::Middle, x - tail / 2.0, top)
-            }
-            LabelSide::Below => {
-                let top = at.y + layout.radius + 14.0;
-                let y = if has_second_row {
-                    top + cell_height + 15.0
-                } else {
-                    top + 12.0
-                };
-                (Point { x, y }, Anchor::Middle, x - tail / 2.0, top)
-            }
-        };
         let role = self.role_label();
-        // Labels above and below are short of space, so they omit ordinary roles such as follower.
-        let is_plain =
-            class == "role" && is_up && matches!(side, LabelSide::Above | LabelSide::Below);
-        let is_plain = is_plain || role.is_empty();
-        if topic == Some(CaptionTopic::Values) && is_up && !in_lab {
-            drawing.text("value", line, size, anchor, self.value_label());
-        } else if !rings_only && !is_plain {
-            let available_width = match side {
-                LabelSide::Right => layout.viewport.width - line.x,
-                LabelSide::Left => line.x,
-                LabelSide::Above | LabelSide::Below => layout.viewport.width,
-            };
-            let fits = role.chars().count() as f64 * 0.56 * size <= available_width - 8.0;
-            let split = split_in_half(&role).filter(|_| !fits);
-            if let Some((above, _)) = split {
-                drawing.text(class, line.offset(0.0, -1.15 * size), size, anchor, above);
-            }
-            let rest = split.map_or(&*role, |(_, rest)| rest);
-            drawing.text(class, line, size, anchor, rest);
-        }
-        if rings_only || !has_second_row {
+        // Labels above and below are short of space, so they omit the most common role.
+        if role.is_empty() || (anchor == Anchor::Middle && role == t!("picture-follower")) {
             return;
         }
-        if !votes.is_empty() {
-            return self.draw_votes(drawing, &votes, side, Point { x: from, y: top });
-        }
-        self.draw_log(drawing, Point { x: from, y: top });
-    }
-
-    fn draw_votes(
-        &self,
-        drawing: &mut Drawing,
-        votes: &[VoteStatus],
-        side: LabelSide,
-        from: Point,
-    ) {
-        let count = votes.len().max(1) as f64;
-        let available_width = self.layout.log_tail_width() / count;
-        let radius = (6.5 * self.layout.scale)
-            .max(4.5)
-            .min(available_width * 0.4);
-        let step = available_width.min(radius * 2.7);
-        let width = step * count;
-        let first = match side {
-            LabelSide::Right => from.x,
-            LabelSide::Left => from.x + self.layout.log_tail_width() - width,
-            LabelSide::Above | LabelSide::Below => {
-                from.x + (self.layout.log_tail_width() - width) / 2.0
-            }
+        let available_width = match anchor {
+            Anchor::Start => self.layout.viewport.width - at.x,
+            Anchor::End => at.x,
+            Anchor::Middle => self.layout.viewport.width,
         };
-        for (index, vote) in votes.iter().enumerate() {
-            let x = first + step * (index as f64 + 0.5);
-            let y = from.y + self.layout.cell_height() / 2.0;
-            drawing.circle(vote.class(), Point { x, y }, radius, None);
+        let fits = role.chars().count() as f64 * 0.56 * size <= available_width - 8.0;
+        let split = split_in_half(&role).filter(|_| !fits);
+        if let Some((above, _)) = split {
+            drawing.text(class, at.offset(0.0, -1.15 * size), size, anchor, above);
         }
+        drawing.text(
+            class,
+            at,
+            size,
+            anchor,
+            split.map_or(&*role, |(_, rest)| rest),
+        );
     }
 
-    /// Draws the tail of the log, covering the same indexes for every server.
+    /// Draws the tail of the log and its indexes, which are the same for every server.
     fn draw_log(&self, drawing: &mut Drawing, from: Point) {
-        let (cell, cell_height, columns) = (
-            self.layout.cell_width,
-            self.layout.cell_height(),
-            self.layout.columns,
-        );
+        let (style, columns) = (CellStyle::of(self.layout), self.layout.columns);
         let first = (self.max_last_index + 1).saturating_sub(columns).max(1);
-        let log = self.host.node().log();
-        let size = (12.0 * self.layout.scale).max(11.0);
-        // Show the indexes if the caption is about logs, since it may refer to them.
-        let shows_indexes = self.options.topic == Some(CaptionTopic::Logs) && !self.layout.narrow;
+        let baseline = from.offset(0.0, style.height + self.layout.index_height() - 1.0);
         drawing.group("tail", |drawing| {
-            for column in 0..columns {
-                let index = Index(first + column);
-                let at = from.offset(column as f64 * (cell + 2.0), 0.0);
-                let has_more = column == 0 && first > 1 && log.last().index >= Index(1);
-                if has_more {
-                    // An ellipsis stands for earlier entries that do not fit.
-                    let middle = at.offset(cell / 2.0, cell_height / 2.0 + 0.2 * size);
-                    drawing.text("cell-n more", middle, size, Anchor::Middle, "\u{2026}");
-                    continue;
-                }
-                let Some(entry) = log.get(index) else {
-                    let class = if index <= log.base().index && index.0 > 0 {
-                        "cell packed"
-                    } else {
-                        "cell gap"
-                    };
-                    drawing.rectangle(class, at, (cell, cell_height), cell / 4.4);
-                    continue;
-                };
-                let is_uncommitted = index > self.host.committed();
-                let term = term_class(entry.term);
-                let (class, inset) = if is_uncommitted {
-                    (" open", 1.0)
-                } else {
-                    ("", 0.0)
-                };
-                let rect_size = (cell - 2.0 * inset, cell_height - 2.0 * inset);
-                let rectangle = ["cell ", &term, class].concat();
-                drawing.rectangle(&rectangle, at.offset(inset, inset), rect_size, cell / 4.4);
-                let symbol = match entry.payload {
-                    Payload::Configuration(_) => "±".to_owned(),
-                    _ => entry.term.to_string(),
-                };
-                let middle = at.offset(cell / 2.0, cell_height / 2.0 + 0.35 * size);
-                if shows_indexes {
-                    let below = at.offset(cell / 2.0, cell_height + 12.0);
-                    drawing.text("note", below, 11.0, Anchor::Middle, index);
-                }
-                let number = ["cell-n ", &term, class].concat();
-                drawing.text(&number, middle, size, Anchor::Middle, symbol);
-            }
+            style.draw_log(drawing, from, &LogWindow::new(self.host, first, columns));
+            style.draw_indexes(drawing, baseline, first, columns);
         });
+    }
+
+    /// Formats the whole state machine, such as `x=3 y=2`, if it has two to four keys.
+    fn all_values(&self) -> Option<String> {
+        let values = self.host.store().values().take(5);
+        let values: Vec<String> = values
+            .map(|(key, value)| format!("{key}={value}"))
+            .collect();
+        (2..=4).contains(&values.len()).then(|| values.join(" "))
     }
 
     /// Formats this server's value for the key that clients used most recently, or for its first

@@ -1,6 +1,6 @@
 //! Tests of the cluster view and of its export as still and animated SVG.
 
-use raftworks_sim::{Role, Time};
+use raftworks_sim::Time;
 
 use super::*;
 use crate::timeline::caption_pacing;
@@ -134,33 +134,157 @@ fn crashed_server_still_shows_its_log() {
         .iter()
         .find(|part| part.class.contains(" down"))
         .unwrap();
-    let cells = down.markup.matches("\"cell t1\"").count();
+    let cells = down.markup.matches("\"cell t1").count();
     assert!(cells >= 4, "{}", down.markup);
     assert!(down.markup.contains(">crashed<"));
 }
 
 #[test]
-fn server_labels_follow_the_caption_topic() {
-    let text = "servers 5\nclient pause 20ms\nat 1s crash leader\n";
-    let with = |topic| {
+fn logs_and_indexes_do_not_depend_on_the_caption_topic() {
+    let text = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 1s campaign follower\n";
+    let logs = |topic| {
         let options = DrawOptions {
-            topic: Some(topic),
+            topic,
             ..DrawOptions::default()
         };
         let parts = draw_scenario(text, 1_000_000, &options);
-        let servers = parts
-            .iter()
-            .filter(|part| part.class.starts_with("server "));
-        servers.map(|part| part.markup.clone()).collect::<String>()
+        let log = |part: &SvgPart| {
+            Some(
+                part.markup
+                    .split_once("<g class=\"tail\">")?
+                    .1
+                    .split_once("</g>")?
+                    .0
+                    .to_owned(),
+            )
+        };
+        parts.iter().filter_map(log).collect::<Vec<_>>()
     };
-    // Log indexes appear only if the caption is about logs.
-    let (logs, terms) = (with(CaptionTopic::Logs), with(CaptionTopic::Terms));
-    assert!(logs.contains("cell") && logs.contains("note"));
-    assert!(terms.contains("cell") && !terms.contains("note"));
-    let rings = with(CaptionTopic::ElectionTimer);
-    assert!(!rings.contains("cell") && !rings.contains(">follower<"));
-    assert!(rings.contains(">crashed<"));
-    assert!(with(CaptionTopic::Values).contains("class=\"value\""));
+    let plain = logs(None);
+    let indexes = plain
+        .iter()
+        .map(|log| log.matches("class=\"index\"").count());
+    assert!(indexes.eq([6; 5]));
+    for topic in [
+        CaptionTopic::Logs,
+        CaptionTopic::ElectionTimer,
+        CaptionTopic::Votes,
+        CaptionTopic::Values,
+    ] {
+        assert_eq!(logs(Some(topic)), plain, "{topic:?}");
+    }
+}
+
+/// Server 1 leads, and commits a no-op entry and two writes.
+const WRITES: &str =
+    "servers 3\nat 1ms timeout 1\nat 100ms write x=8 to 1\nat 200ms write y=2 to 1\n";
+
+#[test]
+fn caption_about_values_shows_each_state_machine() {
+    let options = DrawOptions {
+        topic: Some(CaptionTopic::Values),
+        ..DrawOptions::default()
+    };
+    let parts = draw_scenario(WRITES, 400_000, &options);
+    assert_eq!(
+        parts
+            .iter()
+            .filter(|part| part.markup.contains(">x=8 y=2<"))
+            .count(),
+        3
+    );
+}
+
+#[test]
+fn scenario_can_show_commands_in_cells_and_messages() {
+    let count = |subject, text: &str, at| {
+        record_subject(subject, text, (at, at))
+            .markup
+            .matches(">x=8<")
+            .count()
+    };
+    let shown = format!("show commands\n{WRITES}");
+    for subject in [
+        animated_svg::ImageSubject::Cluster,
+        animated_svg::ImageSubject::Logs,
+    ] {
+        assert_eq!(
+            [
+                count(subject, &shown, 400_000),
+                count(subject, WRITES, 400_000)
+            ],
+            [3, 0]
+        );
+    }
+    // The leader has the entry, and two messages carry it.
+    assert_eq!(
+        count(animated_svg::ImageSubject::Cluster, &shown, 115_000),
+        3
+    );
+}
+
+#[test]
+fn snapshot_is_one_labelled_block() {
+    let text =
+        format!("{WRITES}at 300ms write z=1 to 1\nat 400ms write z=2 to 1\nat 500ms snapshot 1\n");
+    let parts = draw_scenario(&text, 600_000, &DrawOptions::default());
+    let markup = &parts
+        .iter()
+        .find(|part| part.key == "server-1")
+        .unwrap()
+        .markup;
+    assert!(markup.contains(">snapshot to 5<"), "{markup}");
+    assert_eq!(
+        markup.matches("<rect").count(),
+        2,
+        "the block and an empty cell"
+    );
+}
+
+#[test]
+fn slow_links_are_wavy_and_labelled() {
+    let text = "servers 3\nlink 2 -> 1 latency 300ms\nlink 1 <-> 3 latency 60ms\nlink 2 <-> 3 latency 15ms\n";
+    let parts = draw_scenario(text, 0, &DrawOptions::default());
+    let link = |key| parts.iter().find(|part| part.key == key).unwrap();
+    for (key, label) in [("link-1-2", ">S2→S1 300"), ("link-1-3", ">60")] {
+        assert!(
+            link(key).markup.starts_with("<path") && link(key).markup.contains(label),
+            "{:?}",
+            link(key)
+        );
+        assert!(link(key).accessible_name.contains("slow"));
+    }
+    assert_eq!(link("link-2-3").class, "link");
+}
+
+#[test]
+fn messages_on_one_link_do_not_cover_each_other() {
+    let mut run = run_of(
+        &format!("link 1 -> 2 latency 40ms\nduplicate 100%\n{WRITES}"),
+        0,
+    );
+    let layout = ClusterLayout::new(viewport(816.0, 656.0), 3, 0..1);
+    let mut pairs = 0;
+    while run.moment() < 300 && run.step_forward().is_some() {
+        let (world, frame) = (run.world(), AnimationFrame::at(run.world().now()));
+        let ends = [1, 2].map(|id| raftworks_sim::Address::Server(ServerId(id)));
+        let messages = world
+            .in_flight_messages()
+            .filter(|it| [it.id.from, it.id.to] == ends);
+        let points: Vec<Point> = messages
+            .map(|it| message_position(world, &layout, it, frame))
+            .collect();
+        for (index, at) in points.iter().enumerate() {
+            assert!(
+                points[..index]
+                    .iter()
+                    .all(|other| at.distance(*other) > 22.0),
+                "{points:?}"
+            );
+            pairs += index;
+        }
+    }
+    assert!(pairs > 50, "{pairs}");
 }
 
 #[test]
@@ -204,13 +328,32 @@ fn votes_are_received_in_flight_or_pending() {
 }
 
 #[test]
-fn partition_line_requires_two_contiguous_sides() {
-    let has_line = |text: &str| {
-        let parts = draw_scenario(text, 1_100_000, &DrawOptions::default());
-        parts.iter().any(|part| part.key == "partition")
+fn every_partition_is_tinted() {
+    // Returns the number of patches on each side.
+    let patches = |steps: &str, partition_side: &[ServerId]| {
+        let options = DrawOptions {
+            partition_side,
+            ..DrawOptions::default()
+        };
+        let parts = draw_scenario(&format!("servers 5\n{steps}\n"), 1_100_000, &options);
+        let part = parts.iter().find(|part| part.key == "partition");
+        let sides = part
+            .map_or("", |part| &part.markup)
+            .split("<path class=\"side-edge\"")
+            .skip(1);
+        sides
+            .map(|side| side.split('>').next().unwrap().matches('M').count())
+            .collect::<Vec<_>>()
     };
-    assert!(has_line("servers 5\nat 1s partition 1 2 | rest\n"));
-    assert!(!has_line("servers 5\nat 1s partition 1 3 | rest\n"));
+    assert_eq!(patches("at 1s partition 1 2 | rest", &[]), [1, 1]);
+    assert_eq!(patches("at 1s partition 1 3 | rest", &[]), [2, 2]);
+    assert_eq!(patches("at 1s partition 1 | 2 3 | rest", &[]), [1, 1, 1]);
+    assert_eq!(patches("", &[ServerId(1), ServerId(4)]), [2, 2]);
+    assert!(patches("at 1s cut 1 -> 2", &[]).is_empty());
+}
+
+#[test]
+fn one_way_link_names_its_cut_direction() {
     let parts = draw_scenario(
         "servers 3\nat 1s cut 2 -> 1\n",
         1_100_000,
@@ -231,13 +374,16 @@ fn messages_move_towards_receiver_and_lost_ones_fade() {
     let message = world.in_flight_messages().next().unwrap();
     let early = message_opacity(message, message.sent_at.0);
     let late = message_opacity(message, message.ends_at.0);
-    assert!(early > 0.99 && late < 0.2, "{early} to {late}");
+    assert!(
+        early > 0.99 && (0.5..0.6).contains(&late),
+        "{early} to {late}"
+    );
     let at = |now_us| {
         let frame = AnimationFrame {
             now_us,
             reduced_motion: false,
         };
-        message_position(&layout, message, frame)
+        message_position(world, &layout, message, frame)
     };
     let to = layout.endpoint(message.id.to).0;
     assert!(at(message.arrives_at.0).distance(to) < at(message.sent_at.0).distance(to));
@@ -251,21 +397,6 @@ fn messages_move_towards_receiver_and_lost_ones_fade() {
     assert_eq!(hit, Some(selection::Selection::Message(message.id)));
     let corner = Point { x: 800.0, y: 5.0 };
     assert_eq!(nearest(world, &layout, frame, corner, 22.0), None);
-}
-
-#[test]
-fn election_timeout_ring_drains_and_is_empty_for_leader() {
-    let run = run_of("servers 3\n", 0);
-    let host = &run.world().hosts()[0];
-    let full = election_timeout_left(run.world(), host, 0);
-    assert!(full > 0.45 && election_timeout_left(run.world(), host, 100_000) < full - 0.3);
-    let run = run_of("servers 3\n", 1_000_000);
-    let hosts = run.world().hosts().iter();
-    let leader = hosts
-        .clone()
-        .find(|host| host.node().role() == Role::Leader);
-    let left = election_timeout_left(run.world(), leader.unwrap(), 1_000_000);
-    assert!(left < 1e-9);
 }
 
 /// Records the cluster view over a time range, in a small viewport.

@@ -33,6 +33,14 @@ impl Point {
         (dx * dx + dy * dy).sqrt()
     }
 
+    /// Returns the distance to the line segment from `a` to `b`.
+    pub fn distance_to_segment(self, a: Point, b: Point) -> f64 {
+        let (dx, dy) = (b.x - a.x, b.y - a.y);
+        let along = (self.x - a.x) * dx + (self.y - a.y) * dy;
+        let fraction = (along / (dx * dx + dy * dy).max(1.0)).clamp(0.0, 1.0);
+        self.distance(a.lerp(b, fraction))
+    }
+
     /// Returns this point translated by (`dx`, `dy`).
     #[must_use]
     pub fn offset(self, dx: f64, dy: f64) -> Point {
@@ -55,6 +63,15 @@ pub enum Anchor {
 }
 
 impl Anchor {
+    /// Returns the left edge of something `width` wide that is anchored at `x`.
+    pub fn left_edge(self, x: f64, width: f64) -> f64 {
+        match self {
+            Anchor::Start => x,
+            Anchor::Middle => x - width / 2.0,
+            Anchor::End => x - width,
+        }
+    }
+
     fn name(self) -> &'static str {
         match self {
             Anchor::Start => "start",
@@ -241,6 +258,17 @@ pub fn polyline(points: impl IntoIterator<Item = Point>, closed: bool) -> String
         path.push('Z');
     }
     path
+}
+
+/// Returns SVG path data that continues a path to `to`, along a quadratic Bézier curve.
+pub fn curve_to(control: Point, to: Point) -> String {
+    let [a, b, x, y] = [control.x, control.y, to.x, to.y].map(tenths);
+    format!("Q{a} {b} {x} {y}")
+}
+
+/// Estimates the width of `text` in a sans-serif font of size `size`.
+pub fn text_width(text: &str, size: f64) -> f64 {
+    text.chars().count() as f64 * 0.52 * size
 }
 
 #[cfg(test)]

@@ -1,48 +1,116 @@
 //! View model of the log table, which has one row per server and a scrollable window of columns,
 //! one per log index.
 
-use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
+use std::ops::Range;
 
-use crate::markup::term_colours::term_class;
+use raftworks_sim::{Command, CommandKind, Host, Index, Payload, Role, ServerId, Term, World};
+
+use crate::markup::shorten;
+use crate::markup::svg::text_width;
+use crate::selection::Selection;
 use crate::{describe, t};
+
+/// Names of the numbers in each row, as in the paper. Each is split in two, to fit a narrow column.
+pub const NUMBER_HEADINGS: [[&str; 2]; 3] =
+    [["commit", "Index"], ["match", "Index"], ["next", "Index"]];
+
+/// Maximum length of a command in a cell, in characters.
+const MAX_COMMAND_CHARS: usize = 5;
 
 /// One index of one server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
 pub struct LogCell {
     /// The log index.
     pub index: u64,
     /// The entry at this index, if the log has one.
     pub entry: Option<EntryView>,
-    /// Whether the entry has been compacted into a snapshot.
-    pub in_snapshot: bool,
-    /// Whether this is the leader's `matchIndex` for the server.
-    pub is_match: bool,
-    /// Whether this is the leader's `nextIndex` for the server.
-    pub is_next: bool,
-    /// Whether this is the server's `commitIndex`.
-    pub is_commit: bool,
-    /// Whether this is the server's `lastApplied`.
-    pub is_applied: bool,
+    /// Description of the entry, used as a tooltip. Only the table has it.
+    pub title: String,
 }
 
-/// A log entry as shown in the table.
+/// The kinds of entry that look different.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EntryKind {
+    /// A client's command.
+    Command,
+    /// The entry that a new leader appends.
+    Noop,
+    /// A membership change.
+    Configuration,
+}
+
+/// A log entry as shown in the table and in the cluster view.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct EntryView {
     /// The entry's term.
-    pub term: u64,
-    /// CSS class for the color of that term.
-    pub term_class: String,
+    pub term: Term,
+    /// The kind of payload.
+    pub kind: EntryKind,
+    /// The payload in a few characters, such as `x=8`.
+    pub command: String,
     /// Whether this server knows that the entry is committed.
     pub committed: bool,
-    /// Whether this server has applied the entry.
-    pub applied: bool,
     /// Whether this server has persisted the entry.
     pub durable: bool,
-    /// CSS class for the payload: `noop`, `configuration`, `omitted`, or empty for a command.
-    pub kind: &'static str,
-    /// Description of the entry, used as a tooltip.
-    pub title: String,
+}
+
+/// The columns of a log whose entries have been replaced by a snapshot.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SnapshotBlock {
+    /// Number of columns, starting at the first.
+    pub columns: u64,
+    /// Index of the last entry that the snapshot covers.
+    pub last: u64,
+}
+
+impl SnapshotBlock {
+    /// Returns the longest label that fits in `width` at the font size `size`.
+    pub fn label(self, width: f64, size: f64) -> String {
+        let index = self.last;
+        let labels = [
+            t!("log-snapshot-to", index),
+            t!("log-snapshot-short", index),
+            format!("≤{index}"),
+        ];
+        let fitting = labels
+            .into_iter()
+            .find(|label| 0.9 * text_width(label, size) + 3.5 <= width);
+        fitting.unwrap_or_else(|| "S".to_owned())
+    }
+}
+
+/// A range of indexes of one server's log.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LogWindow {
+    /// The snapshot, if the range starts with compacted entries.
+    pub snapshot: Option<SnapshotBlock>,
+    /// The remaining indexes.
+    pub cells: Vec<LogCell>,
+}
+
+impl LogWindow {
+    /// Returns `columns` indexes of the log of `host`, starting at `first`.
+    pub fn new(host: &Host, first: u64, columns: u64) -> LogWindow {
+        let node = host.node();
+        let base = node.log().base().index.0;
+        let compacted = (base + 1).saturating_sub(first).min(columns);
+        // A server may keep some of the entries that its snapshot covers.
+        let last = node
+            .snapshot()
+            .map_or(base, |snapshot| snapshot.last.index.0);
+        let cell = |index| LogCell {
+            index,
+            entry: entry(host, Index(index)),
+            title: String::new(),
+        };
+        LogWindow {
+            snapshot: (compacted > 0).then_some(SnapshotBlock {
+                columns: compacted,
+                last,
+            }),
+            cells: (first + compacted..first + columns).map(cell).collect(),
+        }
+    }
 }
 
 /// One server's row in the log table.
@@ -54,11 +122,13 @@ pub struct LogRow {
     pub role: &'static str,
     /// Whether the server is up.
     pub up: bool,
-    /// Tooltip with the server's commit, applied and last indexes, and the leader's `matchIndex`
-    /// and `nextIndex` for it.
+    /// Tooltip with the server's commit, applied and last indexes.
     pub title: String,
-    /// The cells in the column window. Empty if the row is not visible.
-    pub cells: Vec<LogCell>,
+    /// The values for [`NUMBER_HEADINGS`]. A server that is down has no `commitIndex`, and only the
+    /// followers of a leader have the other two.
+    pub numbers: [Option<u64>; 3],
+    /// The visible indexes. Empty if the row is not visible.
+    pub log: LogWindow,
 }
 
 /// The visible part of the log table.
@@ -72,6 +142,8 @@ pub struct LogsView {
     pub longest: u64,
     /// Number of columns in the window.
     pub columns: u64,
+    /// Sentence that says which leader `matchIndex` and `nextIndex` come from.
+    pub note: String,
 }
 
 /// Returns the number of columns needed for the longest log and the next entry.
@@ -89,68 +161,86 @@ fn longest(world: &World) -> u64 {
 /// `first` is `None`. Only the rows in `visible_rows` get cells.
 pub fn logs(
     world: &World,
+    selection: Selection,
     first: Option<u64>,
     columns: u64,
-    visible_rows: &std::ops::Range<usize>,
+    visible_rows: &Range<usize>,
 ) -> LogsView {
     let longest = longest(world);
     // Leave one empty column at the end for the next entry.
     let latest = (longest + 2).saturating_sub(columns).max(1);
     let first = first.unwrap_or(latest).clamp(1, latest);
+    let leader = shown_leader(world, selection);
+    let rows = world.hosts().iter().enumerate().map(|(position, host)| {
+        let is_visible = visible_rows.contains(&position);
+        row(host, leader, first, if is_visible { columns } else { 0 })
+    });
     LogsView {
-        rows: rows(world, first, columns, visible_rows),
+        rows: rows.collect(),
         first,
         longest,
         columns,
+        note: note(world, leader),
     }
 }
 
-/// Returns the rows for a window starting at index `first`, without clamping it to the end of the
-/// logs.
-pub fn rows(
-    world: &World,
-    first: u64,
-    columns: u64,
-    visible_rows: &std::ops::Range<usize>,
-) -> Vec<LogRow> {
-    let leader = world.leader().and_then(|id| world.host(id));
-    let hosts = world.hosts().iter().enumerate();
-    let rows = hosts.map(|(position, host)| {
-        let columns = if visible_rows.contains(&position) {
-            columns
-        } else {
-            0
-        };
-        row(host, leader, first, columns)
-    });
-    rows.collect()
+/// Returns the leader whose `matchIndex` and `nextIndex` are shown: the selected one, or else the
+/// one with the highest term.
+pub(crate) fn shown_leader(world: &World, selection: Selection) -> Option<&Host> {
+    let selected = match selection {
+        Selection::Server(id) => world.host(id).filter(|host| host.is_leader()),
+        _ => None,
+    };
+    selected.or_else(|| world.host(world.leader()?))
 }
 
-fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
+fn note(world: &World, leader: Option<&Host>) -> String {
+    let Some(leader) = leader else {
+        return t!("log-no-leader").to_owned();
+    };
+    let (server, term) = (leader.id(), leader.node().term());
+    let mut others = world.hosts().iter().filter(|host| host.id() != server);
+    match others.find(|host| host.is_leader()) {
+        Some(other) => t!(
+            "log-one-of-several-leaders",
+            server,
+            term,
+            other = other.id()
+        ),
+        None => t!("log-one-leader", server),
+    }
+}
+
+/// Returns the row of `host`, with `columns` indexes starting at `first`.
+pub(crate) fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
     let node = host.node();
     let progress = leader.and_then(|leader| leader.node().follower(host.id()));
-    let cells = (first..first + columns).map(|index| LogCell {
-        index,
-        entry: entry(host, Index(index)),
-        in_snapshot: index <= node.log().base().index.0,
-        is_match: progress.is_some_and(|p| p.match_index.0 == index),
-        is_next: progress.is_some_and(|p| p.next_index.0 == index),
-        is_commit: node.commit_index().0 == index,
-        is_applied: node.last_applied().0 == index,
-    });
-    let indexes = [
+    let mut log = LogWindow::new(host, first, columns);
+    for cell in &mut log.cells {
+        cell.title = entry_title(host, cell).unwrap_or_default();
+    }
+    let (commit, applied, last) = (
         node.commit_index(),
         node.last_applied(),
         node.log().last().index,
-    ];
-    let leader_view = progress.map(|p| [p.match_index.0, p.next_index.0]);
+    );
     LogRow {
         id: host.id(),
         role: role_label(host),
         up: host.is_up(),
-        title: row_title(indexes.map(|index| index.0), leader_view),
-        cells: cells.collect(),
+        title: t!("log-progress", commit, applied, last),
+        numbers: [
+            host.is_up().then_some(commit.0),
+            progress.map(|progress| progress.match_index.0),
+            progress.map(|progress| progress.next_index.0),
+        ],
+        log,
     }
+}
+
+/// Formats one of a row's [`numbers`](LogRow::numbers).
+pub fn number_label(number: Option<u64>) -> String {
+    number.map_or_else(|| "–".to_owned(), |number| number.to_string())
 }
 
 /// Returns a short label for a server's role, or for being down. Followers get an empty label.
@@ -165,85 +255,133 @@ pub(crate) fn role_label(host: &Host) -> &'static str {
 }
 
 fn entry(host: &Host, index: Index) -> Option<EntryView> {
-    let node = host.node();
-    let entry = node.log().get(index)?;
-    let committed = index <= host.committed();
-    let durable = index <= node.stable_index();
-    let payload = describe::payload(&entry.payload);
-    let kind = match entry.payload {
-        Payload::Command(_) => "",
-        Payload::Noop => "noop",
-        Payload::Configuration(_) => "configuration",
-        Payload::Omitted => "omitted",
+    let entry = host.node().log().get(index)?;
+    Some(EntryView {
+        term: entry.term,
+        kind: match entry.payload {
+            Payload::Command(_) | Payload::Omitted => EntryKind::Command,
+            Payload::Noop => EntryKind::Noop,
+            Payload::Configuration(_) => EntryKind::Configuration,
+        },
+        command: payload_label(&entry.payload),
+        committed: index <= host.committed(),
+        durable: index <= host.node().stable_index(),
+    })
+}
+
+/// Abbreviates a payload to fit in a cell: `x=8` for a write, and `x?` for a read.
+pub(crate) fn payload_label(payload: &Payload<Command>) -> String {
+    let label = match payload {
+        Payload::Noop => "no-op".to_owned(),
+        Payload::Configuration(_) => "±".to_owned(),
+        Payload::Omitted => "n/a".to_owned(),
+        Payload::Command(command) => match command.kind() {
+            CommandKind::Set { value } => [command.key(), "=", value].concat(),
+            CommandKind::CompareAndSet { value, .. } => [command.key(), "?=", value].concat(),
+            CommandKind::Get => [command.key(), "?"].concat(),
+        },
     };
-    let state = match (committed, durable) {
+    if label.chars().count() <= MAX_COMMAND_CHARS {
+        return label;
+    }
+    // The ellipsis is as wide as two characters.
+    shorten(&label, MAX_COMMAND_CHARS - 1)
+}
+
+fn entry_title(host: &Host, cell: &LogCell) -> Option<String> {
+    let (index, view) = (cell.index, cell.entry.as_ref()?);
+    let payload = describe::payload(&host.node().log().get(Index(index))?.payload);
+    let state = match (view.committed, view.durable) {
         (true, _) => t!("cluster-committed"),
         (false, true) => t!("cluster-uncommitted"),
         (false, false) => t!("cluster-unsynced"),
     };
-    Some(EntryView {
-        term: entry.term.0,
-        term_class: term_class(entry.term),
-        committed,
-        applied: index <= node.last_applied(),
-        durable,
-        kind,
-        title: t!("cluster-entry", index, term = entry.term, payload, state),
-    })
-}
-
-/// Returns a row's tooltip: the server's commit, applied and last indexes, followed by the leader's
-/// `matchIndex` and `nextIndex` for it, if known.
-fn row_title([commit, applied, last]: [u64; 3], leader_view: Option<[u64; 2]>) -> String {
-    let text = t!("log-progress", commit, applied, last);
-    match leader_view {
-        Some([matched, next]) => t!(
-            "log-at-the-leader",
-            progress = text,
-            match_index = matched,
-            next_index = next
-        ),
-        None => text,
-    }
+    Some(t!("cluster-entry", index, term = view.term, payload, state))
 }
 
 #[cfg(test)]
 mod tests {
+    use raftworks_sim::Run;
+
     use super::*;
     use crate::run_of;
 
+    /// Server 1 leads, and commits a no-op entry and two writes.
+    const WRITES: &str = "servers 3\nat 1ms timeout 1\nat 100ms write x=8 to 1\n\
+                          at 200ms write answer=42 to 1\n";
+
+    fn table(run: &Run, first: Option<u64>, columns: u64) -> LogsView {
+        logs(run.world(), Selection::Nothing, first, columns, &(0..9))
+    }
+
+    fn numbers(view: &LogsView) -> Vec<String> {
+        let row = |row: &LogRow| row.numbers.map(number_label).join(" ");
+        view.rows.iter().map(row).collect()
+    }
+
     #[test]
-    fn cells_mark_committed_durable_and_next_entries() {
-        let run = run_of("servers 3\nclient pause 50ms\nuntil 2s\n", 1_500_000);
-        let view = logs(run.world(), None, 14, &(0..9));
-        assert_eq!(view.rows.len(), 3);
-        let leader = run.world().leader().unwrap();
-        let row = &view.rows[leader.0 as usize - 1];
-        assert_eq!(row.role, "leader");
-        assert!(row.cells.iter().all(|cell| !cell.is_match && !cell.is_next));
-        let mut entries = row.cells.iter().filter_map(|cell| cell.entry.as_ref());
-        assert!(entries.any(|entry| entry.committed && entry.applied && entry.durable));
-        for row in view.rows.iter().filter(|row| row.id != leader) {
-            assert_eq!(row.cells.iter().filter(|cell| cell.is_next).count(), 1);
-        }
-        for (row, host) in view.rows.iter().zip(run.world().hosts()) {
-            let commit = host.node().commit_index().0;
-            let drawn = row.cells.iter().filter(|cell| cell.is_commit);
-            assert!(drawn.map(|cell| cell.index).eq([commit]), "{}", row.title);
-            assert_eq!(row.cells.iter().filter(|cell| cell.is_applied).count(), 1);
-            assert!(row.title.contains(&commit.to_string()));
-        }
-        let first = logs(run.world(), Some(1), 3, &(0..9)).rows[0].cells[0].clone();
-        assert_eq!(first.index, 1);
-        let first = first.entry.unwrap();
-        assert!(first.kind == "noop" && first.title.contains("no-op"));
+    fn cells_show_their_commands() {
+        let view = table(&run_of(WRITES, 400_000), None, 5);
+        let cells = &view.rows[0].log.cells;
+        let entries = cells.iter().filter_map(|cell| cell.entry.as_ref());
+        assert!(entries.clone().all(|it| it.committed && it.durable));
+        assert!(entries.map(|it| &*it.command).eq(["no-op", "x=8", "ans…"]));
+        assert!(cells[2].title.contains("answer = 42"));
+    }
+
+    #[test]
+    fn rows_show_commit_match_and_next_index() {
+        let view = table(&run_of(WRITES, 400_000), None, 5);
+        assert_eq!(numbers(&view), ["3 – –", "3 3 4", "3 3 4"]);
+        assert!(view.note.contains("leader, S1"), "{}", view.note);
+    }
+
+    #[test]
+    fn without_a_leader_there_is_no_match_or_next_index() {
+        let run = run_of(&format!("{WRITES}at 400ms crash 1\n"), 410_000);
+        let view = table(&run, None, 5);
+        assert_eq!(numbers(&view), ["– – –", "3 – –", "3 – –"]);
+        assert!(view.note.contains("no leader"), "{}", view.note);
+    }
+
+    #[test]
+    fn of_two_leaders_the_selected_or_the_newer_one_is_shown() {
+        let text = format!("{WRITES}at 400ms partition 1 | rest\nat 410ms campaign 2\n");
+        let run = run_of(&text, 540_000);
+        let newer = table(&run, None, 5);
+        assert_eq!(numbers(&newer), ["3 0 4", "4 – –", "4 4 5"]);
+        assert!(newer.note.contains("S2 (term 2)") && newer.note.contains("Select S1"));
+        let older = logs(
+            run.world(),
+            Selection::Server(ServerId(1)),
+            None,
+            5,
+            &(0..9),
+        );
+        assert_eq!(numbers(&older), ["3 – –", "4 3 4", "4 3 4"]);
+        assert!(older.note.contains("S1 (term 1)") && older.note.contains("Select S2"));
+    }
+
+    #[test]
+    fn snapshot_is_one_block_that_ends_at_its_last_entry() {
+        let run = run_of(&format!("{WRITES}at 400ms snapshot 1\n"), 500_000);
+        let window = |first, columns| LogWindow::new(&run.world().hosts()[0], first, columns);
+        let block = |columns| Some(SnapshotBlock { columns, last: 3 });
+        let windows = [window(1, 5), window(3, 5), window(1, 2), window(4, 5)];
+        let shapes = windows.map(|it| (it.snapshot, it.cells.len()));
+        assert_eq!(
+            shapes,
+            [(block(3), 2), (block(1), 4), (block(2), 0), (None, 5)]
+        );
+        let labels = [90.0, 50.0, 20.0, 10.0].map(|width| block(3).unwrap().label(width, 11.0));
+        assert_eq!(labels, ["snapshot to 3", "snap 3", "≤3", "S"]);
     }
 
     #[test]
     fn only_visible_rows_have_cells() {
         let run = run_of("servers 25\nclient pause 20ms\n", 1_500_000);
-        let view = logs(run.world(), None, 14, &(5..15));
-        let with_cells = view.rows.iter().filter(|row| !row.cells.is_empty());
+        let view = logs(run.world(), Selection::Nothing, None, 14, &(5..15));
+        let with_cells = view.rows.iter().filter(|row| !row.log.cells.is_empty());
         assert!(with_cells.map(|row| row.id.0).eq(6..=15));
         assert_eq!(view.rows.len(), 25);
     }
@@ -251,13 +389,10 @@ mod tests {
     #[test]
     fn window_follows_the_end_of_the_log_and_is_clamped() {
         let run = run_of("servers 3\nclient pause 5ms\n", 5_000_000);
-        let view = logs(run.world(), None, 10, &(0..9));
+        let view = table(&run, None, 10);
         assert!(view.longest > 50);
         assert_eq!(view.first + view.columns, view.longest + 2);
-        assert_eq!(
-            logs(run.world(), Some(9_999), 10, &(0..9)).first,
-            view.first
-        );
-        assert_eq!(logs(run.world(), Some(0), 10, &(0..9)).first, 1);
+        assert_eq!(table(&run, Some(9_999), 10).first, view.first);
+        assert_eq!(table(&run, Some(0), 10).first, 1);
     }
 }

@@ -43,6 +43,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
         has_user_client: is_sandbox,
+        shows_commands: state.shows_commands(),
         is_presentation: state.is_presenting,
         has_corner_buttons: is_sandbox,
         ..props.highlights.as_deref().cloned().unwrap_or_default()

@@ -7,7 +7,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raftworks_sim::{Run, ServerId, World};
+use raftworks_sim::{EventFlags, Run, ServerId, World};
 use raftworks_view::cluster::layout::LabelSide;
 use raftworks_view::cluster::{
     AnimationFrame, ClusterLayout, DrawOptions, Painter, Viewport, WhatIfOverlay, nearest, poses,
@@ -34,6 +34,9 @@ const MOUSE_TOLERANCE_PX: f64 = 8.0;
 const UNPLACED_OVERLAYS: &str = "[data-at]:not([data-placed])";
 /// Minimum distance between an overlay and the edge of the view, in CSS pixels.
 const OVERLAY_MARGIN_PX: f64 = 8.0;
+/// Maximum number of events between two frames for which a forced timeout is animated. More than
+/// that is a jump in time.
+const MAX_ANIMATED_EVENTS: u64 = 16;
 
 /// Display options and highlights of the cluster view.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -51,6 +54,8 @@ pub struct DisplayOptions {
     pub has_user_client: bool,
     /// Hypothetical state that a lab overlays on the cluster.
     pub what_if: Option<WhatIfOverlay>,
+    /// Whether log cells show their commands, or `None` if the scenario decides.
+    pub shows_commands: Option<bool>,
     /// Whether to draw for presentation mode, to be legible from a distance.
     pub is_presentation: bool,
     /// Whether buttons occupy the lower corners.
@@ -177,7 +182,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
         })
     };
     html! {
-        <section class="stage" data-part="picture" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
+        <section class="stage" data-part="cluster" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
             <svg ref={surface.svg.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
             { props.children.clone() }
         </section>
@@ -203,7 +208,9 @@ impl ClusterSurface {
         let mut has_moved = false;
         if self.last_key.borrow().as_ref() != Some(&key) {
             let before = self.layout.take();
+            let forced = self.forced_candidates(run);
             self.draw(world, &key);
+            self.patcher.borrow_mut().drain_rings(&forced);
             let is_same = |last: &RedrawKey| last.options == key.options;
             has_moved = before != *self.layout.borrow()
                 || !self.last_key.borrow().as_ref().is_some_and(is_same);
@@ -219,6 +226,26 @@ impl ClusterSurface {
         self.position_overlays(world, now_us, selector);
     }
 
+    /// Returns the servers that an action has made start an election since the last frame, although
+    /// their rings were not empty.
+    fn forced_candidates(&self, run: &Run) -> Vec<ServerId> {
+        let since = self.last_key.borrow().as_ref().map(|key| key.event);
+        let since =
+            since.filter(|since| run.moment().saturating_sub(*since) <= MAX_ANIMATED_EVENTS);
+        let (Some(since), Some(index)) = (since, run.event_index()) else {
+            return Vec::new();
+        };
+        let events =
+            (since..run.moment()).filter_map(|number| index.summaries().get(number as usize));
+        let forced = events.filter(|it| {
+            it.flags.intersects(EventFlags::ACTION) && it.flags.intersects(EventFlags::ELECTION)
+        });
+        let servers = forced.filter_map(|event| Some(ServerId(event.lane()? as u64 + 1)));
+        servers
+            .filter(|id| self.patcher.borrow().has_time_left(*id))
+            .collect()
+    }
+
     fn draw(&self, world: &World, key: &RedrawKey) {
         let options = &key.options;
         let viewport = Viewport {
@@ -232,6 +259,14 @@ impl ClusterSurface {
             world.hosts().len(),
             visible_clients(world, options.has_user_client),
         );
+        let shows_commands = options
+            .shows_commands
+            .unwrap_or(world.scenario().show_commands);
+        let layout = if shows_commands {
+            layout.with_commands()
+        } else {
+            layout
+        };
         let (topic, invited) = super::bets_and_invitations::topic_and_invited_servers(world);
         let draw_options = DrawOptions {
             selection: options.selection,
@@ -387,6 +422,7 @@ fn anchor(
         }
         Selection::Message(id) => {
             let at = raftworks_view::cluster::message_position(
+                world,
                 layout,
                 world.in_flight_message(id)?,
                 frame,

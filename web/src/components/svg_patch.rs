@@ -8,6 +8,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use raftworks_sim::ServerId;
 use raftworks_view::cluster::{Motion, Pose, SvgPart, translate};
 use raftworks_view::markup::number::Fixed;
 use raftworks_view::markup::svg::{SvgEdit, edits};
@@ -89,6 +90,28 @@ impl SvgPatcher {
                 && let Some((_, pose)) = poses.find(|(other, _)| *other == motion)
             {
                 mounted.pose(pose);
+            }
+        }
+    }
+
+    /// Returns whether a visible part of a server's election timeout ring was left in the last frame.
+    pub(super) fn has_time_left(&self, id: ServerId) -> bool {
+        self.mounted.iter().any(|mounted| {
+            mounted.part.motion == Motion::ElectionTimer(id)
+                && matches!(mounted.pose, Some(Pose::Ring(0.1..)))
+        })
+    }
+
+    /// Plays a short animation that drains the rings of `servers`. A forced timeout takes no
+    /// simulated time, so it could not be seen otherwise.
+    pub(super) fn drain_rings(&mut self, servers: &[ServerId]) {
+        for mounted in &mut self.mounted {
+            if matches!(mounted.part.motion, Motion::ElectionTimer(id) if servers.contains(&id)) {
+                // A new element restarts the animation.
+                mounted.replace_children();
+                if let Some(ring) = &mounted.ring {
+                    set_attribute(ring, "data-drains", "");
+                }
             }
         }
     }

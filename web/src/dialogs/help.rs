@@ -1,10 +1,9 @@
 //! The help dialog, which lists the keyboard shortcuts and shows a legend of the symbols.
 
 use raftworks_view::app::commands::global_commands;
+use raftworks_view::cluster::legend::{LegendEntry, legend};
 use raftworks_view::t;
 use yew::prelude::*;
-
-use crate::panels::inspector;
 
 /// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
 pub(super) fn help() -> Html {
@@ -18,7 +17,17 @@ pub(super) fn help() -> Html {
                     <div key={item.shortcut}><dt><kbd>{ item.shortcut }</kbd></dt><dd>{ &item.name }</dd></div>
                 }) }
             </dl>
-            { inspector::legend() }
+            <h3>{ t!("legend-title") }</h3>
+            { for legend().into_iter().map(|(heading, entries)| html! {
+                <section key={heading}>
+                    <h4>{ heading }</h4>
+                    <ul class="legend">{ for entries.into_iter().map(legend_entry) }</ul>
+                </section>
+            }) }
         </div>
     }
+}
+
+fn legend_entry(entry: LegendEntry) -> Html {
+    html! { <li>{ Html::from_html_unchecked(entry.svg.into()) }{ entry.description }</li> }
 }

@@ -4,7 +4,7 @@ use raftworks_sim::ServerId;
 use raftworks_view::controls::{self, ControlGroup, LINK_SCOPES, LinkScope};
 use raftworks_view::panels::inspector;
 use raftworks_view::panels::inspector::{InspectorField, InspectorView};
-use raftworks_view::{cluster, t};
+use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::{UiContext, use_view_model};
@@ -141,28 +141,5 @@ fn state_list(state: &[(String, String)]) -> Html {
                 </ul>
             }
         </div>
-    }
-}
-
-/// Renders the legend entries whose CSS class passes the filter.
-pub(crate) fn legend_entries(filter: impl Fn(&str) -> bool) -> Html {
-    let all = cluster::legend::legend().into_iter();
-    html! {
-        <ul class="legend">
-            { for all.filter(|(class, _)| filter(class)).map(|(class, text)| html! {
-                <li key={class}><span class={classes!("sample", class)} aria-hidden="true"></span>{ text }</li>
-            }) }
-        </ul>
-    }
-}
-
-/// Renders the full legend with its heading.
-pub(crate) fn legend() -> Html {
-    html! {
-        <>
-            <h2>{ t!("help-legend-title") }</h2>
-            <p class="quiet">{ t!("help-legend-hint") }</p>
-            { legend_entries(|_| true) }
-        </>
     }
 }

@@ -3,18 +3,20 @@
 //! Only the visible rows and columns are rendered. Hovering over an entry shows when each server
 //! received it and when it was committed.
 
+use raftworks_view::markup::term_colours::term_class;
 use raftworks_view::panels::entry_replication::{
     EntryReplica, EntryReplicationView, entry_replication,
 };
 use raftworks_view::panels::logs;
-use raftworks_view::panels::logs::{LogCell, LogRow, LogsView};
+use raftworks_view::panels::logs::{
+    EntryKind, LogCell, LogRow, LogsView, NUMBER_HEADINGS, number_label,
+};
 use raftworks_view::selection::hover::HoverTarget;
 use raftworks_view::selection::{Selection, lane_of};
 use raftworks_view::{panels, t};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::inspector::legend_entries;
 use crate::components::{button, button_if, use_size, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
@@ -26,13 +28,21 @@ const RENDERED_ROWS: usize = 14;
 /// Wheel delta that scrolls by one column.
 const WHEEL_DELTA_PER_COLUMN: f64 = 40.0;
 
-/// Width of the narrowest readable column, including its spacing, in CSS pixels.
-const MIN_COLUMN_PX: f64 = 19.0;
-/// Width that the server names take, in CSS pixels.
-const NAMES_PX: f64 = 84.0;
-
-/// CSS class of the legend entry for the `nextIndex` marker, which is explained below the table.
-const NEXT_INDEX_LEGEND: &str = "legend-next";
+/// Minimum width of a column including its spacing, in CSS pixels: normally, in an embed, and with
+/// commands.
+const COLUMN_PX: f64 = 24.0;
+const NARROW_COLUMN_PX: f64 = 19.0;
+const COMMAND_COLUMN_PX: f64 = 36.0;
+/// Widths that the server names and the numbers take, in CSS pixels, as in the style sheet.
+const NAMES_PX: f64 = 78.0;
+const NUMBERS_PX: f64 = 111.0;
+/// Width below which an embed gives the space of the numbers to the logs, in CSS pixels.
+const MIN_EMBED_WIDTH_FOR_NUMBERS_PX: f64 = 460.0;
+/// Minimum number of columns, and the number beyond which none are added only to fill the width.
+const MIN_COLUMNS: u64 = 3;
+const PREFERRED_COLUMNS: u64 = 9;
+/// Font size of a snapshot's label, in CSS pixels.
+const SNAPSHOT_FONT_PX: f64 = 11.5;
 
 /// Properties of [`Logs`].
 #[derive(Properties, PartialEq)]
@@ -41,10 +51,42 @@ pub(crate) struct LogsProps {
     pub selection: Selection,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
-    /// Number of columns that fit at normal width.
-    pub columns: u64,
-    /// Whether to add narrower columns before hiding old entries.
-    pub compresses: bool,
+    /// Whether cells show their commands, or `None` if the scenario decides.
+    pub shows_commands: Option<bool>,
+    /// Called when the user shows or hides the commands.
+    pub show_commands: Callback<bool>,
+    /// Whether the table is in an embed, where it prefers narrow columns to hiding old entries.
+    pub is_embed: bool,
+}
+
+/// The division of the table's width.
+#[derive(Clone, Copy)]
+struct TableLayout {
+    shows_commands: bool,
+    /// Whether there are columns for `commitIndex`, `matchIndex` and `nextIndex`.
+    has_numbers: bool,
+    /// Width that is left for the logs, in CSS pixels.
+    logs_px: f64,
+    max_columns: u64,
+}
+
+impl TableLayout {
+    fn new(width_px: f64, shows_commands: bool, is_embed: bool) -> TableLayout {
+        let has_numbers = !is_embed || width_px >= MIN_EMBED_WIDTH_FOR_NUMBERS_PX;
+        let logs_px = width_px - NAMES_PX - if has_numbers { NUMBERS_PX } else { 0.0 };
+        let column_px = match (shows_commands, is_embed) {
+            (true, _) => COMMAND_COLUMN_PX,
+            (false, true) => NARROW_COLUMN_PX,
+            (false, false) => COLUMN_PX,
+        };
+        let max_columns = ((logs_px / column_px) as u64).max(MIN_COLUMNS);
+        TableLayout {
+            shows_commands,
+            has_numbers,
+            logs_px,
+            max_columns,
+        }
+    }
 }
 
 /// Position of a cell: row number and log index.
@@ -60,21 +102,28 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let cursor = use_state_eq(|| None::<CellPosition>);
     let section = use_node_ref();
     let (width, _) = use_size(&section);
-    let max_columns = if props.compresses {
-        props
-            .columns
-            .max(((width - NAMES_PX) / MIN_COLUMN_PX) as u64)
-    } else {
-        props.columns
-    };
+    let by_default = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
+        run.scenario().show_commands
+    });
+    let layout = TableLayout::new(
+        width,
+        props.shows_commands.unwrap_or(*by_default),
+        props.is_embed,
+    );
     let view = use_view_model(
         &props.player,
         UpdateRate::Throttled,
-        (*first, (props.columns, max_columns), *top),
-        |(first, (min, max), top), run, _| {
-            let columns = logs::columns_needed(run.world()).clamp(*min, *max);
+        (*first, layout.max_columns, *top, props.selection),
+        |(first, max_columns, top, selection), run, _| {
+            let columns = logs::columns_needed(run.world()).max(PREFERRED_COLUMNS);
             let shown = top.saturating_sub(2)..top + RENDERED_ROWS;
-            logs::logs(run.world(), *first, columns, &shown)
+            logs::logs(
+                run.world(),
+                *selection,
+                *first,
+                columns.min(*max_columns),
+                &shown,
+            )
         },
     );
     let replication = use_view_model(
@@ -109,20 +158,27 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let clear_hover = Callback::from(move |()| hovered.set(None));
     let onkeydown = key_handler(&view, &first, &cursor, clear_hover.clone());
     let onmouseleave = clear_hover.reform(|_: MouseEvent| ());
+    let onchange = props
+        .show_commands
+        .reform(move |_: Event| !layout.shows_commands);
+    let row = |(number, row)| draw_row(props, (layout, view.columns), number, row, *cursor);
     html! {
         <section ref={section} class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
             <div class="panel-head">
                 <h2>{ t!("cluster-logs") }</h2>
+                <label><input type="checkbox" data-action="show-commands" checked={layout.shows_commands} {onchange} />{ t!("log-show-commands") }</label>
                 <div class="window">{ paging_buttons(&view, &first) }</div>
             </div>
             <div class="log-scroll" tabindex="0" role="group" aria-label={t!("log-grid")} {onscroll} onwheel={wheel_handler(&view, &first)}
                 {onkeydown} {onmouseleave}>
-                <table>
-                    <thead>{ header_row(&view) }</thead>
-                    <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(|(number, row)| draw_row(props, number, row, *cursor)) }</tbody>
+                <table class={classes!(layout.shows_commands.then_some("with-commands"))}>
+                    <thead>{ header_row(&view, layout) }</thead>
+                    <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(row) }</tbody>
                 </table>
             </div>
-            { legend_entries(|class| class == NEXT_INDEX_LEGEND) }
+            if layout.has_numbers {
+                <p class="log-note" data-part="log-note">{ &view.note }</p>
+            }
             { replication_history(&props.player, replication.as_ref().as_ref()) }
         </section>
     }
@@ -202,18 +258,21 @@ fn range_input(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<
     }
 }
 
-fn header_row(view: &LogsView) -> Html {
+fn header_row(view: &LogsView, layout: TableLayout) -> Html {
+    let headings = NUMBER_HEADINGS.iter().filter(|_| layout.has_numbers);
     let columns = view.first..view.first + view.columns;
     html! {
         <tr>
             <th key="who" class="row-name" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
             { for columns.map(|index| html! { <th key={index} scope="col" data-of={HoverTarget::index(index).to_string()}>{ index }</th> }) }
+            { for headings.map(|[name, suffix]| html! { <th key={*name} scope="col" class={classes!("number", *name)}>{ *name }<wbr />{ *suffix }</th> }) }
         </tr>
     }
 }
 
 fn draw_row(
     props: &LogsProps,
+    (layout, columns): (TableLayout, u64),
     row_number: usize,
     row: &LogRow,
     cursor: Option<CellPosition>,
@@ -225,7 +284,20 @@ fn draw_row(
         (!row.up).then_some("down"),
         (props.selection == selection).then_some("selected")
     );
-    let draw = |it: &LogCell| cell(it, target, cursor == Some((row_number, it.index)));
+    let draw = |it: &LogCell| cell(it, target, layout, cursor == Some((row_number, it.index)));
+    let snapshot = row.log.snapshot.map(|block| {
+        let width_px = layout.logs_px * block.columns as f64 / columns as f64 - 3.0;
+        let (label, title) = (block.label(width_px, SNAPSHOT_FONT_PX), t!("log-snapshot-to", index = block.last));
+        html! { <td key="snapshot" class="compacted" colspan={block.columns.to_string()} {title}><span>{ label }</span></td> }
+    });
+    let is_rendered = snapshot.is_some() || !row.log.cells.is_empty();
+    let numbers = NUMBER_HEADINGS
+        .iter()
+        .zip(row.numbers)
+        .filter(|_| layout.has_numbers && is_rendered);
+    let numbers = numbers.map(|([name, _], number)| {
+        html! { <td key={*name} class={classes!("number", *name)}>{ number_label(number) }</td> }
+    });
     html! {
         <tr key={row.id.0.to_string()} {class} data-row={row_number.to_string()}>
             <th key="who" class="row-name" scope="row" data-of={target.to_string()}>
@@ -233,43 +305,41 @@ fn draw_row(
                     <b>{ format!("S{}", row.id) }</b>{ " " }<span>{ row.role }</span><span class="hidden">{ &row.title }</span>
                 </button>
             </th>
-            { for row.cells.iter().map(draw) }
+            { for snapshot.into_iter().chain(row.log.cells.iter().map(draw)).chain(numbers) }
         </tr>
     }
 }
 
-fn cell(cell: &LogCell, row: HoverTarget, chosen: bool) -> Html {
-    let marks = classes!(
-        cell.is_match.then_some("match"),
-        cell.is_next.then_some("next"),
-        cell.is_commit.then_some("commit-index"),
-        cell.is_applied.then_some("last-applied"),
-        chosen.then_some("chosen"),
-    );
+fn cell(cell: &LogCell, row: HoverTarget, layout: TableLayout, chosen: bool) -> Html {
+    let (index, chosen) = (cell.index.to_string(), chosen.then_some("chosen"));
     let Some(entry) = &cell.entry else {
-        let (class, title) = if cell.in_snapshot {
-            ("compacted", t!("cluster-in-snapshot"))
-        } else {
-            ("gap", "")
-        };
-        return html! { <td key={cell.index} class={classes!(class, marks)} {title} data-index={cell.index.to_string()}><span></span></td> };
+        return html! { <td key={cell.index} class={classes!("gap", chosen)} data-index={index}><span></span></td> };
     };
+    let kind = match entry.kind {
+        EntryKind::Command => None,
+        EntryKind::Noop => Some("noop"),
+        EntryKind::Configuration => Some("configuration"),
+    };
+    let state = if entry.committed {
+        "committed"
+    } else {
+        "uncommitted"
+    };
+    let unsynced = (!entry.durable).then_some("unsynced");
     let class = classes!(
         "entry",
-        entry.term_class.clone(),
-        if entry.committed {
-            "committed"
-        } else {
-            "uncommitted"
-        },
-        entry.applied.then_some("applied"),
-        (!entry.durable).then_some("unsynced"),
-        entry.kind,
-        marks
+        term_class(entry.term),
+        state,
+        unsynced,
+        kind,
+        chosen
     );
+    let has_command = layout.shows_commands || entry.kind == EntryKind::Configuration;
     let target = row.with_entries(cell.index, cell.index).to_string();
     html! {
-        <td key={cell.index} {class} title={entry.title.clone()} data-index={cell.index.to_string()} data-of={target}><span>{ entry.term }</span></td>
+        <td key={cell.index} {class} title={cell.title.clone()} data-index={index} data-of={target}>
+            <span>{ entry.term.0 }if has_command { <small>{ &entry.command }</small> }</span>
+        </td>
     }
 }
 

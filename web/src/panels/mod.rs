@@ -10,7 +10,7 @@ mod canvas;
 mod controls;
 pub(crate) mod events;
 mod image_export;
-pub(crate) mod inspector;
+mod inspector;
 mod logs;
 mod members;
 mod metrics;
@@ -37,7 +37,8 @@ use operations::OperationsPanel;
 use options::SettingsForm;
 use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_view::app::branches::BranchTree;
-use raftworks_view::app::state::{MainView, Panel};
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{MainView, Panel, UiChange};
 use raftworks_view::explain::why::{WhyAnswer, answer};
 use sequence::SequenceDiagram;
 use state::StateMachinePanel;
@@ -47,15 +48,16 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::player::Player;
 
-/// Number of log columns that fit next to the cluster view.
-const LOG_COLUMNS: u64 = 9;
-
 /// Renders the open panel.
 pub(crate) fn panel(ui: &UiContext) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
     match ui.state.panel {
         Panel::Logs => {
-            html! { <Logs {player} {selection} {select} columns={LOG_COLUMNS} compresses={ui.state.is_embed()} /> }
+            let show_commands = ui
+                .run
+                .reform(|is_shown| UiCommand::Ui(UiChange::ShowCommands(is_shown)));
+            let (shows_commands, is_embed) = (ui.state.shows_commands(), ui.state.is_embed());
+            html! { <Logs {player} {selection} {select} {shows_commands} {show_commands} {is_embed} /> }
         }
         Panel::Events => html! { <EventList {player} {selection} {select} /> },
         Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
@@ -81,7 +83,7 @@ pub(crate) fn main_view(ui: &UiContext) -> Html {
         }
     };
     html! {
-        <section class="stage drawn" data-part="picture">
+        <section class="stage drawn" data-part="cluster">
             { content }
             { crate::components::cluster_pane::view_switcher(ui) }
         </section>

@@ -1,4 +1,4 @@
-// Checks the WCAG contrast of text on SVG shapes, which axe cannot do. Renders a sample of each
+// Checks the WCAG contrast of the SVG shapes and their text, which axe cannot do. Renders a sample of each
 // state in each term's color with the real style sheet, and returns the failures.
 const channel = (value) => (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4);
 const luminance = ([r, g, b]) => 0.2126 * channel(r) + 0.7152 * channel(g) + 0.0722 * channel(b);
@@ -11,7 +11,7 @@ const parse = (text) => {
   const numbers = text.match(/[\d.e-]+/g)?.map(Number) ?? [];
   return numbers[3] === 0 || numbers.length < 3 ? null : numbers.slice(0, 3).map((value) => value / (text.startsWith("color(") ? 1 : 255));
 };
-const picture = document.querySelector(".cluster");
+const cluster = document.querySelector(".cluster");
 const stage = parse(getComputedStyle(document.querySelector(".stage")).backgroundColor);
 const failures = [];
 const checkContrast = (label, foreground, background, minimum) => {
@@ -19,7 +19,7 @@ const checkContrast = (label, foreground, background, minimum) => {
   if (!(contrast >= minimum)) failures.push(`${label}: ${contrast.toFixed(2)} to 1, less than ${minimum}`);
 };
 const colorOf = (element, name) => parse(getComputedStyle(element)[name]);
-const addSample = (classes, inner, parent = picture) => {
+const addSample = (classes, inner, parent = cluster) => {
   const sample = document.createElementNS("http://www.w3.org/2000/svg", "g");
   sample.setAttribute("class", classes);
   sample.innerHTML = inner;
@@ -47,4 +47,31 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
   checkContrast(`the name of band ${term}`, colorOf(band.lastChild, "fill"), colorOf(band.firstChild, "fill"), 4.5);
   band.remove();
 }
+// Links and faded messages stay in the background, but must remain visible. Thin lines need more
+// contrast on a dark background than on a light one.
+const isDark = luminance(stage) < 0.5;
+const blend = (color, opacity) => color.map((value, index) => value * opacity + stage[index] * (1 - opacity));
+for (const [state, light, dark] of [["", 1.5, 2], ["used", 2, 3], ["cut", 2, 3], ["slow", 3, 3], ["one-way", 3, 3]]) {
+  const link = addSample(`link ${state}`, '<line class="line"/>');
+  const opacity = Number(getComputedStyle(link.firstChild).strokeOpacity);
+  checkContrast(`link ${state}`, blend(colorOf(link.firstChild, "stroke"), opacity), stage, isDark ? dark : light);
+  link.remove();
+}
+for (const topic of ["about-logs", "about-writes"]) {
+  for (const term of ["t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8", "of-client"]) {
+    const sample = addSample(topic, `<g class="message ${term}"><circle class="body"/></g>`);
+    const opacity = Number(getComputedStyle(sample.firstChild).opacity);
+    checkContrast(`faded message ${term}`, blend(colorOf(sample.querySelector(".body"), "fill"), opacity), stage, isDark ? 3 : 2);
+    sample.remove();
+  }
+}
+for (const tint of ["side", "side shaded"]) {
+  const sample = addSample("partition", `<path class="${tint}"/><text class="index">5</text>`);
+  checkContrast(`${tint} on the stage`, colorOf(sample.firstChild, "fill"), stage, 1.08);
+  checkContrast(`an index on ${tint}`, colorOf(sample.lastChild, "fill"), colorOf(sample.firstChild, "fill"), 4.5);
+  sample.remove();
+}
+const snapshot = addSample("log", '<rect class="cell snapshot"/><text class="cell-n snapshot">5</text>');
+checkContrast("the label of a snapshot", colorOf(snapshot.lastChild, "fill"), colorOf(snapshot.firstChild, "fill"), 4.5);
+snapshot.remove();
 return failures;

@@ -3,6 +3,7 @@
 
 mod accessibility;
 mod book;
+mod drawing;
 mod editor;
 mod element;
 mod embed;
@@ -82,6 +83,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     accessibility::TESTS,
     steps::TESTS,
     panels::TESTS,
+    drawing::TESTS,
     hostile::TESTS,
     playback::TESTS,
     questions::TESTS,

@@ -15,7 +15,7 @@ use scene::Scene;
 use sprite::{AnimationSheet, Keyframe, Sprite};
 
 use super::{
-    CaptionTopic, DrawOptions, Motion, SvgPart, Viewport, election_timeout_left, message_opacity,
+    CaptionTopic, DrawOptions, ElectionTimers, Motion, SvgPart, Viewport, message_opacity,
     topic_class,
 };
 use crate::i18n::localize;
@@ -220,6 +220,7 @@ impl Recorder {
             topic,
             ..DrawOptions::default()
         };
+        let timers = ElectionTimers::new(world);
         let ends = [(shown.0, from), (shown.1, until)];
         let mut cursor = 0;
         for part in self.scene.parts(world, &draw_options) {
@@ -272,7 +273,7 @@ impl Recorder {
                 let host = world.host(id);
                 for (at_ms, time) in ends {
                     if let Some(host) = host.filter(|_| markup.contains(TIMEOUT_RING_CLASS)) {
-                        let left = election_timeout_left(world, host, time.0);
+                        let left = timers.left(host, time.0);
                         leaf.add_keyframe(at_ms, Keyframe::Ring(1.0 - left));
                     }
                 }

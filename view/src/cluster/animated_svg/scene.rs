@@ -61,11 +61,16 @@ impl Scene {
             end
         };
         match subject {
-            ImageSubject::Cluster => Scene::Cluster(ClusterLayout::new(
-                viewport,
-                at_end().world().hosts().len(),
-                visible_clients(run.world(), false),
-            )),
+            ImageSubject::Cluster => {
+                let (world, servers) = (run.world(), at_end().world().hosts().len());
+                let layout = ClusterLayout::new(viewport, servers, visible_clients(world, false));
+                let shows_commands = world.scenario().show_commands;
+                Scene::Cluster(if shows_commands {
+                    layout.with_commands()
+                } else {
+                    layout
+                })
+            }
             ImageSubject::Logs => Scene::Logs(LogTable::new(viewport, at_end().world())),
             ImageSubject::Sequence => {
                 Scene::Sequence(Box::new(Sequence::new(viewport, run, (from, until))))

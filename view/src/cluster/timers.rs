@@ -1,0 +1,173 @@
+//! Computes how much is left of each server's election timeout ring.
+//!
+//! A scenario can force a timeout long before the timer would expire. The ring then drains while
+//! that step approaches, so that no election seems to start without a reason.
+
+use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
+use raftworks_sim::{Action, Host, Selector, ServerId, Time, UpcomingKind, World};
+
+/// The election timeout rings of a cluster, between two events.
+pub struct ElectionTimers {
+    /// The longest election timeout in the cluster. It is a full ring, so that all rings have the
+    /// same scale.
+    longest_us: u64,
+    forced: Vec<ForcedTimeout>,
+}
+
+/// A timeout that the scenario is about to force.
+struct ForcedTimeout {
+    server: ServerId,
+    at: Time,
+    /// Time between the scheduling of the step and `at`.
+    notice_us: u64,
+}
+
+impl ElectionTimers {
+    /// Reads the timers and the scheduled steps of `world`.
+    pub fn new(world: &World) -> ElectionTimers {
+        let hosts = world.hosts().iter();
+        let longest = hosts.map(|host| host.node().config().election_timeout_max_us);
+        ElectionTimers {
+            longest_us: longest.max().unwrap_or(0).max(1),
+            forced: forced_timeouts(world),
+        }
+    }
+
+    /// Returns the fraction of the ring of `host` that is left at `now_us`, from 0 to 1. It is 0 for
+    /// a leader and for a server that is down.
+    pub fn left(&self, host: &Host, now_us: u64) -> f64 {
+        let node = host.node();
+        let Some(deadline) = node
+            .deadline()
+            .filter(|_| host.is_up() && !node.is_leader())
+        else {
+            return 0.0;
+        };
+        // The deadline is on the server's local clock, so convert the time to that clock too.
+        let now = host.clock().local_time(Time(now_us));
+        let left = deadline.0.saturating_sub(now.0) as f64 / self.longest_us as f64;
+        let forced = self
+            .forced
+            .iter()
+            .filter(|forced| forced.server == host.id());
+        let limits = forced.map(|forced| {
+            let drain_us = forced.notice_us.min(self.longest_us / 2).max(1);
+            forced.at.0.saturating_sub(now_us) as f64 / drain_us as f64
+        });
+        limits.fold(left.min(1.0), f64::min)
+    }
+}
+
+fn forced_timeouts(world: &World) -> Vec<ForcedTimeout> {
+    let (steps, mut forced) = (&world.scenario().steps, Vec::new());
+    if !steps.iter().any(|step| timeout_target(step).is_some()) {
+        return forced;
+    }
+    for event in world.upcoming() {
+        let (Some(at), UpcomingKind::Step(due)) = (event.at, event.kind) else {
+            continue;
+        };
+        let notice_us = match due.when {
+            Schedule::At(time) => time.0.saturating_add(due.delay_us),
+            Schedule::Every { every_us, .. } => every_us,
+            Schedule::On(_) | Schedule::Now => due.delay_us,
+        };
+        let position = steps
+            .iter()
+            .position(|step| *step == *due)
+            .unwrap_or(steps.len());
+        let targets =
+            simultaneous_steps(&steps[position..], at > world.now()).filter_map(timeout_target);
+        let servers = targets.flat_map(|target| world.resolve(target));
+        forced.extend(servers.map(|server| ForcedTimeout {
+            server,
+            at,
+            notice_us,
+        }));
+    }
+    forced
+}
+
+/// Returns the first of `steps` and those that follow it at once, up to an invitation, which waits
+/// for the user. If they are in the future, they may include one caption, so that the ring is empty
+/// when it appears. Otherwise they end at a caption, because the current one is about something else.
+fn simultaneous_steps(
+    steps: &[ScenarioStep],
+    is_future: bool,
+) -> impl Iterator<Item = &ScenarioStep> {
+    let mut captions = 0;
+    let steps = steps
+        .iter()
+        .enumerate()
+        .take_while(move |(position, step)| {
+            let is_immediate = step.then && step.when == Schedule::Now && step.delay_us == 0;
+            captions += usize::from(matches!(
+                step.directive,
+                Directive::Say { .. } | Directive::Ask(_)
+            ));
+            (*position == 0 || is_immediate)
+                && captions <= usize::from(is_future)
+                && !matches!(step.directive, Directive::Invite(_))
+        });
+    steps.map(|(_, step)| step)
+}
+
+fn timeout_target(step: &ScenarioStep) -> Option<&Selector> {
+    match &step.directive {
+        Directive::Act(Action::TimeOut(target) | Action::Campaign(target)) => Some(target),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    const SLOW_TIMERS: &str = "servers 3\nelection-timeout 10s..11s\n";
+
+    /// Returns each server's ring in tenths.
+    fn rings(world: &World, now_us: u64) -> Vec<u32> {
+        let timers = ElectionTimers::new(world);
+        let tenths = |host| (timers.left(host, now_us) * 10.0).round() as u32;
+        world.hosts().iter().map(tenths).collect()
+    }
+
+    #[test]
+    fn ring_drains_and_is_empty_for_the_leader() {
+        let run = run_of("servers 3\n", 0);
+        assert!(rings(run.world(), 100_000)[0] + 3 <= rings(run.world(), 0)[0]);
+        let run = run_of("servers 3\nat 1ms timeout 1\n", 1_000_000);
+        assert!(matches!(
+            rings(run.world(), 1_000_000)[..],
+            [0, 1..=10, 1..=10]
+        ));
+    }
+
+    #[test]
+    fn scheduled_timeouts_drain_only_their_rings() {
+        let run = run_of(
+            &format!("{SLOW_TIMERS}at 40ms timeout 1\nthen timeout 2\n"),
+            0,
+        );
+        assert!(matches!(
+            rings(run.world(), 0)[..],
+            [9 | 10, 9 | 10, 9 | 10]
+        ));
+        assert!(matches!(rings(run.world(), 20_000)[..], [5, 5, 9 | 10]));
+        assert!(matches!(rings(run.world(), 40_000)[..], [0, 0, 9 | 10]));
+    }
+
+    #[test]
+    fn ring_is_empty_at_the_caption_just_before_a_timeout() {
+        let text = format!(
+            "{SLOW_TIMERS}at 0s say \"One.\"\nthen say \"Two.\"\nthen say \"Three.\"\nthen timeout 1\n"
+        );
+        let mut run = run_of(&text, 0);
+        run.seek(2);
+        assert!(rings(run.world(), 0)[0] >= 9);
+        run.seek(3);
+        assert_eq!(&*run.world().caption().unwrap().text, "Three.");
+        assert_eq!(rings(run.world(), 0)[0], 0);
+    }
+}
