@@ -4,10 +4,12 @@
 //! This module converts between the two.
 //!
 //! - `seed_check`: runs a scenario's expectations with several seeds.
+//! - `translations`: hides and restores the translated lines.
 //! - `labels`: status messages and help text.
 
 pub mod labels;
 pub mod seed_check;
+pub mod translations;
 
 use raftworks_sim::Scenario;
 use raftworks_sim::scenario::{Completion, ParseError, complete};
@@ -20,11 +22,9 @@ const MAX_COMPLETIONS: usize = 24;
 pub struct EditorView {
     /// All parse errors.
     pub errors: Vec<ParseError>,
-    /// The text as `(segment, is_error)` pairs. Concatenated, they give the text plus a final
-    /// newline. An error at the end of a line is represented by an extra space.
-    pub segments: Vec<(String, bool)>,
-    /// The line number gutter as `(segment, is_error)` pairs, with one number per line.
-    pub line_numbers: Vec<(String, bool)>,
+    /// Each line of the text as `(segment, is_error)` pairs. An error at the end of a line is
+    /// represented by an extra space.
+    pub lines: Vec<Vec<(String, bool)>>,
 }
 
 /// Parses `text` and returns its error highlighting.
@@ -37,32 +37,24 @@ pub struct EditorView {
 /// ```
 pub fn editor(text: &str) -> EditorView {
     let errors = Scenario::check(text);
-    let mut segments: Vec<(String, bool)> = vec![(String::new(), false)];
-    let mut line_numbers = segments.clone();
-    let append = |to: &mut Vec<(String, bool)>, part: &str, marked: bool| match to.last_mut() {
-        Some((last, kind)) if *kind == marked => last.push_str(part),
-        _ => to.push((part.to_owned(), marked)),
+    let segments = |(line, number): (&str, u32)| {
+        let Some(error) = errors.iter().find(|error| error.line == number) else {
+            return vec![(line.to_owned(), false)];
+        };
+        let start = byte_offset(line, error.column);
+        let end = start + token_len(&line[start..]);
+        let marked = if start == end { " " } else { &line[start..end] };
+        let parts = [
+            (&line[..start], false),
+            (marked, true),
+            (&line[end..], false),
+        ];
+        parts
+            .map(|(text, is_error)| (text.to_owned(), is_error))
+            .to_vec()
     };
-    for (line, number) in text.split('\n').zip(1_u32..) {
-        let error = errors.iter().find(|error| error.line == number);
-        append(&mut line_numbers, &format!("{number}\n"), error.is_some());
-        if let Some(error) = error {
-            let start = byte_offset(line, error.column);
-            let end = start + token_len(&line[start..]);
-            append(&mut segments, &line[..start], false);
-            let marked = if start == end { " " } else { &line[start..end] };
-            append(&mut segments, marked, true);
-            append(&mut segments, &line[end..], false);
-        } else {
-            append(&mut segments, line, false);
-        }
-        append(&mut segments, "\n", false);
-    }
-    EditorView {
-        errors,
-        segments,
-        line_numbers,
-    }
+    let lines = text.split('\n').zip(1..).map(segments).collect();
+    EditorView { errors, lines }
 }
 
 /// Converts a 1-based character column to a byte offset in `line`.
@@ -124,16 +116,11 @@ mod tests {
 
     fn error_segments(text: &str) -> Vec<String> {
         let view = editor(text);
-        let joined: String = view
-            .segments
-            .iter()
-            .map(|(segment, _)| &**segment)
-            .collect();
-        assert_eq!(
-            joined.replace(' ', ""),
-            format!("{text}\n").replace(' ', "")
-        );
-        let marked = view.segments.into_iter().filter(|(_, marked)| *marked);
+        let segments = view.lines.concat();
+        let joined: String = segments.iter().map(|(segment, _)| &**segment).collect();
+        assert_eq!(joined.replace(' ', ""), text.replace([' ', '\n'], ""));
+        assert_eq!(view.lines.len(), text.split('\n').count());
+        let marked = segments.into_iter().filter(|(_, marked)| *marked);
         marked.map(|(segment, _)| segment).collect()
     }
 
@@ -147,20 +134,6 @@ mod tests {
         );
         assert_eq!(error_segments("title \"half"), [" "]);
         assert_eq!(error_segments(""), Vec::<String>::new());
-    }
-
-    #[test]
-    fn error_line_numbers_get_their_own_segment() {
-        let view = editor("servers 3\nx\nseed 1\n");
-        let line_numbers: Vec<(&str, bool)> = view
-            .line_numbers
-            .iter()
-            .map(|(text, is_error)| (&**text, *is_error))
-            .collect();
-        assert_eq!(
-            line_numbers,
-            [("1\n", false), ("2\n", true), ("3\n4\n", false)]
-        );
     }
 
     /// An emoji counts as two UTF-16 code units.

@@ -12,6 +12,9 @@ use raftworks_sim::replay::export::{as_scenario, as_test};
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError, format};
 use raftworks_view::app::state::Dialog;
 use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
+use raftworks_view::editor::translations::{
+    has_translations, hide_translations, restore_translations,
+};
 use raftworks_view::editor::{
     EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
 };
@@ -90,6 +93,8 @@ struct EditorState {
     /// Results of the last trial run of the text.
     trial_results: UseStateHandle<Vec<SeedCheckResult>>,
     error_message: UseStateHandle<Option<String>>,
+    /// The text whose translations are hidden, or an empty string while they are shown.
+    translated: UseStateHandle<Rc<str>>,
 }
 
 impl EditorState {
@@ -99,6 +104,17 @@ impl EditorState {
 
     fn text(&self) -> String {
         self.area().map_or_else(String::new, |area| area.value())
+    }
+
+    /// Returns the text including its hidden translations.
+    fn full_text(&self) -> String {
+        restore_translations(&self.text(), &self.translated)
+    }
+
+    /// Replaces the text, and hides its translations.
+    fn load(&self, text: &str) {
+        self.translated.set(text.into());
+        self.replace_all(&hide_translations(text));
     }
 
     /// Copies the text and cursor position from the DOM into the component state.
@@ -156,6 +172,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         contents: use_state_eq(|| (Rc::from(""), 0)),
         trial_results: use_state_eq(Vec::new),
         error_message: use_state_eq(|| None),
+        translated: use_state_eq(|| Rc::from("")),
     };
     {
         let (state, props) = (state.clone(), (props.player.clone(), props.draft.clone()));
@@ -164,7 +181,9 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
             let original = player.scenario_text();
             let saved_edits = draft.edits_for(&original);
             if let Some(area) = state.area() {
-                area.set_value(&saved_edits.unwrap_or(original));
+                let text = saved_edits.unwrap_or(original);
+                area.set_value(&hide_translations(&text));
+                state.translated.set(text.into());
                 let _ = area.set_selection_range(0, 0);
                 state.sync();
             }
@@ -175,10 +194,16 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     let run = {
         let (state, player) = (state.clone(), props.player.clone());
         let (close, draft) = (props.close.clone(), props.draft.clone());
-        Callback::from(move |()| match player.open_text(&state.text()) {
+        // Check the visible text first, because errors must point into it.
+        let open = move |state: &EditorState| {
+            Scenario::parse(&state.text())?;
+            player.open_text(&state.full_text())?;
+            player.set_playing(!platform::prefers_reduced_motion());
+            Ok::<(), ParseError>(())
+        };
+        Callback::from(move |()| match open(&state) {
             Ok(()) => {
                 draft.clear();
-                player.set_playing(!platform::prefers_reduced_motion());
                 close.emit(());
             }
             Err(error) => {
@@ -191,7 +216,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         let (state, player, draft) = (state.clone(), props.player.clone(), props.draft.clone());
         Callback::from(move |_: InputEvent| {
             state.sync();
-            draft.save(player.scenario_text(), state.text());
+            draft.save(player.scenario_text(), state.full_text());
         })
     };
     let sync = {
@@ -207,10 +232,9 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }) }</p>
             <div class="editor-box">
                 <div class="editor-sheet">
-                    <pre class="editor-numbers" aria-hidden="true">{ for pieces(&view.line_numbers) }</pre>
-                    <pre class="editor-marks" aria-hidden="true">{ for pieces(&view.segments) }</pre>
+                    <pre class="editor-marks" aria-hidden="true">{ for view.lines.iter().map(|line| marked_line(line)) }</pre>
                     <textarea ref={state.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
-                        autofocus={!platform::has_coarse_pointer()} autocapitalize="off" wrap="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
+                        autofocus={!platform::has_coarse_pointer()} autocapitalize="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
                         {oninput} {onkeydown} onkeyup={sync.reform(|_: KeyboardEvent| ())} onclick={sync.reform(|_: MouseEvent| ())} />
                 </div>
             </div>
@@ -235,11 +259,35 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     }
 }
 
-fn pieces(pieces: &[(String, bool)]) -> impl Iterator<Item = Html> {
-    pieces.iter().enumerate().map(|(index, (text, is_error))| {
-        let class = is_error.then_some("wrong");
-        html! { <span key={index} {class}>{ text }</span> }
-    })
+/// Renders a line of the layer that underlines errors. The style sheet numbers it.
+fn marked_line(segments: &[(String, bool)]) -> Html {
+    let segment = |(text, is_error): &(String, bool)| {
+        html! { <span class={is_error.then_some("wrong")}>{ text }</span> }
+    };
+    html! { <span class="editor-line">{ for segments.iter().map(segment) }</span> }
+}
+
+/// Renders the button that shows or hides the translated lines, if there are any.
+fn translations_button(state: &EditorState) -> Html {
+    let are_shown = has_translations(&state.contents.0);
+    if !are_shown && !has_translations(&state.translated) {
+        return Html::default();
+    }
+    let state = state.clone();
+    let toggle = Callback::from(move |()| {
+        if are_shown {
+            state.load(&state.full_text());
+        } else {
+            state.replace_all(&state.full_text());
+            state.translated.set("".into());
+        }
+    });
+    let label = if are_shown {
+        t!("editor-hide-translations")
+    } else {
+        t!("editor-show-translations")
+    };
+    button(label, "translations", "", toggle)
 }
 
 /// Returns the error summary for screen readers, updated once the user stops typing.
@@ -338,7 +386,7 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     let save = {
         let state = state.clone();
         Callback::from(move |()| {
-            platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.text());
+            platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.full_text());
         })
     };
     html! {
@@ -349,6 +397,7 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
                 <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(state)} /></label>
+            { translations_button(state) }
         </div>
     }
 }
@@ -360,7 +409,7 @@ fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
         let (state, player) = (state.clone(), player.clone());
         Callback::from(move |()| {
             let saved = player.with(|run, _| as_scenario(run));
-            state.replace_all(&saved.text);
+            state.load(&saved.text);
         })
     };
     let as_rust = {
@@ -401,7 +450,7 @@ fn on_file_selected(state: &EditorState) -> Callback<Event> {
         let state = state.clone();
         wasm_bindgen_futures::spawn_local(async move {
             match read_file(&file).await {
-                Ok(text) => state.replace_all(&text),
+                Ok(text) => state.load(&text),
                 Err(message) => state.error_message.set(Some(message)),
             }
         });
