@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use raftworks_sim::Run;
 use raftworks_view::panels::operations::{
-    HistoryDiagram, HistoryHighlight, describe_operation, seek_target,
+    HistoryDiagram, HistoryHighlight, describe_operation, followed_time_us, seek_target,
 };
 use raftworks_view::selection::Selection;
 use raftworks_view::sequence::viewport::ViewWindow;
@@ -81,7 +81,7 @@ impl OperationsSurface {
         }
         let mut window = self.window.get();
         if window.follows_playhead {
-            window.reveal(now_us as f64);
+            window.reveal(followed_time_us(run, now_us) as f64);
             self.window.set(window);
         }
         let (from, to) = (window.from.max(0.0), (window.from + window.span).max(0.0));

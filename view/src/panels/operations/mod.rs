@@ -426,6 +426,20 @@ fn draw_axis(list: &mut DisplayList, window: &ViewWindow, height: f64) {
     }
 }
 
+/// Returns the time that the diagram keeps in view while it follows the playhead at `now_us`.
+///
+/// While the clients are idle, this is the end of the last operation, or before any has started,
+/// the start of the first. The diagram would otherwise be empty.
+pub fn followed_time_us(run: &Run, now_us: u64) -> u64 {
+    let history = run.world().history();
+    let last = history.len().checked_sub(1).and_then(|it| history.get(it));
+    let at = match last {
+        Some(record) => record.ended(),
+        None => run.latest().history().get(0).map(|first| first.invoked),
+    };
+    at.map_or(now_us, |at| at.time.0)
+}
+
 /// Returns the position to seek to when operation `number` is clicked: just after its invocation,
 /// its effect or its end, whichever is nearest to `near_us`.
 pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {

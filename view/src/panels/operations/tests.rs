@@ -161,3 +161,15 @@ fn waiting_operation_is_pending_and_abandoned_one_is_unknown() {
     run.act(run.world().now(), parse_action("abandon").unwrap());
     assert_eq!(kind(&run), BarStatus::Unknown);
 }
+
+#[test]
+fn following_the_playhead_keeps_an_operation_in_view() {
+    let mut run = run_of("servers 3\nat 2s write x=1\n", 9_000_000);
+    for now_us in [9_000_000, 2_001_000, 100_000] {
+        run.seek_time(Time(now_us));
+        let mut window = ViewWindow::default();
+        window.reveal(followed_time_us(&run, now_us) as f64);
+        let (from, to) = (window.from as u64, (window.from + window.span) as u64);
+        assert_eq!(HistoryDiagram::new(&run, from, to, 400.0).bars.len(), 1);
+    }
+}
