@@ -75,8 +75,16 @@ player-cluster = Cluster
 player-actions = Aktionen
 player-checks-pass = { $count } Prüfungen bestanden
 player-is-violated = { $property } ist verletzt
-player-you-write = Du: schreibe { $key } = { $value }
-player-you-wait = Du: { $request } …
+player-toolbar = Aktionen für den Cluster
+player-selection = Auswahl
+player-select-hint = Wähle einen Server, eine Verbindung oder eine Nachricht, um Details und Aktionen zu sehen. So wird ein Snapshot gesendet: Follower isolieren, schreiben, auf dem Leader einen Snapshot erstellen, Partition beheben.
+player-servers =
+    { $count ->
+        [one] 1 Server
+       *[other] { $count } Server
+    }
+history-open = Szenario öffnen
+history-on-link = { $command }: S{ $from }–S{ $to }
 player-view = Ansicht
 player-ring = Ring
 player-sequence = Sequenz
@@ -273,6 +281,16 @@ command-resume = Fortsetzen
     .also = weiter
 command-isolate = Isolieren
     .also = abschneiden Partition trennen
+command-rejoin = Wieder verbinden
+    .also = Partition beheben Verbindungen
+command-write-here = Hier schreiben
+    .also = Wert Client Anfrage
+command-remove = Entfernen
+    .also = Mitglied Mitgliedschaft verkleinern
+command-add-learner = Als Learner aufnehmen
+    .also = Mitglied Mitgliedschaft hinzufügen
+command-promote = Zum Voter befördern
+    .also = Mitglied Mitgliedschaft Learner
 command-transfer = Leader-Rolle übertragen
     .also = übergeben wechseln
 command-start-election = Wahl starten

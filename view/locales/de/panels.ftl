@@ -1,7 +1,6 @@
 ## Panels
 
 panel-events = Ereignisse
-panel-events-hint = Ein Klick oder Enter springt zum Ereignis.
 panel-follow = Folgen
 panel-follow-title = Die Abspielposition im Blick behalten
 panel-search = Ereignisse suchen

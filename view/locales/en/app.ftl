@@ -75,8 +75,16 @@ player-cluster = Cluster
 player-actions = Actions
 player-checks-pass = { $count } safety checks pass
 player-is-violated = { $property } is violated
-player-you-write = You: write { $key } = { $value }
-player-you-wait = You: { $request } …
+player-toolbar = Cluster actions
+player-selection = Selection
+player-select-hint = Select a server, link or message to inspect it or act on it. To see a snapshot being sent, isolate a follower, write, take a snapshot on the leader, then heal.
+player-servers =
+    { $count ->
+        [one] 1 server
+       *[other] { $count } servers
+    }
+history-open = Open scenario
+history-on-link = { $command }: S{ $from }–S{ $to }
 player-view = View
 player-ring = Ring
 player-sequence = Sequence
@@ -274,6 +282,16 @@ command-resume = Resume
     .also = continue unfreeze
 command-isolate = Isolate
     .also = cut off partition disconnect
+command-rejoin = Reconnect
+    .also = heal restore links
+command-write-here = Write here
+    .also = put set client request
+command-remove = Remove
+    .also = member membership shrink decommission
+command-add-learner = Add as learner
+    .also = member membership join
+command-promote = Promote to voter
+    .also = member membership learner
 command-transfer = Transfer leadership
     .also = hand over make leader
 command-start-election = Start election

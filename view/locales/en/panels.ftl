@@ -1,7 +1,6 @@
 ## Panels
 
 panel-events = Events
-panel-events-hint = Click an event or press Enter to jump to it.
 panel-follow = Follow
 panel-follow-title = Keep the playhead in view
 panel-search = Search events

@@ -1,6 +1,9 @@
 //! The steps that Undo and Redo move through.
 
-use raftworks_sim::Action;
+use raftworks_sim::{Action, MemberChange, Selector};
+
+use crate::describe::action_label;
+use crate::t;
 
 /// One step of a tab's undo history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -15,4 +18,101 @@ pub enum HistoryStep {
     Restart,
     /// A scenario, link or trace replaced the run.
     Open,
+}
+
+impl HistoryStep {
+    /// Returns the label of the command that caused the step, with its target.
+    pub fn label(&self) -> String {
+        let name = match self {
+            HistoryStep::Actions(actions) => return actions_label(actions),
+            HistoryStep::NewCluster => t!("command-new-cluster"),
+            HistoryStep::OpenInExplore => t!("command-open-in-explore"),
+            HistoryStep::Restart => t!("command-again"),
+            HistoryStep::Open => t!("history-open"),
+        };
+        name.to_owned()
+    }
+}
+
+fn actions_label(mut actions: &[Action]) -> String {
+    // These only prepare the action that the user asked for.
+    while let [Action::TakeOver | Action::Abandon, _, ..] = actions {
+        actions = &actions[1..];
+    }
+    let Some(action) = actions.first() else {
+        return String::new();
+    };
+    let is_two_way = actions.len() == 2;
+    let Some(command) = command_label(action, is_two_way) else {
+        return action_label(action);
+    };
+    match action.selectors() {
+        [Some(Selector::Server(from)), Some(Selector::Server(to))] => {
+            t!("history-on-link", command, from, to)
+        }
+        [Some(Selector::Server(server)), _] => t!("command-to-server", command, server),
+        _ => command,
+    }
+}
+
+/// Returns the label of the command that performs `action`, or `None` if only the search does.
+fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
+    let is_all_links = is_two_way && action.selectors()[1] == Some(&Selector::All);
+    let name = match action {
+        Action::Cut { .. } if is_all_links => t!("command-isolate"),
+        Action::Cut { .. } if is_two_way => t!("command-cut"),
+        Action::Cut { .. } => t!("command-one-way"),
+        Action::Restore { .. } if is_all_links => t!("command-rejoin"),
+        Action::Restore { .. } => t!("command-restore"),
+        Action::SetLink { .. } => t!("command-links"),
+        Action::Partition(sides) if sides.len() == 1 => t!("command-isolate"),
+        Action::Partition(_) => t!("command-partition"),
+        Action::Change { change, by: None } => match change {
+            MemberChange::Remove(_) => t!("command-remove"),
+            MemberChange::AddLearner(_) => t!("command-add-learner"),
+            _ => t!("command-members"),
+        },
+        Action::Wipe(_) => t!("command-wipe"),
+        Action::Drop(_) => t!("command-drop"),
+        Action::Hold(_) => t!("command-hold"),
+        Action::Release(_) => t!("command-release"),
+        Action::Duplicate(_) => t!("command-duplicate"),
+        Action::SendAgain { .. } => t!("command-send-again"),
+        Action::Abandon => t!("command-stop-waiting"),
+        Action::Crash(_)
+        | Action::Restart(_)
+        | Action::Pause(_)
+        | Action::Resume(_)
+        | Action::Campaign(_)
+        | Action::Snapshot(_)
+        | Action::Write { .. }
+        | Action::Transfer { by: None, .. } => return Some(action_label(action)),
+        _ => return None,
+    };
+    Some(name.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+
+    #[test]
+    fn label_names_the_command_and_its_target() {
+        for (actions, label) in [
+            ("take-over; crash 2", "Crash: server 2"),
+            ("cut 2 -> all; cut all -> 2", "Isolate: server 2"),
+            ("cut 1 -> 2; cut 2 -> 1", "Cut link: S1–S2"),
+            ("cut 1 -> 2", "Cut one direction: S1–S2"),
+            ("abandon; write x=4 to 3", "Write x = 4: server 3"),
+            ("abandon", "Stop waiting"),
+            ("partition 1 2 | rest", "Partition"),
+            ("remove 4", "Remove: server 4"),
+            ("add server", "Add server"),
+        ] {
+            let actions = actions.split("; ").map(|it| parse_action(it).unwrap());
+            assert_eq!(HistoryStep::Actions(actions.collect()).label(), label);
+        }
+    }
 }

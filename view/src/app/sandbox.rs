@@ -17,9 +17,13 @@ pub const CLUSTER_SIZES: [u64; 6] = [1, 3, 4, 5, 7, 9];
 const READY: Time = Time(600_000);
 
 /// Returns a healthy, idle cluster that has a leader and has committed three writes.
+///
+/// PreVote is on, as in production systems. Without it, isolating a follower would also depose the
+/// leader on reconnection, which hides whatever the user wanted to see, such as a snapshot transfer.
 pub fn new_cluster(servers: u64) -> SavedRun {
     let text = format!(
-        "title \"My cluster\"\nin de \"Mein Cluster\"\nservers {servers}\nseed 3\n\n\
+        "title \"My cluster\"\nin de \"Mein Cluster\"\nservers {servers}\nseed 3\n\
+         option pre-vote on\n\n\
          when leader write x=1 to leader\n\
          then when reply write x=2\n\
          then when reply write x=3\n"

@@ -363,6 +363,7 @@ impl AppState {
             UiChange::CloseDialog => next.dialog = None,
             UiChange::StartPartition => {
                 next.partition_side = Some(Vec::new());
+                next.is_sheet_open = false;
                 next.selection = Selection::Nothing;
                 next.main_view = MainView::Ring;
             }

@@ -58,22 +58,19 @@ fn draw_client(
         number(16.0 * k)
     );
     drawing.path("face", &shoulders, None);
-    // The user's own client is labelled by a button next to its icon instead.
-    if !(is_user && options.has_user) {
-        let size = (14.5 * k).max(13.0);
-        let text_at = Point {
-            x: at.x + half + 12.0 * k,
-            y: at.y - 3.0 * k,
-        };
-        drawing.text("asks", text_at, size, Anchor::Start, &title);
-        drawing.text(
-            "note",
-            text_at.offset(0.0, (18.0 * k).max(size * 1.15)),
-            size,
-            Anchor::Start,
-            &status,
-        );
-    }
+    let size = (14.5 * k).max(13.0);
+    let text_at = Point {
+        x: at.x + half + 12.0 * k,
+        y: at.y - 3.0 * k,
+    };
+    drawing.text("asks", text_at, size, Anchor::Start, &title);
+    drawing.text(
+        "note",
+        text_at.offset(0.0, (18.0 * k).max(size * 1.15)),
+        size,
+        Anchor::Start,
+        &status,
+    );
     let is_selected = options.selection == Selection::Client(id);
     let mut class = "client".to_owned();
     if client.current().is_some() {

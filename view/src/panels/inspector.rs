@@ -88,13 +88,10 @@ pub struct InfoCard {
     pub fields: Vec<InspectorField>,
 }
 
-/// Maximum number of fields in an [`InfoCard`] for a selection.
-const MAX_SUMMARY_FIELDS: usize = 6;
-
 /// Returns a short summary of the selected server, message or client, or `None` for any other
 /// selection.
 pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Option<InfoCard> {
-    let (title, term_class, mut fields) = match inspector(world, now_us, selection) {
+    let (title, term_class, fields) = match inspector(world, now_us, selection) {
         InspectorView::Server {
             title,
             term_class,
@@ -114,7 +111,6 @@ pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Op
             return None;
         }
     };
-    fields.truncate(MAX_SUMMARY_FIELDS);
     Some(InfoCard {
         title,
         term_class,

@@ -17,9 +17,9 @@ use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
 use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
-use crate::components::mobile_action_bar::MobileActionBar;
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
+use crate::components::toolbar::{PartitionBar, SelectionBar, Toolbar};
 use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 use crate::tabs::counterexample::use_failure;
@@ -42,7 +42,10 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     });
     let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore);
     let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab;
-    let lazy = use_lazy(ui, needs_lazy || *has_violations);
+    let lazy = use_lazy(
+        ui,
+        needs_lazy || *has_violations || state.tab == Tab::Explore,
+    );
     use_url_sync(ui);
     let failure = use_failure(ui, lazy);
     let lab = use_lab(ui, lazy);
@@ -54,9 +57,11 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         })
     });
     let highlights = highlights.or_else(|| failure.highlights.clone());
+    let is_sandbox = state.tab == Tab::Explore && !state.is_presenting;
+    let branches = lazy.filter(|_| is_sandbox).map(|it| (it.branch_menu)(ui));
     let main_view = match lazy.filter(|_| is_not_ring) {
         Some(lazy) => (lazy.main_view)(ui),
-        None => html! { <ClusterPane ui={ui.clone()} {highlights} /> },
+        None => html! { <ClusterPane ui={ui.clone()} {highlights}>{ branches }</ClusterPane> },
     };
     let class = classes!(
         "player",
@@ -72,7 +77,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         "page",
         state.is_presenting.then_some("is-presenting"),
         is_lab.then_some("is-lab"),
-        state.partition_side.is_some().then_some("is-cutting"),
         failure.is_displayed(state.tab).then_some("is-broken"),
     );
     html! {
@@ -94,10 +98,18 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                         <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                         <Explore ..ui.clone() />
                     }
+                    if is_sandbox {
+                        <Toolbar ..ui.clone() />
+                    }
+                    if state.partition_side.is_some() {
+                        <PartitionBar ..ui.clone() />
+                    }
                     if !state.tab.is_standalone_lab() || shows_panels || lazy.is_none() {
                         { main_view }
                     }
-                    <MobileActionBar ..ui.clone() />
+                    if is_sandbox {
+                        <SelectionBar ..ui.clone() />
+                    }
                     <PlaybackControls ..ui.clone() />
                     <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                 </main>

@@ -15,6 +15,7 @@ use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 use crate::components::UiContext;
+use crate::components::toolbar::apply_partition;
 use crate::platform;
 use crate::platform::Listener;
 
@@ -92,6 +93,7 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
             ui.player.cancel_replay();
             change(UiChange::Back)
         }
+        "Enter" if ui.state.partition_side.is_some() => apply_partition(ui),
         "Enter" if selection != Selection::Nothing => change(UiChange::ShowControls(selection)),
         "Enter" => perform_invited_action(ui),
         "PageDown" => run(UiCommand::Playback(

@@ -1,14 +1,13 @@
-//! Shows the drawing of the cluster and the controls on top of it. These include a context menu, a
-//! button that sends a write, and an indicator of whether Raft's safety properties hold.
+//! Shows the drawing of the cluster and the controls on top of it. These include a context menu
+//! and an indicator of whether Raft's safety properties hold.
 
 use std::rc::Rc;
 
 use raftworks_view::app::commands::{
-    CommandItem, UiCommand, context_commands, next_write, select_global_commands,
+    CommandItem, UiCommand, context_commands, select_global_commands,
 };
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
 use raftworks_view::explain::confirmation::PreflightWarning;
-use raftworks_view::explain::status::describe_request;
 use raftworks_view::selection::Selection;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
@@ -55,27 +54,17 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         state.selection,
         |selection, run, _| context_commands(run.world(), *selection),
     );
-    let cluster_commands = [
-        command_name!("command-partition"),
-        command_name!("command-reconnect"),
-        command_name!("command-links"),
-        command_name!("command-members"),
-        command_name!("command-options"),
-    ];
     html! {
         <ClusterSvg player={ui.player.clone()} {options} select={ui.select_callback()}>
             if !state.is_presenting && !state.is_embed() {
                 <PropertyChip ..ui.clone() />
             }
             if is_sandbox {
-                <WriteButton ..ui.clone() />
-                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &select_global_commands(&cluster_commands)) }
+                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &cluster_commands()) }
                 { view_switcher(ui) }
             }
             if let Some(warning) = &state.confirmation {
                 <PreflightPrompt key="gate" ui={ui.clone()} warning={Rc::clone(warning)} />
-            } else if state.partition_side.is_some() {
-                { partition_overlay(ui) }
             } else if !commands.is_empty() && state.shows_context_menu() {
                 <div key="verbs" class="on commands" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-actions")}>
                     { for commands.iter().map(|command| item(ui, command)) }
@@ -89,6 +78,17 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             { props.children.clone() }
         </ClusterSvg>
     }
+}
+
+/// Returns the commands of the Cluster menu.
+pub(super) fn cluster_commands() -> Vec<CommandItem> {
+    select_global_commands(&[
+        command_name!("command-partition"),
+        command_name!("command-reconnect"),
+        command_name!("command-links"),
+        command_name!("command-members"),
+        command_name!("command-options"),
+    ])
 }
 
 /// Properties of [`PreflightPrompt`].
@@ -169,35 +169,6 @@ fn PropertyChip(ui: &UiContext) -> Html {
     }
 }
 
-/// Button that sends a write from the user's client. While a request is pending, it selects the
-/// client instead.
-#[component]
-pub fn WriteButton(ui: &UiContext) -> Html {
-    let next = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        let user = run.world().clients().first();
-        let pending = user.and_then(|client| Some(describe_request(&client.current()?.invocation)));
-        (next_write(run.world()), pending)
-    });
-    let ((key, value), pending) = &*next;
-    let action = raftworks_sim::Action::Write {
-        key: key.clone(),
-        value: value.clone(),
-        to: None,
-    };
-    let label = match pending {
-        Some(pending) => t!("player-you-wait", request = pending),
-        None => t!("player-you-write", key, value),
-    };
-    let command = if pending.is_some() {
-        UiCommand::Ui(UiChange::Select(Selection::Client(0)))
-    } else {
-        UiCommand::Act(vec![action])
-    };
-    html! {
-        <button type="button" class="on chip is-raised reader" data-at="you" data-command="write" onclick={ui.run_on_click(command)}>{ label }</button>
-    }
-}
-
 /// Renders the switch between the ring layout and the sequence diagram.
 pub fn view_switcher(ui: &UiContext) -> Html {
     let button = |view: MainView, name: &'static str| {
@@ -211,37 +182,6 @@ pub fn view_switcher(ui: &UiContext) -> Html {
         <div class="on br two" role="group" aria-label={t!("player-view")}>
             { button(MainView::Ring, t!("player-ring")) }
             { button(MainView::Sequence, t!("player-sequence")) }
-        </div>
-    }
-}
-
-/// Renders the overlay for defining a partition: the servers on one side, and buttons to apply or
-/// cancel.
-fn partition_overlay(ui: &UiContext) -> Html {
-    let side = ui.state.partition_side.clone().unwrap_or_default();
-    let group = side.iter().map(|&id| raftworks_sim::Selector::Server(id));
-    let action = raftworks_sim::Action::Partition(vec![
-        group.collect(),
-        vec![raftworks_sim::Selector::Rest],
-    ]);
-    let run = ui.run.clone();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        // End partition mode first. The action may raise a preflight warning, which a later command
-        // would dismiss.
-        run.emit(UiCommand::Ui(UiChange::EndPartition));
-        run.emit(UiCommand::Act(vec![action.clone()]));
-    });
-    let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
-    let description = if side.is_empty() {
-        t!("player-choose-sides").to_owned()
-    } else {
-        t!("player-one-side", servers = names.join(", "))
-    };
-    html! {
-        <div class="on sides" data-part="sides" role="group" aria-label={t!("player-choose-sides")}>
-            <p aria-live="polite">{ description }</p>
-            <button type="button" class="pill" data-command="cut-sides" disabled={side.is_empty()} {onclick}>{ t!("player-cut") }</button>
-            <button type="button" class="plain" data-command="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
         </div>
     }
 }

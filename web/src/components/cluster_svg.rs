@@ -50,7 +50,7 @@ pub struct DisplayOptions {
     /// Messages that led to a violation: sender, receiver, label, and whether a rule forbids the
     /// message.
     pub arrows: Vec<(ServerId, ServerId, String, bool)>,
-    /// Whether to draw the user's client, with its write button.
+    /// Whether to draw the user's client, even if it has sent no request.
     pub has_user_client: bool,
     /// Hypothetical state that a lab overlays on the cluster.
     pub what_if: Option<WhatIfOverlay>,
@@ -345,18 +345,6 @@ impl ClusterSurface {
                 continue;
             };
             let at = element.get_attribute("data-at");
-            if at.as_deref() == Some("you") {
-                // Next to the user's client icon, which scales with the viewport.
-                let offset_x = layout.client_half_size() + 12.0 * layout.scale;
-                position_overlay(
-                    &element,
-                    layout,
-                    layout.client(0).offset(offset_x, -16.0),
-                    LabelSide::Right,
-                );
-                set_attribute(&element, "data-placed", "");
-                continue;
-            }
             let server = at.and_then(|at| at.parse::<u64>().ok());
             let at = server.map_or(selection, |id| Selection::Server(ServerId(id)));
             if let Some((at, side)) = anchor(world, layout, at, frame) {

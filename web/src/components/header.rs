@@ -2,14 +2,18 @@
 
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::header::NAME;
-use raftworks_view::app::state::{Dialog, HEADER_TABS, UiChange};
+use raftworks_view::app::state::{Dialog, HEADER_TABS, MainView, Tab, UiChange};
+use raftworks_view::timeline::playback_rate::{PRESET_SPEEDS, PlaybackRate, rate_label};
 use raftworks_view::{app, command_name, t};
 use yew::prelude::*;
 
-use super::UiContext;
+use super::cluster_pane::cluster_commands;
 use super::icons::{Icon, icon, logo};
-use super::menu::menu;
+use super::menu::{item, menu_with, on_choice};
+use super::toolbar::cluster_sizes;
+use super::{UiContext, use_view_model};
 use crate::platform;
+use crate::player::UpdateRate;
 
 /// Renders the page header.
 pub fn header(ui: &UiContext) -> Html {
@@ -30,6 +34,9 @@ pub fn header(ui: &UiContext) -> Html {
         command_name!("command-help"),
         command_name!("command-docs"),
     ]);
+    let more = html! {
+        <><NarrowScreenItems ..ui.clone() />{ for more.iter().map(|entry| item(ui, entry)) }</>
+    };
     html! {
         <header class="header">
             <p class="brand">{ logo() }<span>{ NAME }</span></p>
@@ -40,8 +47,53 @@ pub fn header(ui: &UiContext) -> Html {
                 </button>
                 <a class="docs" href={platform::BOOK_URL} target="_blank" rel="noopener">{ t!("page-docs") }</a>
                 <button type="button" class="share" data-command="share" onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}>{ t!("player-share") }</button>
-                { menu(ui, "more", t!("player-more"), icon(Icon::More), &more) }
+                { menu_with("more", t!("player-more"), icon(Icon::More), more) }
             </div>
         </header>
+    }
+}
+
+/// The menu items for the controls that narrow screens have no room for.
+#[component]
+fn NarrowScreenItems(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let current = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, _, _| player.playback_rate(),
+    );
+    let speed = |rate: PlaybackRate| {
+        let (player, label) = (player.clone(), rate_label(rate));
+        let onclick = on_choice(Callback::from(move |()| player.set_playback_rate(rate)));
+        html! { <button type="button" data-pace={label.clone()} aria-pressed={(rate == *current).to_string()} {onclick}>{ label }</button> }
+    };
+    let other_view = match ui.state.main_view {
+        MainView::Ring => command_name!("command-sequence"),
+        _ => command_name!("command-ring"),
+    };
+    let (share, properties) = (
+        command_name!("command-share"),
+        command_name!("command-properties"),
+    );
+    let items = |entries: Vec<CommandItem>| entries.iter().map(|it| item(ui, it)).collect::<Html>();
+    let is_explore = ui.state.tab == Tab::Explore;
+    html! {
+        <div class="narrow-items">
+            { items(select_global_commands(&[share, other_view, properties])) }
+            if is_explore {
+                { group(t!("player-cluster"), items(cluster_commands())) }
+                { group(t!("command-new-cluster"), cluster_sizes(ui)) }
+            }
+            { group(t!("player-pace"), PRESET_SPEEDS.map(PlaybackRate::Fixed).into_iter().map(speed).collect()) }
+            <hr />
+        </div>
+    }
+}
+
+/// Renders menu items under a heading.
+fn group(heading: &'static str, items: Html) -> Html {
+    html! {
+        <div class="menu-group" role="group" aria-label={heading}><p aria-hidden="true">{ heading }</p>{ items }</div>
     }
 }

@@ -15,24 +15,35 @@ pub fn menu(
     summary: Html,
     items: &[CommandItem],
 ) -> Html {
+    let items = items.iter().map(|entry| item(ui, entry));
+    menu_with(name, label, summary, items.collect())
+}
+
+/// Renders a menu with arbitrary content.
+pub fn menu_with(name: &'static str, label: &str, summary: Html, content: Html) -> Html {
     html! {
         <details class={classes!("menu", name)} data-menu={name}>
             <summary aria-label={label.to_owned()}>{ summary }</summary>
-            <div class="commands">{ for items.iter().map(|entry| item(ui, entry)) }</div>
+            <div class="commands">{ content }</div>
         </details>
     }
 }
 
-/// Renders a menu item with its keyboard shortcut.
-pub fn item(ui: &UiContext, entry: &CommandItem) -> Html {
-    let (run, command) = (ui.run.clone(), entry.command.clone());
-    let onclick = Callback::from(move |event: MouseEvent| {
+/// Returns the click handler of a menu item, which closes the menu and then calls `choose`.
+pub fn on_choice(choose: Callback<()>) -> Callback<MouseEvent> {
+    Callback::from(move |event: MouseEvent| {
         // This also returns the focus to the menu's button.
         platform::close_menus(None);
         event.stop_propagation();
         blur_after_click(&event);
-        run.emit(command.clone());
-    });
+        choose.emit(());
+    })
+}
+
+/// Renders a menu item with its keyboard shortcut.
+pub fn item(ui: &UiContext, entry: &CommandItem) -> Html {
+    let command = entry.command.clone();
+    let onclick = on_choice(ui.run.reform(move |()| command.clone()));
     html! {
         <button type="button" key={entry.name.clone()} data-command={entry.name.clone()} {onclick}>
             <span>{ &entry.name }</span>

@@ -15,7 +15,6 @@ mod hooks;
 pub mod hover;
 pub mod icons;
 pub mod menu;
-pub mod mobile_action_bar;
 pub mod playback_controls;
 mod quiz_question;
 pub mod status_bar;
@@ -23,6 +22,7 @@ pub mod step_controls;
 mod svg_patch;
 pub mod timeline;
 pub mod timeline_playhead;
+pub mod toolbar;
 
 use std::rc::Rc;
 

@@ -24,7 +24,7 @@ use crate::player::{Player, SearchStatus, UpdateRate};
 
 /// Row height in CSS pixels, which must match the style sheet. It fits two lines and a touch
 /// target.
-pub(crate) const EVENT_ROW_PX: f64 = 44.0;
+pub(crate) const EVENT_ROW_PX: f64 = 36.0;
 
 /// Properties of panels that only need the player.
 #[derive(Properties, PartialEq)]
@@ -81,7 +81,6 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
                 { list.wrap_rows(view.rows.iter().map(|row| event_row(&seek, row, *cursor)).collect()) }
             </div>
             <div class="panel-foot">
-                <span class="quiet">{ t!("panel-events-hint") }</span>
                 { button_if(list.first.is_some(), t!("panel-follow"), "events-follow", t!("panel-follow-title"), {
                     let (first, cursor) = (list.first.clone(), cursor.clone());
                     Callback::from(move |()| { first.set(None); cursor.set(None); })

@@ -1,7 +1,7 @@
 //! The Explore tab, a sandbox in which the user can do anything to the cluster.
 //!
-//! Panels inspect the run while the cluster view stays visible. Below them are a summary of the
-//! selection and the most relevant "why" questions about it.
+//! Below the caption are a summary of the selection, with the most relevant "why" questions about
+//! it, and then the panel. Each has a fixed place, so that nothing moves while the run plays.
 
 use std::rc::Rc;
 
@@ -30,29 +30,25 @@ pub fn Explore(ui: &UiContext) -> Html {
     let lazy = use_lazy(ui, true);
     let state = &ui.state;
     let is_tab = TABBED_PANELS.contains(&state.panel);
-    let column = use_node_ref();
+    let panel_body = use_node_ref();
     {
-        // Scroll to the top when the panel changes or the selection is cleared.
-        let (column, has_no_selection) = (column.clone(), state.selection == Selection::Nothing);
-        use_effect_with(
-            (state.panel, has_no_selection),
-            move |(_, has_no_selection)| {
-                if let Some(column) = column
-                    .cast::<web_sys::Element>()
-                    .filter(|_| *has_no_selection)
-                {
-                    column.set_scroll_top(0);
-                }
-            },
-        );
+        let panel_body = panel_body.clone();
+        use_effect_with(state.panel, move |_| {
+            if let Some(panel_body) = panel_body.cast::<web_sys::Element>() {
+                panel_body.set_scroll_top(0);
+            }
+        });
     }
     let body = match lazy {
         Some(lazy) => (lazy.panel)(ui),
         None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
     };
     html! {
-        <section ref={column} class="sidebar" data-panel={state.panel.key()}>
+        <section class="sidebar" data-panel={state.panel.key()}>
             <button type="button" class="close-sheet" data-command="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
+            if is_tab || state.question.is_some() {
+                <SelectionSummary ..ui.clone() />
+            }
             if is_tab {
                 { panel_tabs(ui) }
             } else {
@@ -61,10 +57,7 @@ pub fn Explore(ui: &UiContext) -> Html {
                     <button type="button" data-command="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
                 </div>
             }
-            <div class="panel-body">{ body }</div>
-            if is_tab || state.panel == Panel::Controls {
-                <SelectionSummary ..ui.clone() />
-            }
+            <div class="panel-body" ref={panel_body} tabindex="0" role="group" aria-label={app::labels::panel(state.panel, state.selection)}>{ body }</div>
         </section>
     }
 }
@@ -103,28 +96,30 @@ fn SelectionSummary(ui: &UiContext) -> Html {
             Some((card, questions, (lazy.report)(reporter, run)))
         },
     );
-    let Some((card, questions, report)) = &*view else {
-        return Html::default();
-    };
+    let content = view.as_ref().as_ref().map(|(card, questions, report)| {
+        html! {
+            <>
+                if let Some(card) = card {
+                    <section class="about" data-part="about">
+                        <h2 class={card.term_class.clone()}><i class="dot"></i>{ &card.title }</h2>
+                        { fields(card) }
+                    </section>
+                }
+                if let Some(report) = report {
+                    <section class="about" data-part="report">
+                        <h2>{ &report.title }</h2>
+                        { fields(report) }
+                    </section>
+                }
+                <div>{ for questions.iter().map(|question| question_item(ui, *question)) }</div>
+                if card.is_none() && report.is_none() {
+                    <p class="quiet">{ t!("player-select-hint") }</p>
+                }
+            </>
+        }
+    });
     html! {
-        <>
-        if let Some(lazy) = lazy {
-            { (lazy.branch_menu)(ui) }
-        }
-        if let Some(report) = report {
-            <section class="about" data-part="report">
-                <h2>{ &report.title }</h2>
-                { fields(report) }
-            </section>
-        }
-        <section class="about" data-part="about">
-            if let Some(card) = card {
-                <h2 class={card.term_class.clone()}><i class="dot"></i>{ &card.title }</h2>
-            }
-            { for questions.iter().map(|question| question_item(ui, *question)) }
-            { card.as_ref().map(fields) }
-        </section>
-        </>
+        <div class="selection" data-part="selection" tabindex="0" role="group" aria-label={t!("player-selection")}>{ content }</div>
     }
 }
 

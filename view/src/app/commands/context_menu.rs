@@ -1,18 +1,26 @@
 //! The commands in the context menu of a selected server, link, message or client.
 
-use raftworks_sim::{Action, Fault, Host, LinkChange, Selector, ServerId, World};
+use raftworks_sim::{
+    Action, Client, EventKind, Fault, Host, LinkChange, MemberChange, Selector, ServerId, World,
+};
 
-use super::{CommandCategory, CommandItem, UiCommand};
+use super::{CommandCategory, CommandItem, UiCommand, next_write};
 use crate::command_name;
+use crate::panels::members::{MemberRole, effective_configuration, member_role};
 use crate::selection::Selection;
 
-/// Returns the context menu for `selection`: at most four commands, the most useful first.
+/// Returns the context menu for `selection`: the commands that are possible now, the most useful
+/// first.
 ///
 /// The remaining controls are in the panel that
 /// [`UiChange::ShowControls`](crate::app::state::UiChange::ShowControls) opens.
 pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
     match selection {
-        Selection::Server(id) => world.host(id).map_or(Vec::new(), server_commands),
+        Selection::Server(id) => {
+            let items = world.host(id).map(|host| server_commands(world, host));
+            let items = items.into_iter().flatten();
+            items.filter(|item| is_possible(world, item)).collect()
+        }
         Selection::Link(a, b) => link_commands(world, a, b),
         Selection::Message(id) => {
             // The message may have been delivered since it was selected, or the run may have been
@@ -73,70 +81,118 @@ pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem>
     }
 }
 
-fn server_commands(host: &Host) -> Vec<CommandItem> {
+/// Returns a server's commands, whether or not they are possible. Those that come and go during
+/// playback are last, so that the others do not move under the pointer.
+fn server_commands(world: &World, host: &Host) -> Vec<CommandItem> {
     let id = host.id();
-    let target = || Selector::Server(id);
-    let crash = CommandItem::act(
-        &command_name!("command-crash"),
-        "C",
-        [Action::Crash(target())],
-    );
-    let isolate = CommandItem::act(&command_name!("command-isolate"), "I", isolate(id));
-    if !host.is_up() {
-        return vec![
-            CommandItem::act(
-                &command_name!("command-restart"),
-                "C",
-                [Action::Restart(target())],
-            ),
-            CommandItem::act(&command_name!("command-wipe"), "", [Action::Wipe(target())]),
-        ];
-    }
-    if host.is_paused() {
-        return vec![
-            CommandItem::act(
-                &command_name!("command-resume"),
-                "P",
-                [Action::Resume(target())],
-            ),
-            crash,
-            isolate,
-        ];
-    }
-    let pause = CommandItem::act(
-        &command_name!("command-pause"),
-        "P",
-        [Action::Pause(target())],
-    );
-    let last = if host.is_leader() {
-        CommandItem::act(
-            &command_name!("command-snapshot"),
-            "T",
-            [Action::Snapshot(target())],
-        )
-    } else {
-        CommandItem::act(
-            &command_name!("command-start-election"),
-            "T",
-            [Action::Campaign(target())],
-        )
+    let item = |label, key, action: fn(Selector) -> Action| {
+        CommandItem::act(&label, key, [action(Selector::Server(id))])
     };
-    vec![crash, pause, isolate, last]
+    let mut items = if host.is_up() {
+        vec![
+            item(command_name!("command-crash"), "C", Action::Crash),
+            write_here(world, id),
+            item(command_name!("command-pause"), "P", Action::Pause),
+            item(command_name!("command-resume"), "P", Action::Resume),
+            isolate_or_reconnect(world, id),
+        ]
+    } else {
+        vec![
+            item(command_name!("command-restart"), "C", Action::Restart),
+            item(command_name!("command-wipe"), "", Action::Wipe),
+        ]
+    };
+    items.extend(membership_commands(world, id));
+    if host.is_running() {
+        items.push(if host.is_leader() {
+            item(command_name!("command-snapshot"), "T", Action::Snapshot)
+        } else {
+            item(
+                command_name!("command-start-election"),
+                "T",
+                Action::Campaign,
+            )
+        });
+    }
+    items
 }
 
-/// Returns the actions that cut all links to and from a server and leave the other links unchanged.
-fn isolate(id: ServerId) -> [Action; 2] {
+/// Returns whether an item's actions would have an effect, by trying them on a copy of the cluster.
+fn is_possible(world: &World, item: &CommandItem) -> bool {
+    let UiCommand::Act(actions) = &item.command else {
+        return true;
+    };
+    let mut trial = world.clone();
+    actions.iter().any(|action| {
+        let event = trial.act(world.now(), action.clone());
+        matches!(event.kind, EventKind::Acted { skipped: None, .. })
+    })
+}
+
+/// Returns the command that sends a write to server `id`. The user's client has one request in
+/// flight at a time, so it first stops waiting for any other.
+fn write_here(world: &World, id: ServerId) -> CommandItem {
+    let ((key, value), to) = (next_write(world), Some(Selector::Server(id)));
+    let pending = world.clients().first().and_then(Client::current);
+    let actions = pending.map(|_| Action::Abandon).into_iter();
+    let actions = actions.chain([Action::Write { key, value, to }]);
+    CommandItem::act(&command_name!("command-write-here"), "W", actions)
+}
+
+/// Returns the command that cuts all of a server's links, or restores them if all are cut.
+fn isolate_or_reconnect(world: &World, id: ServerId) -> CommandItem {
+    let mut others = world.hosts().iter().map(Host::id).filter(|it| *it != id);
+    let is_isolated = others.all(|other| is_cut(world, id, other) && is_cut(world, other, id));
     let (server, all) = (|| Selector::Server(id), || Selector::All);
-    [(server(), all()), (all(), server())].map(|(from, to)| Action::Cut { from, to })
+    let links = [(server(), all()), (all(), server())];
+    if is_isolated {
+        let restore = links.map(|(from, to)| Action::Restore { from, to });
+        CommandItem::act(&command_name!("command-rejoin"), "I", restore)
+    } else {
+        let cut = links.map(|(from, to)| Action::Cut { from, to });
+        CommandItem::act(&command_name!("command-isolate"), "I", cut)
+    }
+}
+
+fn membership_commands(world: &World, id: ServerId) -> Vec<CommandItem> {
+    let item = |label, change: fn(Selector) -> MemberChange| {
+        let change = change(Selector::Server(id));
+        CommandItem::act(&label, "", [Action::Change { change, by: None }])
+    };
+    let remove = item(command_name!("command-remove"), MemberChange::Remove);
+    match effective_configuration(world).map(|it| member_role(it, id)) {
+        Some(MemberRole::Voter | MemberRole::Witness) => vec![remove],
+        Some(MemberRole::Learner) => {
+            vec![
+                remove,
+                item(command_name!("command-promote"), MemberChange::AddVoter),
+            ]
+        }
+        Some(MemberRole::NonMember) | None => {
+            vec![item(
+                command_name!("command-add-learner"),
+                MemberChange::AddLearner,
+            )]
+        }
+    }
+}
+
+fn is_cut(world: &World, from: ServerId, to: ServerId) -> bool {
+    world.link(from, to).is_some_and(|link| link.cut)
+}
+
+/// Returns whether any link between two servers is cut.
+pub fn has_cut_links(world: &World) -> bool {
+    let ids = || world.hosts().iter().map(Host::id);
+    ids().any(|from| ids().any(|to| is_cut(world, from, to)))
 }
 
 fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {
     let (one, other) = (|| Selector::Server(a), || Selector::Server(b));
-    let is_cut = |from, to| world.link(from, to).is_some_and(|link| link.cut);
     let change = |change: LinkChange| {
         [(one(), other()), (other(), one())].map(|(from, to)| Action::SetLink { from, to, change })
     };
-    let first = if is_cut(a, b) || is_cut(b, a) {
+    let first = if is_cut(world, a, b) || is_cut(world, b, a) {
         let restore = [(one(), other()), (other(), one())];
         let restore = restore.map(|(from, to)| Action::Restore { from, to });
         CommandItem::act(&command_name!("command-restore"), "C", restore)
@@ -156,7 +212,7 @@ fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {
         loss_ppm: Some(300_000),
         ..LinkChange::default()
     };
-    vec![
+    let mut items = vec![
         first,
         CommandItem::act(
             &command_name!("command-one-way"),
@@ -168,5 +224,9 @@ fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {
         ),
         CommandItem::act(&command_name!("command-slow"), "", change(slow)),
         CommandItem::act(&command_name!("command-packet-loss"), "", change(lossy)),
-    ]
+    ];
+    if is_cut(world, a, b) {
+        items.remove(1);
+    }
+    items
 }

@@ -37,7 +37,7 @@ pub fn global_commands() -> Vec<CommandItem> {
         CommandItem::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
         CommandItem::act(
             &command_name!("command-add-server"),
-            "",
+            "A",
             [Action::AddServer],
         ),
         action_item(

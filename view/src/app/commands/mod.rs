@@ -13,10 +13,10 @@ mod context_menu;
 mod global;
 mod palette;
 
-pub use context_menu::context_commands;
+pub use context_menu::{context_commands, has_cut_links};
 pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
-use raftworks_sim::{Action, Rule, World};
+use raftworks_sim::{Action, CommandKind, Invocation, Rule, World};
 
 use crate::app::state::UiChange;
 use crate::cluster::animated_svg::ImageSubject;
@@ -170,7 +170,7 @@ impl CommandItem {
 /// Returns the key and value for a one-click write.
 ///
 /// The key is that of the user's last completed operation, or `x`. The value is one more than the
-/// highest number that any server stores under that key.
+/// highest number that any server stores under that key, or that the user is still writing.
 pub fn next_write(world: &World) -> (String, String) {
     let user = world.clients().first();
     let last = user.and_then(|client| client.last_completed());
@@ -179,7 +179,14 @@ pub fn next_write(world: &World) -> (String, String) {
         .to_owned();
     let numbers = world.hosts().iter();
     let numbers = numbers.filter_map(|host| host.store().get(&key)?.parse::<u64>().ok());
-    let next = numbers.max().unwrap_or(0).saturating_add(1);
+    let pending = user.and_then(|client| match &client.current()?.invocation {
+        Invocation::Command(command) => match command.kind() {
+            CommandKind::Set { value } => value.parse().ok(),
+            _ => None,
+        },
+        Invocation::Read { .. } => None,
+    });
+    let next = numbers.chain(pending).max().unwrap_or(0).saturating_add(1);
     (key, next.to_string())
 }
 

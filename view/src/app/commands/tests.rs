@@ -114,7 +114,7 @@ fn shortcuts_are_unique_within_each_menu() {
         selection::Selection::Client(0),
     ] {
         let menu = context_commands(run.world(), selection);
-        assert!(menu.len() <= 4, "{menu:?}");
+        assert!(menu.len() <= 7, "{menu:?}");
         let mut keys: Vec<&str> = menu.iter().map(|item| item.shortcut).collect();
         keys.retain(|key| !key.is_empty());
         let count = keys.len();
@@ -152,6 +152,29 @@ fn offered_server_actions_are_not_skipped() {
             }
         }
     }
+}
+
+#[test]
+fn server_menu_offers_only_what_is_possible() {
+    let names = |text: &str, id| {
+        let run = run_of(text, 1_000_000);
+        let menu = context_commands(run.world(), selection::Selection::Server(ServerId(id)));
+        let names: Vec<String> = menu.into_iter().map(|item| item.name).collect();
+        names.join(", ")
+    };
+    let text = "servers 4\nmembers 1 2 3\nat 1ms campaign 1\n";
+    let common = "Crash, Write here, Pause, Isolate";
+    assert_eq!(names(text, 1), format!("{common}, Remove, Take snapshot"));
+    assert_eq!(names(text, 2), format!("{common}, Remove, Start election"));
+    assert_eq!(names(text, 4), format!("{common}, Add as learner"));
+    let compacted = format!("{text}at 900ms snapshot 1\n");
+    assert_eq!(names(&compacted, 1), format!("{common}, Remove"));
+    let leaderless = format!("{text}at 990ms crash 1\nat 990ms isolate 2\n");
+    assert_eq!(names(&leaderless, 1), "Restart, Wipe disk");
+    assert_eq!(
+        names(&leaderless, 2),
+        "Crash, Write here, Pause, Reconnect, Start election"
+    );
 }
 
 #[test]
