@@ -106,6 +106,11 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await onTo('[data-part=bet]'); await press('[data-part=bet]'); await onTo('[data-part=outcome]')",
     ),
     view("explore", RUN, "await select('server-5')"),
+    view(
+        "new-cluster",
+        "index.html#tab=explore",
+        "raftworks.pause(); raftworks.act('crash 2'); await press(innerWidth > 520 ? '[data-menu=new-cluster] summary' : '[data-menu=more] summary')",
+    ),
     view("crashed", RUN, "await select('server-3')"),
     view(
         "link",
@@ -161,7 +166,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "members",
         RUN,
-        "await find('members:', 'mitglieder:'); await there('[data-part=members]')",
+        "await find('change membership', 'mitgliedschaft ändern'); await there('[data-part=members]')",
     ),
     view(
         "options",

@@ -8,39 +8,42 @@ use crate::browser::{Browser, TestResult, check_eq};
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
 
+const EXPLORE: &str = "index.html#tab=explore";
+
 pub(super) const TESTS: &[BrowserTest] = &[
-    test("the_editor_shows_errors_while_typing", "index.html", errors),
+    test("the_editor_shows_errors_while_typing", EXPLORE, errors),
     BrowserTest {
         // In WebKit, undo is handled by the desktop toolkit.
         skip_in: &[(
             BrowserKind::Webkit,
             "the driver does not forward Ctrl+Z to GTK",
         )],
-        ..test("the_editor_completes_keywords", "index.html", completion)
+        ..test("the_editor_completes_keywords", EXPLORE, completion)
     },
     test(
         "a_scenario_can_be_formatted_and_run_by_keyboard",
-        "index.html",
+        EXPLORE,
         keyboard,
     ),
-    test(
-        "the_editor_keeps_its_draft_when_closed",
-        "index.html",
-        draft,
-    ),
+    test("the_editor_keeps_its_draft_when_closed", EXPLORE, draft),
     test(
         "a_scenario_can_be_saved_to_and_loaded_from_a_file",
-        "index.html",
+        EXPLORE,
         files,
+    ),
+    test(
+        "the_editor_hides_translations_and_wraps_lines",
+        "index.html#v=2&scenario=clean-election",
+        translations,
     ),
     chromium_only(test(
         "a_run_can_be_exported_as_a_scenario_and_a_test",
-        "index.html",
+        EXPLORE,
         export_run,
     )),
     chromium_only(test(
         "a_scenario_can_be_run_with_many_seeds",
-        "index.html",
+        EXPLORE,
         multi_seed_check,
     )),
 ];
@@ -106,6 +109,26 @@ fn errors(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         ))?,
         "leder".into(),
     )
+}
+
+fn translations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let shows = |text: &str, is_shown: bool| {
+        let script = format!(
+            "const f = {FIELD}; return f?.value.length > 0 && f.value.includes('{text}') === {is_shown} && f.scrollWidth <= f.clientWidth + 1 && f.scrollHeight <= f.clientHeight + 1 && f.clientWidth < innerWidth"
+        );
+        browser.wait(text, &script).map(drop)
+    };
+    browser.press(&["e"])?;
+    shows("in de", false)?;
+    browser.click("[data-action=translations]")?;
+    shows("in de", true)?;
+    browser.click("[data-action=translations]")?;
+    shows("in de", false)?;
+    browser.click("[data-action=run-text]")?;
+    let has_translations = "return raftworks.link().includes('%0Ain+de+')";
+    browser
+        .wait("the run to keep its translations", has_translations)
+        .map(drop)
 }
 
 fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {

@@ -8,6 +8,7 @@ mod editor;
 mod element;
 mod embed;
 mod embedding_guide;
+mod explore;
 mod host_pages;
 mod hostile;
 mod labs;
@@ -82,6 +83,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     reachability::TESTS,
     accessibility::TESTS,
     steps::TESTS,
+    explore::TESTS,
     panels::TESTS,
     drawing::TESTS,
     hostile::TESTS,

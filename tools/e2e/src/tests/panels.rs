@@ -477,6 +477,8 @@ fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "all servers to apply the write",
         "return raftworks.state().servers.every(s => s.state.colour === 'deep blue')",
     )?;
+    browser.press(&["Escape", "Escape"])?;
+    browser.wait_for_render()?;
     browser.press(&["w"])?;
     browser.wait("the form", "const f = document.querySelector('[name=ask]'); if (!f) return false; f.selectedIndex = 1; f.dispatchEvent(new Event('change', { bubbles: true })); return true")?;
     browser.wait_for_render()?;

@@ -118,9 +118,9 @@ const ROUTES: &[Route] = &[
     route("export the cluster view as SVG", &[MORE, "[data-command='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
     route("export the cluster view as PNG", &[MORE, "[data-command='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
     route("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),
-    route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[FIND, ">share"]),
+    route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[MORE, "[data-command='Share this run']"]),
     // Views of the run.
-    route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[FIND, ">sequence"]).changing_layout(),
+    route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[MORE, "[data-command='Show sequence diagram']"]).changing_layout(),
     route("compare two branches", &[FIND, ">compare"], &["/", ">compare"], "!!document.querySelector('[data-part=compare]')").changing_layout(),
     // Panels.
     route("events", &["[data-tab=events]"], &["/", ">events"], "!!document.querySelector('[data-part=events] .now')").on_a_phone(&[PANELS, "[data-tab=events]"]),
@@ -128,18 +128,18 @@ const ROUTES: &[Route] = &[
     route("requests", &["[data-tab=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, "[data-tab=requests]"]),
     route("pending events", &["[data-tab=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, "[data-tab=next]"]),
     route("metrics", &["[data-tab=metrics]"], &["/", ">metrics"], "!!document.querySelector('[data-part=metrics]')").on_a_phone(&[PANELS, "[data-tab=metrics]"]),
-    route("properties and check results", &["[data-command=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[FIND, ">properties"]),
+    route("properties and check results", &["[data-command=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[MORE, "[data-command=Properties]"]),
     route("explain an event", &["[data-question] button"], &["/", ">why did this"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-question] button"]),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
-    route("the request form", &[YOU, "[data-command='Write a value']"], &["w"], "!!document.querySelector('form[data-part=write] select')").on_a_phone(&[FIND, ">write a value"]),
+    route("the request form", &[YOU, "[data-command='Write a value']"], &["w"], "!!document.querySelector('form[data-part=write] select')"),
     // Server actions.
     route("crash a server", &[SERVER, "[data-command=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
     route("restart a server", &[CRASHED, "[data-command=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
     route("wipe a disk", &[CRASHED, "[data-command='Wipe disk']"], &["/", ">wipe disk"], "raftworks.link().includes('wipe+3')"),
     route("pause a server", &[SERVER, "[data-command=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
     route("isolate a server", &[SERVER, "[data-command='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8"),
-    route("start an election", &[SERVER, "[data-command='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3").on_a_phone(&[FIND, ">election: server 2"]),
+    route("start an election", &[SERVER, "[data-command='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3"),
     route("a server's disk and clock settings", &[SERVER, "[data-command=More]"], &["2", "Enter"], "!!document.querySelector('[data-group=disk]') && !!document.querySelector('[data-group=clock]')"),
     // Message and link actions.
     route("drop a message", &[MESSAGE, "[data-command='Drop']"], &["m", "c"], "raftworks.link().includes('drop')"),
@@ -147,12 +147,13 @@ const ROUTES: &[Route] = &[
     route("cut a link", &[LINK, "[data-command='Cut link']"], &["l", "c"], "raftworks.state().cut.length === 2"),
     route("cut a link in one direction", &[LINK, "[data-command='Cut one direction']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
     route("add latency to a link", &[LINK, "[data-command='Add latency']"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
-    route("add packet loss to a link", &[LINK, "[data-command='Add packet loss']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')").on_a_phone(&[FIND, ">set 1 -> 2 loss 30%"]),
+    route("add packet loss to a link", &[LINK, "[data-command='Add packet loss']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')"),
     // Cluster-wide actions.
-    route("partition the network", &[CLUSTER, "[data-command^=Partition]"], &["x"], "!!document.querySelector('[data-part=sides]')").on_a_phone(&[FIND, ">partition"]),
-    route("network settings", &[CLUSTER, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')").on_a_phone(&[FIND, ">network settings"]),
-    route("change the membership", &[CLUSTER, "[data-command='Change membership']"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">change membership"]),
-    route("Raft options", &[CLUSTER, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[FIND, ">raft options"]),
+    route("partition the network", &["[data-command=partition]"], &["x"], "!!document.querySelector('[data-part=sides]')"),
+    route("start a new cluster", &["[data-menu=new-cluster] summary", "[data-servers='5']"], &["/", ">new cluster"], "raftworks.state().scenario === ''").on_a_phone(&[MORE, "[data-servers='5']"]).changing_layout(),
+    route("network settings", &[CLUSTER, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')").on_a_phone(&[MORE, "[data-command='Network settings']"]),
+    route("change the membership", &[CLUSTER, "[data-command='Change membership']"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[MORE, "[data-command='Change membership']"]),
+    route("Raft options", &[CLUSTER, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[MORE, "[data-command='Raft options']"]),
     route("disable a rule", &["[data-nav=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").changing_layout(),
     // Playback.
     route("start playback", &["[data-command=play]"], &["Space"], "raftworks.state().playing"),
@@ -161,7 +162,7 @@ const ROUTES: &[Route] = &[
     route("start the course", &["[data-command=start-course]"], &["Right"], "!!raftworks.state().caption && !raftworks.state().playing").on_first_visit().changing_layout(),
     route("jump to the previous notable event", &[FIND, ">previous notable event"], &["Shift+Left"], "raftworks.state().event < before.event"),
     route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0"),
-    route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[FIND, ">faster"]),
+    route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[MORE, "[data-pace='5× slower']"]),
 ];
 
 /// Script that saves the initial state in `window.before` and records downloads.

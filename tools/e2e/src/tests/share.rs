@@ -7,15 +7,19 @@ use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test("a_share_link_restores_the_same_state", "index.html", link),
+    test(
+        "a_share_link_restores_the_same_state",
+        "index.html#tab=explore",
+        link,
+    ),
     chromium_only(test(
         "an_invalid_link_leaves_the_run_unchanged",
-        "index.html",
+        "index.html#tab=explore",
         bad_link,
     )),
     chromium_only(test(
         "a_link_selects_the_tab_and_presentation_mode",
-        "index.html#tab=labs",
+        "index.html#tab=break-it",
         tab_link,
     )),
     test(
@@ -131,14 +135,18 @@ fn bad_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map(drop)
 }
 
-/// A link that names only a tab opens it with the default cluster, or keeps the current one.
+/// A link that names only a tab opens it with the run that it has.
 fn tab_link(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let quorums = "return !!document.querySelector('[data-part=lab] .outages li')";
-    browser.wait("the lab", quorums)?;
-    browser.run("raftworks.pause()")?;
-    let digest = browser.run("return raftworks.digest()")?;
-    browser.run("location.hash = 'tab=break-it'")?;
     let rules = "return !!document.querySelector('[data-part=rules] [data-rule]')";
+    browser.wait("the rules", rules)?;
+    let digest =
+        browser.run("raftworks.pause(); raftworks.act('crash 1'); return raftworks.digest()")?;
+    browser.run("location.hash = 'tab=explore'")?;
+    browser.wait(
+        "Explore's own cluster",
+        "return !!document.querySelector('.toolbar') && raftworks.state().servers[0].up",
+    )?;
+    browser.run("location.hash = 'tab=break-it'")?;
     browser.wait("the rules", rules)?;
     let now = browser.run("return raftworks.digest()")?;
     check_eq("the digest after switching tabs", now, digest.clone())?;

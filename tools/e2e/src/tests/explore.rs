@@ -1,0 +1,412 @@
+//! Tests the Explore tab as an engineer uses it: each common job within its budget of clicks, by
+//! keyboard and by touch, on a cluster that nothing else changes.
+
+use serde_json::{Value, json};
+
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::server::TestServer;
+
+const EXPLORE: &str = "index.html#tab=explore";
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    test(
+        "explore_jobs_take_few_clicks",
+        EXPLORE,
+        |browser, server| do_all(browser, server, Input::Mouse),
+    ),
+    chromium_only(test(
+        "explore_jobs_can_be_done_by_keyboard",
+        EXPLORE,
+        |browser, server| do_all(browser, server, Input::Keyboard),
+    )),
+    BrowserTest {
+        device: DeviceProfile::PHONE,
+        ..test("explore_jobs_take_few_taps", EXPLORE, |browser, server| {
+            do_all(browser, server, Input::Touch)
+        })
+    },
+    test("explore_does_nothing_by_itself", "index.html", untouched),
+    test(
+        "explore_survives_other_tabs_and_a_reload",
+        EXPLORE,
+        other_tabs,
+    ),
+    chromium_only(test(
+        "explore_can_undo_replacing_its_cluster",
+        EXPLORE,
+        replacing,
+    )),
+    chromium_only(test("explore_resumes_after_the_search", EXPLORE, search)),
+    test("explore_keeps_its_column_in_place", EXPLORE, column),
+    BrowserTest {
+        device: DeviceProfile::PHONE,
+        ..test(
+            "explore_keeps_the_cluster_visible_on_a_phone",
+            EXPLORE,
+            phone,
+        )
+    },
+];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Input {
+    Mouse,
+    Keyboard,
+    Touch,
+}
+
+/// One step of a job.
+#[derive(Clone, Copy)]
+enum Step {
+    /// Selects the initial leader.
+    Leader,
+    /// Selects one of the initial followers, always the same.
+    Follower,
+    /// Presses the button with this `data-command`. The keyboard uses this shortcut or, if it is
+    /// empty, the Tab order.
+    Command(&'static str, &'static str),
+    /// Taps the button with this `data-command`, on a phone only.
+    OnPhone(&'static str),
+    /// Lets a simulated second pass, as while a user looks for the next button.
+    Wait,
+}
+
+/// A job, the clicks that it may take, and its result.
+struct Job {
+    name: &'static str,
+    max_clicks: usize,
+    /// An action that is performed before the job starts.
+    given: Option<&'static str>,
+    steps: &'static [Step],
+    /// JavaScript condition on the run's `state` and its initial `leader` and `follower`.
+    result: &'static str,
+}
+
+/// Number of taps that a phone may need beyond a job's clicks.
+const EXTRA_TAPS: usize = 2;
+
+const GOT_SNAPSHOT: &str = "follower.snapshot_index === 5 && follower.state.x === '4'";
+
+const JOBS: &[Job] = {
+    use Step::{Command, Follower, Leader, OnPhone, Wait};
+    &[
+        Job {
+            name: "crash the leader",
+            max_clicks: 2,
+            given: None,
+            steps: &[Leader, Command("Crash", "c"), Wait],
+            result: "!leader.up && state.servers.some(it => it.up && it.role === 'leader')",
+        },
+        Job {
+            name: "write to a chosen server",
+            max_clicks: 2,
+            given: None,
+            steps: &[Follower, Command("Write here", "w"), Wait],
+            result: "state.last_action === `write x=4 to ${follower.id}` && follower.state.x === '4'",
+        },
+        Job {
+            name: "partition the leader with one follower",
+            max_clicks: 4,
+            given: None,
+            steps: &[
+                Command("partition", "x"),
+                Leader,
+                Follower,
+                Command("cut-sides", "Enter"),
+            ],
+            result: "const side = id => id === leader.id || id === follower.id; state.cut.length === 12 && state.cut.every(([a, b]) => side(a) !== side(b))",
+        },
+        Job {
+            name: "add a sixth voter",
+            max_clicks: 2,
+            given: None,
+            steps: &[Command("add-server", "a"), Wait],
+            result: "state.servers.length === 6 && state.servers.every(it => it.configuration.voters.length === 6)",
+        },
+        Job {
+            name: "see nextIndex and matchIndex",
+            max_clicks: 0,
+            given: None,
+            steps: &[OnPhone("panels")],
+            result: "const table = document.querySelector('.logs table'), row = table.tBodies[0].rows[follower.id - 1]; table.checkVisibility() && table.getBoundingClientRect().bottom <= document.querySelector('.sidebar').getBoundingClientRect().bottom && /match/.test(table.tHead.innerText) && /next/.test(table.tHead.innerText) && /4\\s+5$/.test(row.innerText.trim())",
+        },
+        Job {
+            name: "force a snapshot onto an isolated follower",
+            max_clicks: 7,
+            given: None,
+            steps: &[
+                Follower,
+                Command("Isolate", "i"),
+                Command("write", ""),
+                Wait,
+                Leader,
+                Command("Take snapshot", "t"),
+                Command("heal", "h"),
+                Wait,
+            ],
+            result: GOT_SNAPSHOT,
+        },
+        Job {
+            name: "force a snapshot onto a crashed follower",
+            max_clicks: 7,
+            given: None,
+            steps: &[
+                Follower,
+                Command("Crash", "c"),
+                Command("write", ""),
+                Wait,
+                Leader,
+                Command("Take snapshot", "t"),
+                Follower,
+                Command("Restart", "c"),
+                Wait,
+            ],
+            result: GOT_SNAPSHOT,
+        },
+        Job {
+            name: "remove a follower",
+            max_clicks: 2,
+            given: None,
+            steps: &[Follower, Command("Remove", ""), Wait],
+            result: "leader.configuration.voters.length === 4 && !leader.configuration.voters.includes(follower.id)",
+        },
+        Job {
+            name: "undo",
+            max_clicks: 1,
+            given: Some("crash leader"),
+            steps: &[Command("undo", "u")],
+            result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]').innerText.includes(`Crash: server ${leader.id}`)",
+        },
+    ]
+};
+
+fn do_all(browser: &Browser<'_>, server: &TestServer, input: Input) -> TestResult {
+    for job in JOBS {
+        browser.navigate("about:blank")?;
+        browser.navigate(&server.url(EXPLORE))?;
+        browser.wait_ready()?;
+        do_job(browser, job, input).map_err(|error| error.context(job.name))?;
+    }
+    Ok(())
+}
+
+fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
+    let id_of = |role: &str| {
+        browser.run(&format!(
+            "return raftworks.state().servers.find(it => it.role === '{role}').id"
+        ))
+    };
+    let (leader, follower) = (id_of("leader")?, id_of("follower")?);
+    if let Some(action) = job.given {
+        browser.run(&format!("raftworks.act('{action}')"))?;
+    }
+    let mut clicks = 0;
+    for step in job.steps {
+        wait_for_panels(browser)?;
+        match *step {
+            Step::Leader => select(browser, &leader, input)?,
+            Step::Follower => select(browser, &follower, input)?,
+            Step::Command(name, key) => press(browser, name, key, input)?,
+            Step::OnPhone(name) if input == Input::Touch => press(browser, name, "", input)?,
+            Step::OnPhone(_) => continue,
+            Step::Wait => {
+                browser.run("raftworks.seekTime(raftworks.state().time_us + 1000000)")?;
+                continue;
+            }
+        }
+        clicks += 1;
+    }
+    let max_clicks = job.max_clicks + if input == Input::Touch { EXTRA_TAPS } else { 0 };
+    check(
+        &format!("{clicks} clicks are at most {max_clicks}"),
+        clicks <= max_clicks,
+    )?;
+    let (setup, result) = job.result.rsplit_once("; ").unwrap_or(("", job.result));
+    let script = format!(
+        "const state = raftworks.state(), leader = state.servers[{leader} - 1], follower = state.servers[{follower} - 1]; {setup}; return {result}"
+    );
+    browser.wait(result, &script)?;
+    check_eq("violations", &browser.state()?["violations"], &json!([]))
+}
+
+/// Waits until the panels are loaded and all views show the current state.
+fn wait_for_panels(browser: &Browser<'_>) -> TestResult {
+    let is_loaded = "return !document.querySelector('.panel-body > p[role=status]')";
+    browser.wait("the panels", is_loaded)?;
+    // During playback, the views take turns to update.
+    browser.run("return new Promise(done => setTimeout(done, 150))")?;
+    browser.wait_for_render()
+}
+
+fn select(browser: &Browser<'_>, id: &Value, input: Input) -> TestResult {
+    match input {
+        Input::Keyboard => browser.press(&[&id.to_string()]),
+        Input::Mouse | Input::Touch => browser.click(&format!("[data-key=server-{id}] .body")),
+    }
+}
+
+fn press(browser: &Browser<'_>, name: &str, key: &str, input: Input) -> TestResult {
+    const MAX_TAB_STOPS: usize = 80;
+    let button = format!("[data-command='{name}']");
+    if input != Input::Keyboard {
+        return browser.click(&button);
+    }
+    if !key.is_empty() {
+        return browser.press(&[key]);
+    }
+    let has_focus = format!("return document.activeElement.matches({button:?})");
+    for _ in 0..MAX_TAB_STOPS {
+        browser.press(&["Tab"])?;
+        if browser.run(&has_focus)? == true {
+            return browser.press(&["Enter"]);
+        }
+    }
+    Err(format!("the Tab key does not reach {button}").into())
+}
+
+/// Script that returns what the user can change about the cluster.
+const CLUSTER: &str = "const s = raftworks.state(); return [s.servers, s.cut, s.last_action, s.caption, s.clients.length]";
+
+fn untouched(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.click("[data-nav=explore]")?;
+    let is_healthy = "const { servers } = raftworks.state(); return !!document.querySelector('.toolbar') && servers.length === 5 && servers.every(it => it.up && it.commit_index === 4)";
+    browser.wait("a healthy cluster of five", is_healthy)?;
+    let before = browser.run(CLUSTER)?;
+    browser.run("raftworks.speed(100)")?;
+    let has_played = "const s = raftworks.state(); return s.playing && s.time_us > 30000000";
+    browser.wait("half a simulated minute to pass", has_played)?;
+    check_eq("the cluster", browser.run(CLUSTER)?, before)
+}
+
+fn switch_tab(browser: &Browser<'_>, tab: &str) -> TestResult {
+    browser.click(&format!("[data-nav={tab}]"))?;
+    let is_current = format!("return !!document.querySelector('[data-nav={tab}][aria-current]')");
+    browser.wait(tab, &is_current).map(drop)
+}
+
+fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("raftworks.pause(); raftworks.act('crash 2'); raftworks.speed(0.2)")?;
+    let state =
+        "const s = raftworks.state(); return [raftworks.digest(), s.time_us, s.speed, s.playing]";
+    let before = browser.run(state)?;
+    for tab in ["learn", "break-it", "labs"] {
+        switch_tab(browser, tab)?;
+        check_eq(
+            "the last action",
+            &browser.state()?["last_action"],
+            &Value::Null,
+        )?;
+        browser.run("raftworks.act('crash 1'); raftworks.speed(0.01); raftworks.play()")?;
+        switch_tab(browser, "explore")?;
+        check_eq(
+            &format!("Explore after {tab}"),
+            browser.run(state)?,
+            before.clone(),
+        )?;
+    }
+    switch_tab(browser, "break-it")?;
+    browser.wait("the URL", "return location.hash.includes('tab=break-it')")?;
+    browser.run("raftworks.pause(); window.isOld = true; location.reload()")?;
+    browser.wait(
+        "the page to reload",
+        "return !window.isOld && !!window.raftworks",
+    )?;
+    switch_tab(browser, "explore")?;
+    check_eq(
+        "the digest after a reload",
+        &browser.run(state)?[0],
+        &before[0],
+    )
+}
+
+fn replacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("raftworks.pause(); raftworks.act('crash 2')")?;
+    let undo = |label: &str| {
+        let says = format!(
+            "return document.querySelector('[data-command=undo]')?.innerText.includes('{label}')"
+        );
+        browser.wait(label, &says)?;
+        browser.click("[data-command=undo]")?;
+        let is_back = "const s = raftworks.state(); return s.servers.length === 5 && s.last_action === 'crash 2'";
+        browser.wait("the user's cluster", is_back).map(drop)
+    };
+    browser.click("[data-menu=new-cluster] summary")?;
+    browser.click("[data-servers='7']")?;
+    browser.wait(
+        "seven servers",
+        "return raftworks.state().servers.length === 7",
+    )?;
+    undo("New cluster")?;
+    browser.run("location.hash = 'v=2&scenario=split-vote'")?;
+    undo("Open scenario")?;
+    browser.run("location.hash = 'tab=learn&v=2&scenario=committed&at=150'")?;
+    browser.wait(
+        "the chapter",
+        "return !!document.querySelector('.player.learn')",
+    )?;
+    super::reachability::run_command(browser, "open in explore")?;
+    browser.wait(
+        "Explore",
+        "return !!document.querySelector('.player.explore')",
+    )?;
+    let later = "const before = raftworks.state(); raftworks.seekTime(before.time_us + 5000000); const after = raftworks.state(); return [after.caption, after.last_action === before.last_action, after.servers.every((it, n) => it.up === before.servers[n].up)]";
+    check_eq(
+        "the copy five seconds later",
+        browser.run(later)?,
+        json!([null, true, true]),
+    )?;
+    undo("Open in Explore")
+}
+
+fn search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    super::reachability::run_command(browser, "crash 3")?;
+    let resumed = "const s = raftworks.state(); return s.playing && !s.servers[2].up";
+    browser.wait("playback to resume", resumed).map(drop)
+}
+
+/// Script that defines `box(selector)` and `isInside(inner, outer)`.
+const GEOMETRY: &str = "const box = it => document.querySelector(it).getBoundingClientRect(), isInside = (a, b) => a.top >= b.top - 1 && a.bottom <= b.bottom + 1;";
+
+fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let holds = |what: &str, condition: &str| {
+        browser
+            .wait(what, &format!("{GEOMETRY} return {condition}"))
+            .map(drop)
+    };
+    wait_for_panels(browser)?;
+    let tabs_top = format!("{GEOMETRY} return box('.tabs').top");
+    let top = browser.run(&tabs_top)?;
+    browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(it => it.kind === 'AppendEntries')) raftworks.step(1)")?;
+    browser.wait_for_render()?;
+    browser.press(&["m"])?;
+    holds(
+        "all fields of the message",
+        "document.querySelectorAll('[data-part=about] dd').length > 6 && isInside(box('[data-part=about]'), box('.selection'))",
+    )?;
+    browser.click("[data-tab=events]")?;
+    holds(
+        "six events",
+        "[...document.querySelectorAll('.event-row')].filter(it => isInside(it.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.sidebar'))",
+    )?;
+    browser.run("raftworks.act('crash 1'); raftworks.act('crash 1'); raftworks.act('crash all'); raftworks.play()")?;
+    holds("a suggested repair", "!!document.querySelector('.remedy')")?;
+    check_eq("the top of the tabs", browser.run(&tabs_top)?, top)?;
+    browser.click("[data-command=partition]")?;
+    holds(
+        "the partition bar above the cluster",
+        "box('[data-part=sides]').bottom <= box('.stage').top",
+    )
+}
+
+fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let stage = format!("{GEOMETRY} return [box('.stage').top, box('.stage').bottom]");
+    let before = browser.run(&stage)?;
+    check_eq("the name", browser.text(".brand")?.trim(), "Raftworks")?;
+    browser.click("[data-command=panels]")?;
+    let is_below = format!(
+        "{GEOMETRY} return box('.sidebar').height > 250 && box('.sidebar').top >= box('.stage').bottom"
+    );
+    browser.wait("the sheet below the cluster", &is_below)?;
+    check_eq("the cluster view", browser.run(&stage)?, before)
+}
