@@ -101,10 +101,10 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let is_chapter = ui.state.tab == Tab::Learn;
     let embedding = ui.state.embedding.as_ref();
     let has_controls = embedding.is_none_or(|it| it.controls != EmbedControls::None);
-    // Keyboard users must be able to scroll a long caption.
-    let tabindex = (is_self_paced && audience != Audience::Explorer).then_some("0");
     let is_sandbox =
         ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
+    // Keyboard users must be able to scroll a long caption.
+    let tabindex = (is_sandbox || (is_self_paced && audience != Audience::Explorer)).then_some("0");
     html! {
         <section class="narration" aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {

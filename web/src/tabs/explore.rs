@@ -93,7 +93,10 @@ fn SelectionSummary(ui: &UiContext) -> Html {
             questions
                 .extend(open_question.filter(|open_question| !questions.contains(open_question)));
             let card = (lazy.summarize_selection)(run, playhead, *selection);
-            Some((card, questions, (lazy.report)(reporter, run)))
+            // A message's fields need all the room.
+            let has_room = !matches!(selection, Selection::Message(_));
+            let report = has_room.then(|| (lazy.report)(reporter, run)).flatten();
+            Some((card, questions, report))
         },
     );
     let content = view.as_ref().as_ref().map(|(card, questions, report)| {
@@ -111,10 +114,10 @@ fn SelectionSummary(ui: &UiContext) -> Html {
                         { fields(report) }
                     </section>
                 }
-                <div>{ for questions.iter().map(|question| question_item(ui, *question)) }</div>
                 if card.is_none() && report.is_none() {
                     <p class="quiet">{ t!("player-select-hint") }</p>
                 }
+                <div>{ for questions.iter().map(|question| question_item(ui, *question)) }</div>
             </>
         }
     });

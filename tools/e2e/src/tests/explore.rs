@@ -76,7 +76,7 @@ enum Step {
 struct Job {
     name: &'static str,
     max_clicks: usize,
-    /// An action that is performed before the job starts.
+    /// An action that is performed on the leader before the job starts.
     given: Option<&'static str>,
     steps: &'static [Step],
     /// JavaScript condition on the run's `state` and its initial `leader` and `follower`.
@@ -129,7 +129,7 @@ const JOBS: &[Job] = {
             max_clicks: 0,
             given: None,
             steps: &[OnPhone("panels")],
-            result: "const table = document.querySelector('.logs table'), row = table.tBodies[0].rows[follower.id - 1]; table.checkVisibility() && table.getBoundingClientRect().bottom <= document.querySelector('.sidebar').getBoundingClientRect().bottom && /match/.test(table.tHead.innerText) && /next/.test(table.tHead.innerText) && /4\\s+5$/.test(row.innerText.trim())",
+            result: "const table = document.querySelector('.logs table'), row = table.tBodies[0].rows[follower.id - 1]; table.checkVisibility() && table.getBoundingClientRect().bottom <= document.querySelector('.sidebar').getBoundingClientRect().bottom && row.querySelector('.number.match').innerText === '4' && row.querySelector('.number.next').innerText === '5'",
         },
         Job {
             name: "force a snapshot onto an isolated follower",
@@ -174,7 +174,7 @@ const JOBS: &[Job] = {
         Job {
             name: "undo",
             max_clicks: 1,
-            given: Some("crash leader"),
+            given: Some("crash"),
             steps: &[Command("undo", "u")],
             result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]').innerText.includes(`Crash: server ${leader.id}`)",
         },
@@ -199,7 +199,7 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
     };
     let (leader, follower) = (id_of("leader")?, id_of("follower")?);
     if let Some(action) = job.given {
-        browser.run(&format!("raftworks.act('{action}')"))?;
+        browser.run(&format!("raftworks.act('{action} {leader}')"))?;
     }
     let mut clicks = 0;
     for step in job.steps {
