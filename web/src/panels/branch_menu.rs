@@ -29,7 +29,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
         .map_or(t!("branch-original"), |branch| &branch.name)
         .to_owned();
     html! {
-        <details class="menu branches on up" data-part="branches">
+        <details class="menu branches on" data-part="branches">
             <summary data-action="branches" title={t!("branch-title")}>
                 <span class="clipped">{ app::branches::menu_label(&name, list.len()) }</span>
             </summary>
