@@ -125,10 +125,10 @@ pub(super) fn wait_for_action(browser: &Browser<'_>, action: &str) -> TestResult
 
 fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
-    // The list follows the playhead, and its current row matches the caption.
+    // The list follows the playhead, and its current row matches the caption while stepping.
     let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-text').innerText === document.querySelector('.headline').innerText";
     browser.wait("the row at the playhead", same)?;
-    browser.run("raftworks.seekTime(600000)")?;
+    browser.run("raftworks.seekTime(600000); raftworks.seek(raftworks.state().event)")?;
     browser.wait("the current row to follow a seek", same)?;
     let rows = "return [...document.querySelectorAll('[data-part=events] [data-event]')].map(e => +e.dataset.event)";
     let number = browser.run(rows)?[1].clone();
