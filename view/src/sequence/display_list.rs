@@ -235,7 +235,7 @@ impl DisplayList {
         let (width, height) = (tenths(self.width + self.margin), tenths(self.height));
         let colour = |paint: Paint| colours.get(paint.index()).map_or("black", String::as_str);
         let mut svg = format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" font-family=\"system-ui, sans-serif\">\n<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>\n",
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" font-family=\"Inter, Arial, sans-serif\">\n<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>\n",
             colour(Paint::Surface)
         );
         let margin = tenths(self.margin);

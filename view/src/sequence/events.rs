@@ -155,6 +155,7 @@ fn draw_arrow(
 }
 
 /// Labels as many arrows as there is room for: first requests, then replies, then heartbeats.
+/// Identical messages that one event sent share a label.
 fn label_arrows(
     list: &mut DisplayList,
     plot: &Plot<'_>,
@@ -168,7 +169,12 @@ fn label_arrows(
     };
     // Replies to heartbeats, which rank last, stay unlabelled.
     let ranked = (0..3).flat_map(|wanted| arrows.iter().filter(move |it| rank(it.0) == wanted));
+    let mut labelled = Vec::new();
     for &(summary, from, to) in ranked {
+        let broadcast = (summary.cause(), labels::arrow_label(summary));
+        if labelled.contains(&broadcast) {
+            continue;
+        }
         // The arrows of a broadcast and of its replies are furthest apart at the followers.
         let (near, far) = if is_reply(summary) {
             (from, to)
@@ -178,9 +184,12 @@ fn label_arrows(
         let positions = along_arrow(plot, near, far);
         let paint = match summary.message() {
             Some(MessageKind::Request | MessageKind::Response) => Paint::Ink,
+            _ if summary.tag != EventTag::Delivered => Paint::Muted,
             _ => term_paint(summary.term().0),
         };
-        if !placer.place(list, &labels::arrow_label(summary), paint, &positions) {
+        if placer.place(list, &broadcast.1, paint, &positions) {
+            labelled.push(broadcast);
+        } else {
             placer.place(list, &labels::short_arrow_label(summary), paint, &positions);
         }
     }

@@ -304,9 +304,14 @@ fn messages_are_labelled_with_their_names() {
         Highlight::default(),
     );
     let texts = texts(&list);
-    for label in ["RequestVote", "vote granted", "AppendEntries 2", "ack 1"] {
+    for (label, expected) in [
+        ("RequestVote", 1),
+        ("vote granted", 2),
+        ("AppendEntries 2", 1),
+        ("ack 1", 2),
+    ] {
         let count = texts.iter().filter(|text| **text == label).count();
-        assert_eq!(count, 2, "{label} in {texts:?}");
+        assert_eq!(count, expected, "{label} in {texts:?}");
     }
 }
 

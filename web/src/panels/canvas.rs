@@ -16,7 +16,7 @@ use yew::Callback;
 use crate::platform;
 use crate::player::{Player, Subscription, UpdateRate};
 
-const FONT: &str = "600 11px Inter, \"Segoe UI\", system-ui, sans-serif";
+const FONT: &str = "500 11px Inter, -apple-system, \"Segoe UI\", Roboto, Arial, sans-serif";
 
 /// Zoom factor per button press.
 pub(super) const ZOOM_STEP: f64 = 1.6;
