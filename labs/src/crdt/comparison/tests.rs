@@ -19,6 +19,17 @@ fn comparisons(app: ExampleApp) -> impl Iterator<Item = CrdtComparison> {
     (1..=SEEDS).map(move |seed| run(app, Arc::clone(&scenario), seed))
 }
 
+#[test]
+fn added_server_gets_a_replica_in_both_systems() {
+    let text = "servers 3\nclient near 1 every 200ms\nuntil 4s\nat 1s add server\n";
+    let scenario = Arc::new(Scenario::parse(text).unwrap());
+    for (_, app) in APPS {
+        for report in run(app, Arc::clone(&scenario), 1).reports {
+            assert!(report.converged && report.servers.len() == 4, "{app:?}");
+        }
+    }
+}
+
 /// Partitions five servers for ten seconds while clients keep sending requests to all of them.
 #[test]
 fn raft_minority_blocks_while_crdts_stay_available() {
