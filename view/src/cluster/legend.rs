@@ -11,6 +11,7 @@ use super::cells::CellStyle;
 use super::links::{LinkView, link_endpoints, violation_arrows};
 use super::message::{MessageMarker, Symbol};
 use super::message_groups::MessageGroup;
+use super::outlines::outlines;
 use super::partitions::draw_sides;
 use super::server::{ServerShape, draw_votes};
 use super::what_if_overlay::quorum_outlines;
@@ -182,7 +183,7 @@ fn servers(layout: &ClusterLayout) -> Vec<LegendEntry> {
     entries.into_iter().chain([votes]).collect()
 }
 
-/// Returns the marks that are drawn from a whole cluster: clients, quorums and causes.
+/// Returns the marks that are drawn from a whole cluster: clients, quorums, outlines and causes.
 fn overlays(layout: &ClusterLayout) -> Vec<LegendEntry> {
     let Ok(scenario) = Scenario::parse("servers 4") else {
         return Vec::new();
@@ -206,11 +207,14 @@ fn overlays(layout: &ClusterLayout) -> Vec<LegendEntry> {
     let parts = [
         client::clients(&world, layout, &options),
         quorum_outlines(&world, layout, &options),
+        outlines(&[vec![ServerId(1), LEFT], vec![ServerId(1), RIGHT]], layout),
         violation_arrows(&world, layout, &options),
     ];
     let samples = [
         (Crop::new(layout.client(0), LARGE), t!("legend-client")),
         (Crop::ring(layout), t!("legend-quorum")),
+        (Crop::ring(layout), t!("legend-outline")),
+        (Crop::ring(layout), t!("legend-second-outline")),
         (tip, t!("legend-cause")),
         (tip, t!("legend-decisive-cause")),
     ];

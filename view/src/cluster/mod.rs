@@ -24,6 +24,7 @@ mod logs;
 mod message;
 mod message_groups;
 pub mod motion;
+mod outlines;
 mod painter;
 mod partitions;
 mod server;

@@ -11,6 +11,7 @@ use raftworks_sim::World;
 use super::links::{LinkView, links, violation_arrows};
 use super::message::{MessageMarker, messages};
 use super::message_groups::{MessageGroup, has_too_many_messages, message_groups};
+use super::outlines::caption_outlines;
 use super::partitions::partition;
 use super::what_if_overlay::quorum_outlines;
 use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
@@ -58,6 +59,7 @@ impl Painter {
         };
         parts.extend(partition(world, layout, options).map(Rc::new));
         add(&mut parts, quorum_outlines(world, layout, options));
+        add(&mut parts, caption_outlines(world, layout, options));
         let links = links(world, layout, options).into_iter().map(PartKey::Link);
         self.links.redraw(links.collect(), layout, &mut parts);
         let in_flight_keys = in_flight_keys(world, layout, options);
