@@ -1,4 +1,5 @@
-//! Checks that `docs/gallery.md` lists exactly the built-in scenarios.
+//! Checks that `docs/gallery.md` lists exactly the built-in scenarios, and that the book's recap
+//! matches the playground's.
 
 use std::path::Path;
 
@@ -68,4 +69,21 @@ fn files_contain_the_named_scenario() {
             "{file}"
         );
     }
+}
+
+#[test]
+fn the_book_and_the_playground_have_the_same_recap() {
+    let book = include_str!("../../docs/chapters/recap.md");
+    let rows: Vec<&str> = book
+        .lines()
+        .filter(|line| line.ends_with(".md) |"))
+        .collect();
+    let lines = scenarios::recap::sections()
+        .into_iter()
+        .flat_map(|section| section.lines);
+    let row = |(text, number)| {
+        let file = scenarios::chapter_file(number).expect("a chapter");
+        format!("| {text} | [{number}. {}]({}.md) |", file.title(), file.key)
+    };
+    assert_eq!(rows, lines.map(row).collect::<Vec<_>>());
 }

@@ -6,12 +6,57 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{CaptionTopic, Directive};
-use raftworks_sim::{Caption, EventKind, Run, Scenario};
+use raftworks_sim::{Caption, EventKind, Host, Index, Run, Scenario};
 
 const LANGUAGE: &str = "de";
 /// Maximum length of a caption's first sentence, which is shown as a headline.
 const MAX_HEADLINE_CHARS: usize = 60;
+/// Maximum number of words after the headline of an English caption, so that it fits on a phone.
+const MAX_DETAIL_WORDS: usize = 45;
 
+/// The terms that each chapter must introduce in bold, in chapter order.
+const TERMS: [&[&str]; 11] = [
+    &[
+        "consensus",
+        "leader",
+        "follower",
+        "election timeout",
+        "term",
+    ],
+    &[
+        "candidate",
+        "RequestVote",
+        "quorum",
+        "split vote",
+        "currentTerm",
+        "votedFor",
+        "Election Safety",
+    ],
+    &[
+        "index",
+        "replication",
+        "AppendEntries",
+        "state machine",
+        "nextIndex",
+        "matchIndex",
+        "Log Matching",
+    ],
+    &["commit index", "leaderCommit", "availability"],
+    &["conflict", "truncation", "Leader Append-Only"],
+    &["election restriction", "up to date", "Leader Completeness"],
+    &["no-op entry", "State Machine Safety"],
+    &["network partition", "split brain"],
+    &[
+        "configuration",
+        "membership change",
+        "learner",
+        "joint consensus",
+    ],
+    &["stale read", "linearizability", "ReadIndex", "lease"],
+    &["snapshot", "log compaction", "InstallSnapshot"],
+];
+
+/// Returns the chapters in order, each with its file name.
 fn chapters() -> Vec<(String, Arc<Scenario>)> {
     let files = crate::files::scenario_files().into_iter();
     let chapters = files.filter(|(name, _)| name.starts_with("chapters/"));
@@ -19,7 +64,9 @@ fn chapters() -> Vec<(String, Arc<Scenario>)> {
         let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         (name, Arc::new(scenario))
     };
-    chapters.map(read).collect()
+    let mut chapters: Vec<_> = chapters.map(read).collect();
+    chapters.sort_by_key(|(name, _)| (name.find('-'), name.clone()));
+    chapters
 }
 
 /// Returns the first sentence of `text`.
@@ -31,7 +78,7 @@ fn headline(text: &str) -> &str {
 #[test]
 fn every_chapter_has_the_required_elements() {
     let chapters = chapters();
-    assert_eq!(chapters.len(), 10);
+    assert_eq!(chapters.len(), 11);
     for (name, chapter) in chapters {
         let (mut texts, mut bets, mut questions, mut invitations) = (0, 0, 0, 0);
         for step in &chapter.steps {
@@ -39,6 +86,8 @@ fn every_chapter_has_the_required_elements() {
                 Directive::Say { about, bet, .. } => {
                     assert!(about.is_some(), "{name}, line {}: about what?", step.line);
                     bets += usize::from(bet.is_some());
+                    let is_explained = bet.iter().all(|bet| bet.explanation.is_some());
+                    assert!(is_explained, "{name}, line {}: why?", step.line);
                 }
                 Directive::Ask(question) => {
                     assert!(question.topic.is_some(), "{name}, line {}", step.line);
@@ -51,12 +100,17 @@ fn every_chapter_has_the_required_elements() {
                 continue;
             };
             texts += 1;
-            for text in [text, chapter.localize(LANGUAGE, text)] {
-                let length = headline(text).chars().count();
+            let words = text[headline(text).len()..].split_whitespace().count();
+            assert!(words <= MAX_DETAIL_WORDS, "{name}: {words} words: {text}");
+            let translated = chapter.localize(LANGUAGE, text);
+            let markers = |text: &str| text.matches("**").count();
+            assert_eq!(markers(text), markers(translated), "{name}: {translated}");
+            for text in [text, translated] {
+                let length = headline(text).replace("**", "").chars().count();
                 assert!(length <= MAX_HEADLINE_CHARS, "{name}: {length}: {text}");
             }
         }
-        assert!((6..=12).contains(&texts), "{name} has {texts} texts");
+        assert!((6..=16).contains(&texts), "{name} has {texts} texts");
         assert!(
             bets > 0 && bets + questions > 1,
             "{name} predicts too little"
@@ -65,6 +119,74 @@ fn every_chapter_has_the_required_elements() {
         let last = chapter.steps.last().map(|step| &step.directive);
         assert!(matches!(last, Some(Directive::Remember(_))), "{name}");
     }
+}
+
+#[test]
+fn every_term_is_bold_where_the_course_first_uses_it() {
+    let chapters = chapters();
+    let texts = chapters.iter().zip(1..).flat_map(|((_, chapter), number)| {
+        let texts = chapter.steps.iter().flat_map(|step| step.directive.texts());
+        texts.map(move |text| (number, text.to_lowercase()))
+    });
+    let texts: Vec<(usize, String)> = texts.collect();
+    for (terms, chapter) in TERMS.into_iter().zip(1..) {
+        for term in terms.iter().map(|term| term.to_lowercase()) {
+            let first_use = texts.iter().find_map(|(number, text)| {
+                let mut uses = text.match_indices(&term).map(|(at, _)| &text[..at]);
+                let before = uses.find(|before| !before.ends_with(char::is_alphabetic))?;
+                let is_bold = text[before.len() + term.len()..].starts_with("**");
+                Some((*number, before.ends_with("**") && is_bold))
+            });
+            assert_eq!(first_use, Some((chapter, true)), "{term}");
+        }
+    }
+}
+
+/// Describes a server as its role, its term, the terms of its entries and its commit index.
+fn server_state(host: &Host) -> String {
+    let (node, log) = (host.node(), host.node().log());
+    let role = if host.is_up() {
+        format!("{:?}", node.role())
+    } else {
+        "Down".to_owned()
+    };
+    let term_at = |index| {
+        log.get(Index(index))
+            .map_or("#".to_owned(), |it| it.term.to_string())
+    };
+    let terms: String = (1..=log.last().index.0).map(term_at).collect();
+    format!("{role} t{} [{terms}] c{}", node.term(), host.committed())
+}
+
+/// Each caption describes the state on screen, which no test can check. So `chapters.txt` records
+/// that state for review: if it changes, read the caption again. Regenerate the file with
+/// `RAFTWORKS_BLESS=1 cargo test -p raftworks-sim chapters::`.
+#[test]
+fn captions_appear_in_the_recorded_states() {
+    let mut lines = Vec::new();
+    for (name, chapter) in chapters() {
+        lines.push(format!("# {name}"));
+        let (mut run, mut shown) = (Run::new(Arc::clone(&chapter), chapter.seed), 0);
+        while run.next_event_by(chapter.until).is_some() {
+            let world = run.world();
+            let Some(caption) = world.caption().filter(|it| it.number > shown) else {
+                continue;
+            };
+            shown = caption.number;
+            let servers: Vec<String> = world.hosts().iter().map(server_state).collect();
+            lines.push(format!(
+                "{}\n    {}",
+                headline(&caption.text),
+                servers.join(" | ")
+            ));
+        }
+    }
+    let actual = lines.join("\n") + "\n";
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/chapters.txt");
+    if std::env::var_os("RAFTWORKS_BLESS").is_some() {
+        std::fs::write(path, &actual).expect("a writable file");
+    }
+    assert_eq!(actual, std::fs::read_to_string(path).expect("the file"));
 }
 
 /// Plays a chapter, accepting each invitation with the next of `choices`, an index into the servers
@@ -112,7 +234,8 @@ fn every_chapter_completes_for_all_user_choices() {
             assert_eq!(texts, all, "{name}, with the choices {choices:?}");
             for pair in captions.windows(2).filter(|pair| pair[0].bet.is_some()) {
                 let winners = pair[1].winners.len();
-                assert!((1..=3).contains(&winners), "{name}: {}", pair[0].text);
+                let choices = pair[0].bet_choices.len();
+                assert!((1..choices).contains(&winners), "{name}: {}", pair[0].text);
             }
             played += 1;
             for choice in 0..next.unwrap_or_default() {

@@ -54,13 +54,15 @@ fn introduction_text(language: Language) -> String {
     html + "</p></div>"
 }
 
-/// Returns a run of the first chapter, positioned at its first caption.
+/// Returns a run of the first chapter, positioned at the bet on its election.
 fn first_chapter() -> Run {
     let scenario = Scenario::parse(chapter_file(1).unwrap().text()).unwrap();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed);
-    let (first, _) = until_next_caption(&run).unwrap();
-    run.seek(first + 1);
+    while run.world().caption().is_none_or(|it| it.bet.is_none()) {
+        let (next, _) = until_next_caption(&run).unwrap();
+        run.seek(next + 1);
+    }
     run
 }
 
@@ -76,7 +78,7 @@ fn election_svg() -> String {
             ..Viewport::default()
         },
         from,
-        until: Time(from.0 + 275_000),
+        until: Time(from.0 + 200_000),
         has_captions: true,
         css_prefix: "f",
     };

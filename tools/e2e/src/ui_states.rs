@@ -244,6 +244,11 @@ pub(crate) const VIEWS: &[PageView] = &[
         RUN,
         "await find('all chapters', 'alle kapitel'); await there('[data-part=contents]')",
     ),
+    view(
+        "recap",
+        RUN,
+        "await find('recap', 'zusammenfassung'); await there('[data-part=recap]')",
+    ),
     view("help", RUN, "key('?'); await there('dialog .legend')"),
     view(
         "share",

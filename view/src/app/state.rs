@@ -18,7 +18,7 @@ use crate::selection::Selection;
 /// run, which the labs share.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Tab {
-    /// The ten-chapter course.
+    /// The course.
     #[default]
     Learn,
     /// The sandbox, with all controls and panels.
@@ -146,6 +146,8 @@ pub enum Dialog {
     Palette,
     /// The table of contents: chapters, scenarios and rules.
     Contents,
+    /// The summary of the course.
+    Recap,
     /// The scenario editor.
     Edit,
     /// Sharing options for the current position.

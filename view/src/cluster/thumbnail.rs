@@ -18,7 +18,8 @@ enum Thumbnail {
         links: &'static [(usize, usize)],
         decoration: Decoration,
     },
-    /// Three logs with one digit per entry for its term, and optionally a row to highlight.
+    /// Three logs with one digit per entry for its term, or `#` if a snapshot has replaced it, and
+    /// optionally a row to highlight.
     Logs {
         rows: [&'static str; 3],
         highlighted: Option<usize>,
@@ -41,7 +42,7 @@ enum Decoration {
 const LEADER_LINKS: &[(usize, usize)] = &[(1, 0), (1, 4), (1, 3)];
 
 /// One thumbnail per chapter, in order.
-const THUMBNAILS: [Thumbnail; 10] = [
+const THUMBNAILS: [Thumbnail; 11] = [
     servers([2; 5], &[1], LEADER_LINKS, Decoration::Nothing),
     servers(
         [2, 1, 2, 2, 1],
@@ -62,6 +63,7 @@ const THUMBNAILS: [Thumbnail; 10] = [
     ),
     servers([2; 5], &[1], LEADER_LINKS, Decoration::NewMembers),
     servers([2; 5], &[1], LEADER_LINKS, Decoration::ReadingClient),
+    logs(["###2", "1122", "###2"], None),
 ];
 
 const fn servers(
@@ -151,12 +153,21 @@ fn draw_decoration(drawing: &mut Drawing, decoration: &Decoration) {
 
 fn draw_log(drawing: &mut Drawing, row: usize, terms: &str, is_dimmed: bool) {
     let dimmed_class = if is_dimmed { "aside " } else { "" };
-    for (column, term) in terms.chars().enumerate() {
-        let corner = Point {
-            x: 29.0 + 24.0 * column as f64,
-            y: 17.0 + 24.0 * row as f64,
-        };
-        drawing.rectangle(&format!("{dimmed_class}t{term}"), corner, (21.0, 21.0), 5.0);
+    let corner = |column: usize| Point {
+        x: 29.0 + 24.0 * column as f64,
+        y: 17.0 + 24.0 * row as f64,
+    };
+    let compacted = terms.matches('#').count();
+    if compacted > 0 {
+        drawing.rectangle("t0", corner(0), (24.0 * compacted as f64 - 3.0, 21.0), 5.0);
+    }
+    for (column, term) in terms.chars().enumerate().skip(compacted) {
+        drawing.rectangle(
+            &format!("{dimmed_class}t{term}"),
+            corner(column),
+            (21.0, 21.0),
+            5.0,
+        );
     }
 }
 

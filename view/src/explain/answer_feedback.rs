@@ -1,8 +1,9 @@
 //! Feedback text shown after the user answers a quiz question or predicts an outcome, such as which
 //! server will win an election.
 
-use raftworks_sim::ServerId;
+use raftworks_sim::{ServerId, World};
 
+use crate::i18n::localize;
 use crate::t;
 
 /// Returns the feedback for a correct or incorrect answer.
@@ -24,24 +25,52 @@ pub fn choice_note(is_chosen: bool, is_correct: bool) -> &'static str {
     }
 }
 
-/// Describes the outcome of the user's bet on server `bet`, given the servers that count as
-/// winners.
-pub fn bet_outcome(bet: ServerId, winners: &[ServerId]) -> String {
-    let (is_correct, is_unique) = (winners.contains(&bet), winners.len() == 1);
-    if is_correct && is_unique {
-        return t!("player-you-bet-right", bet);
+/// Describes the outcome of the user's bet on server `bet`, and explains it if the bet is lost.
+/// Returns `None` unless the current caption decides a bet.
+pub fn bet_outcome(world: &World, bet: ServerId) -> Option<String> {
+    let caption = world.caption()?;
+    let (last, others) = caption.winners.split_last()?;
+    let others: Vec<String> = others.iter().map(|id| format!("S{id}")).collect();
+    let answer = if others.is_empty() {
+        t!("player-bet-answer", server = last)
+    } else {
+        t!("player-bet-answers", others = others.join(", "), last)
+    };
+    if caption.winners.contains(&bet) {
+        return Some(t!("player-bet-won", answer));
     }
-    let winners: Vec<String> = winners.iter().map(|id| format!("S{id}")).collect();
-    if is_correct {
-        return t!(
-            "player-you-bet-well",
-            bet,
-            winners = winners.join(t!("player-or"))
+    let mut outcome = t!("player-bet-lost", bet, answer);
+    if let Some(explanation) = &caption.decided_bet.as_ref()?.explanation {
+        outcome.push(' ');
+        outcome.push_str(&localize(world, explanation));
+    }
+    Some(outcome)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn outcome(bet: &str, choice: u64) -> Option<String> {
+        let run = crate::run_of(&format!("at 0s say \"A\" {bet}\nthen say \"B\"\n"), 1_000);
+        bet_outcome(run.world(), ServerId(choice))
+    }
+
+    #[test]
+    fn a_lost_bet_names_every_winner_and_is_explained() {
+        let bet = "bet 4 5 because \"They are slow.\"";
+        assert_eq!(
+            outcome(bet, 2).unwrap(),
+            "You bet on S2. The answers are S4 and S5. They are slow."
         );
+        assert_eq!(
+            outcome(bet, 4).unwrap(),
+            "Correct. The answers are S4 and S5."
+        );
+        assert_eq!(
+            outcome("bet 4", 2).unwrap(),
+            "You bet on S2. The answer is S4."
+        );
+        assert_eq!(outcome("", 2), None);
     }
-    t!(
-        "player-you-bet-wrong",
-        bet,
-        winners = winners.join(t!("player-or"))
-    )
 }

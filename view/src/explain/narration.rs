@@ -240,8 +240,6 @@ pub enum CaptionIcon {
     Leader,
     /// An in-flight write.
     Write,
-    /// A vote.
-    Vote,
     /// The ring that shows a server's election timer.
     Ring,
 }
@@ -251,7 +249,6 @@ fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
     let all = [
         (t!("player-leader-words"), CaptionIcon::Leader),
         (t!("player-write-words"), CaptionIcon::Write),
-        (t!("player-vote-words"), CaptionIcon::Vote),
         (t!("player-ring-words"), CaptionIcon::Ring),
     ];
     let each = all

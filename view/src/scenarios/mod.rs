@@ -1,9 +1,11 @@
 //! The built-in scenarios that the playground offers, grouped by subject.
 //!
 //! - `introduction`: the cluster on the first screen.
+//! - `recap`: the summary at the end of the course.
 //! - `rule_examples`: for each Raft rule, a scenario that fails without it.
 
 pub mod introduction;
+pub mod recap;
 pub mod rule_examples;
 
 use raftworks_core::Rule as RaftRule;
@@ -36,16 +38,17 @@ macro_rules! scenarios {
 
 scenarios! {
     Course:
-        "one-leader" in "1-one-leader",
-        "votes" in "2-votes",
-        "the-log" in "3-the-log",
-        "committed" in "4-committed",
-        "logs-that-differ" in "5-logs-that-differ",
-        "who-may-lead" in "6-who-may-lead",
-        "old-terms" in "7-old-terms",
-        "cut-in-two" in "8-cut-in-two",
-        "new-members" in "9-new-members",
-        "honest-reads" in "10-honest-reads";
+        "consensus" in "1-consensus",
+        "leader-election" in "2-leader-election",
+        "log-replication" in "3-log-replication",
+        "committing-entries" in "4-committing-entries",
+        "log-conflicts" in "5-log-conflicts",
+        "election-restriction" in "6-election-restriction",
+        "earlier-terms" in "7-earlier-terms",
+        "network-partitions" in "8-network-partitions",
+        "membership-changes" in "9-membership-changes",
+        "linearizable-reads" in "10-linearizable-reads",
+        "log-compaction" in "11-log-compaction";
     Elections:
         "clean-election",
         "predict",
@@ -124,7 +127,7 @@ pub fn chapter(key: &str) -> Option<usize> {
 }
 
 /// The Raft rule that each chapter teaches.
-const CHAPTER_RULES: [RaftRule; 10] = [
+const CHAPTER_RULES: [RaftRule; 11] = [
     RaftRule::TimerAfterAppend,
     RaftRule::OneVote,
     RaftRule::MatchPrevious,
@@ -135,6 +138,7 @@ const CHAPTER_RULES: [RaftRule; 10] = [
     RaftRule::RefuseOldTerms,
     RaftRule::OneChange,
     RaftRule::ConfirmReads,
+    RaftRule::SnapshotMatches,
 ];
 
 /// Returns the rule that a chapter teaches. Chapters are numbered from 1.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raftworks_labs::{crdt, quorum};
 use raftworks_view::app::commands::{ImageFormat, PlaybackCommand, UiCommand};
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
-use raftworks_view::app::state::{AppState, MainView, Tab, UiChange};
+use raftworks_view::app::state::{AppState, Dialog, MainView, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::confirmation::preflight;
 use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, next_speed};
@@ -60,8 +60,8 @@ pub(super) fn execute_command(
             if state.tab == Tab::Learn =>
         {
             if !learn::next(player) {
-                let explore = UiCommand::Ui(UiChange::SwitchTab(Tab::Explore));
-                execute_command(player, state, dispatcher, explore);
+                let recap = UiCommand::Ui(UiChange::OpenDialog(Dialog::Recap));
+                execute_command(player, state, dispatcher, recap);
             }
         }
         UiCommand::Playback(command) => execute_playback_command(player, state, command),

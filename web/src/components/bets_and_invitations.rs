@@ -59,8 +59,7 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
                 .caption()
                 .filter(|_| !player.is_between_steps())?;
             let bet = player.bet(caption.number.checked_sub(1)?)?;
-            (!caption.winners.is_empty())
-                .then(|| answer_feedback::bet_outcome(bet, &caption.winners))
+            answer_feedback::bet_outcome(run.world(), bet)
         },
     );
     html! {
@@ -158,8 +157,7 @@ pub fn InvitationButtons(
         |player, run, _| {
             let world = run.world();
             if is_bet_open(player, world) {
-                let up = world.hosts().iter().filter(|host| host.is_up());
-                return Some((None, up.map(raftworks_sim::Host::id).collect()));
+                return Some((None, world.caption()?.bet_choices.clone()));
             }
             pending_invitation(player, world).map(|it| (Some(it.action), it.servers))
         },

@@ -294,7 +294,6 @@ fn inline_icon(shape: CaptionIcon, term_class: &str) -> Html {
     let glyph = match shape {
         CaptionIcon::Leader => html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> },
         CaptionIcon::Write => html! { <circle cx="8" cy="8" r="7" /> },
-        CaptionIcon::Vote => html! { <circle cx="8" cy="8" r="5.5" /> },
         CaptionIcon::Ring => html! {
             <><circle class="track" cx="8" cy="8" r="5.8" /><path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
         },

@@ -143,18 +143,21 @@ pub fn more_controls_item(selection: Selection) -> CommandItem {
 #[component]
 fn PropertyChip(ui: &UiContext) -> Html {
     let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        let total = raftworks_sim::PROPERTIES.len();
         let first = raftworks_view::explain::counterexample::worst_violation(run.world());
         (
-            total,
+            raftworks_view::explain::safety::has_unchecked_read(run.world()),
             first.map(|violation| (violation.property.name(), violation.event)),
         )
     });
-    let (total, violated) = *view;
+    let (has_unchecked_read, violated) = *view;
     match violated {
         None => html! {
             <button type="button" class="on tr chip" data-command="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
-                { icon(Icon::Check) }{ t!("player-checks-pass", count = total) }
+                if has_unchecked_read {
+                    { t!("player-unchecked-read") }
+                } else {
+                    { icon(Icon::Check) }{ t!("player-checks-pass") }
+                }
             </button>
         },
         Some((name, event)) => {

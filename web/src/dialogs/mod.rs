@@ -6,6 +6,7 @@
 mod editor;
 mod help;
 mod palette;
+mod recap;
 mod share;
 mod table_of_contents;
 
@@ -113,6 +114,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let body = match shown {
         Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
+        Some(Dialog::Recap) => recap::recap(ui),
         Some(Dialog::Edit) => {
             html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
         }
@@ -144,6 +146,7 @@ fn title(dialog: Dialog) -> &'static str {
     match dialog {
         Dialog::Palette => t!("palette-title"),
         Dialog::Contents => app::labels::contents(),
+        Dialog::Recap => t!("recap-title"),
         Dialog::Edit => t!("editor-title"),
         Dialog::Share => t!("page-share-moment"),
         Dialog::Help => t!("help-title"),

@@ -2,7 +2,7 @@
 //! scenario. The scenarios are grouped by category.
 
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::UiChange;
+use raftworks_view::app::state::{Dialog, UiChange};
 use raftworks_view::cluster::thumbnail::{SIZE, thumbnail};
 use raftworks_view::scenarios::{
     SCENARIO_CATEGORIES, ScenarioCategory, ScenarioFile, chapter, in_category,
@@ -44,6 +44,7 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
                     <h3>{ scenarios::category_label(category) }</h3>
                     <ol>{ for in_category(category).map(entry) }</ol>
                     if category == ScenarioCategory::Course {
+                        <button type="button" class="plain" data-command="recap" onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Recap))}>{ t!("recap-title") }</button>
                         <p class="quiet">{ t!("page-easier-first") }</p>
                     }
                 </section>

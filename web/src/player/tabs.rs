@@ -146,7 +146,7 @@ mod tests {
         for tab in [Tab::Learn, Tab::BreakIt, Tab::Lab("speed")] {
             player.switch_tab(tab);
             assert!(!player.playhead().playing && player.undo_step().is_none());
-            player.open_scenario("votes");
+            player.open_scenario("leader-election");
             player.seek_time(900_000);
             player.act(parse_action("crash 2").unwrap());
             player.set_speed(0.01);
@@ -185,8 +185,8 @@ mod tests {
         player.open_text(&application.to_string()).unwrap();
         assert_eq!(player.tab(), Tab::Labs);
         for (fragment, tab) in [
-            ("tab=learn&v=2&scenario=votes", Tab::Learn),
-            ("tab=break-it&v=2&scenario=votes", Tab::BreakIt),
+            ("tab=learn&v=2&scenario=leader-election", Tab::Learn),
+            ("tab=break-it&v=2&scenario=leader-election", Tab::BreakIt),
         ] {
             player.open_link(fragment).unwrap();
             assert_eq!(player.tab(), tab);

@@ -206,7 +206,7 @@ fn introduction(ui: &UiContext, notice: Option<&str>) -> Html {
 /// Renders the end of a chapter: its rule, ways to experiment, and where Next leads.
 fn chapter_end(ui: &UiContext, number: usize) -> Html {
     let rule: Option<Rule> = scenarios::chapter_rule(number);
-    let next = chapter_file(number + 1).map_or(t!("player-explore"), ScenarioFile::title);
+    let next = chapter_file(number + 1).map_or(t!("recap-title"), ScenarioFile::title);
     html! {
         <div class="chapter-end" data-part="chapter-end">
             if let Some(rule) = rule {

@@ -326,7 +326,7 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the experiment to be restored from the history", quick)?;
     check_eq("the median failover time", browser.run(median)?, before)?;
     // An invalid setting in the URL shows a notice and leaves the lab usable.
-    browser.run("location.hash = 'v=2&scenario=votes&tab=elections&ask=disk+1min'")?;
+    browser.run("location.hash = 'v=2&scenario=leader-election&tab=elections&ask=disk+1min'")?;
     browser.wait("the notice about the invalid setting", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
 }
 

@@ -35,6 +35,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         experiment,
     ),
+    test(
+        "a_bet_offers_possible_answers_and_explains_a_wrong_one",
+        "index.html",
+        lost_bet,
+    ),
+    test(
+        "a_stale_read_is_not_reported_as_safe",
+        "index.html",
+        stale_read,
+    ),
     test("steps_hold_and_replay_in_explore", "index.html", lesson),
     test(
         "steps_hold_and_replay_in_an_embed",
@@ -52,6 +62,8 @@ const START: &str = "[data-command=start-course]";
 const NEXT: &str = "[data-command=next-step]";
 const BACK: &str = "[data-command=previous-step]";
 const REPLAY: &str = "[data-command=replay-step]";
+
+const HAS_CHAPTER_END: &str = "return !!document.querySelector('[data-part=chapter-end]')";
 
 fn look(browser: &Browser<'_>) -> TestResult<Value> {
     browser.run(include_str!("../scripts/step.js"))
@@ -100,7 +112,7 @@ fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     check_eq("the text", &stopped["text"], &first["text"])?;
     check_eq("the URL", browser.run("return location.hash")?, json!(""))?;
 
-    browser.run("localStorage.setItem('raftworks-chapter', 'votes')")?;
+    browser.run("localStorage.setItem('raftworks-chapter', 'leader-election')")?;
     browser.navigate("about:blank")?;
     browser.navigate(&server.url("index.html"))?;
     browser.wait_ready()?;
@@ -110,7 +122,11 @@ fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "Continue with chapter 2",
     )?;
     let chapter = click(browser, START)?;
-    check_eq("the chapter", &chapter["scenario"], &json!("votes"))?;
+    check_eq(
+        "the chapter",
+        &chapter["scenario"],
+        &json!("leader-election"),
+    )?;
     browser.wait("the chapter's URL", "return location.hash !== ''")?;
     browser.run("history.back()")?;
     wait_for(browser, "[data-part=introduction]")
@@ -137,9 +153,6 @@ fn whole_course(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let first = click(browser, START)?;
     let (mut step, mut visited) = (first.clone(), Vec::new());
     for _ in 0..MAX_PRESSES {
-        if step["isCourse"] == false {
-            return check_course(&visited);
-        }
         if step["playing"] == false {
             check_hold(&step, &first)?;
             let is_clear = !is_phone || step["covering"] == 0;
@@ -148,7 +161,13 @@ fn whole_course(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         }
         // A step that ended just before the click would be missed, so play slowly.
         browser.run("raftworks.speed(0.001)")?;
+        let is_last = step["scenario"] == "log-compaction" && browser.run(HAS_CHAPTER_END)? == true;
         step = click(browser, NEXT)?;
+        if is_last {
+            wait_for(browser, "[data-part=recap]")?;
+            check_course(&visited)?;
+            return recap_opens_a_chapter(browser);
+        }
         if step["playing"] == true && step["isCourse"] == true {
             check_eq("the text during playback", &step["text"], &json!(""))?;
         }
@@ -156,7 +175,13 @@ fn whole_course(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     Err(format!("the course does not end; the last step was {step}").into())
 }
 
-/// Checks that the positions count from "1 of n" to "n of n" in each of at least ten chapters.
+fn recap_opens_a_chapter(browser: &Browser<'_>) -> TestResult {
+    browser.run("document.querySelector('.recap [data-scenario=earlier-terms]').click()")?;
+    let is_open = "return !document.querySelector('dialog[open]') && document.querySelector('.sentence').innerText.includes('Figure 8')";
+    browser.wait("chapter 7", is_open).map(drop)
+}
+
+/// Checks that the positions count from "1 of n" to "n of n" in each of the eleven chapters.
 fn check_course(visited: &[String]) -> TestResult {
     let mut visited = visited.to_vec();
     visited.dedup();
@@ -167,7 +192,7 @@ fn check_course(visited: &[String]) -> TestResult {
     let chapter = |&count: &usize| (1..=count).map(move |step| format!("{step} of {count}"));
     let expected: Vec<String> = counts.iter().flat_map(chapter).collect();
     check_eq("the steps", visited, expected)?;
-    check("all chapters were visited", counts.len() >= 10)
+    check_eq("the chapters visited", counts.len(), 11)
 }
 
 /// Walks into the second chapter, and all the way back to the first screen.
@@ -213,6 +238,65 @@ fn experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &browser.state()?["last_action"],
         &Value::Null,
     )
+}
+
+/// Opens a chapter from the table of contents.
+fn open_chapter(browser: &Browser<'_>, key: &str) -> TestResult {
+    browser.click("[data-command=contents]")?;
+    let selector = format!("[data-scenario={key}]");
+    wait_for(browser, &selector)?;
+    browser.run(&format!("document.querySelector('{selector}').click()"))?;
+    wait_for(browser, NEXT)
+}
+
+/// Presses Next until the caption contains `text`.
+fn step_to(browser: &Browser<'_>, text: &str) -> TestResult {
+    browser.run("raftworks.speed(0.001)")?;
+    for _ in 0..MAX_PRESSES {
+        let step = click(browser, NEXT)?;
+        if step["text"].as_str().is_some_and(|it| it.contains(text)) {
+            return Ok(());
+        }
+    }
+    Err(format!("no caption contains {text}").into())
+}
+
+fn lost_bet(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open_chapter(browser, "committing-entries")?;
+    step_to(browser, "still lack entry 3")?;
+    wait_for(browser, "[data-part=bet]")?;
+    let choices =
+        "return [...document.querySelectorAll('[data-part=bet]')].map(it => it.dataset.at)";
+    check_eq(
+        "the choices",
+        browser.run(choices)?,
+        json!(["2", "3", "4", "5"]),
+    )?;
+    browser.run("raftworks.speed(1)")?;
+    browser.click("[data-part=bet]")?;
+    wait_for(browser, "[data-part=outcome]")?;
+    let outcome = browser.text("[data-part=outcome]")?;
+    let expected = "You bet on S2. The answers are S4 and S5. S4 and S5 are behind the slow links";
+    check(
+        &format!("{outcome} explains the answer"),
+        outcome.starts_with(expected),
+    )?;
+    wait_for(browser, ".group-outline")
+}
+
+fn stale_read(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let chip = |text: &str| {
+        let script = format!(
+            "return document.querySelector('.chip[data-command=properties]').textContent === '{text}'"
+        );
+        browser.wait(text, &script).map(drop)
+    };
+    open_chapter(browser, "linearizable-reads")?;
+    chip("No safety violations")?;
+    step_to(browser, "a stale read")?;
+    chip("Last read may be stale")?;
+    step_to(browser, "the correct answer")?;
+    chip("No safety violations")
 }
 
 const LESSON: &str = "servers 3\nuntil 3s\nat 400ms say \"One **<i>term</i>**.\"\nat 420ms say \"Two.\"\nat 900ms say \"Three.\"\n";

@@ -147,6 +147,11 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::OpenDialog(Dialog::Contents),
         ),
         ui_item(
+            &command_name!("command-recap"),
+            "",
+            UiChange::OpenDialog(Dialog::Recap),
+        ),
+        ui_item(
             &command_name!("command-ring"),
             "",
             UiChange::SetMainView(MainView::Ring),

@@ -468,7 +468,9 @@ mod tests {
         assert!(error_message("v=3&scenario=welcome").contains("version \u{201c}3\u{201d}"));
         assert!(error_message("scenario=welcome").contains("\u{201c}v\u{201d} is missing"));
         assert!(error_message("v=2").contains("\u{201c}scenario\u{201d} is missing"));
-        assert!(error_message("v=2&scenario=nothing").contains("one of one-leader, votes"));
+        assert!(
+            error_message("v=2&scenario=nothing").contains("one of consensus, leader-election")
+        );
         assert!(error_message("v=2&scenario=welcome&at=soon").contains("expected a number"));
         assert!(error_message("v=2&scenario=welcome&at=99999999999").contains("to 2000000"));
         assert!(

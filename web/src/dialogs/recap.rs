@@ -1,0 +1,43 @@
+//! The dialog at the end of the course, which links each rule of Raft to its chapter.
+
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Tab, UiChange};
+use raftworks_view::scenarios::{chapter_file, recap};
+use raftworks_view::t;
+use yew::prelude::*;
+
+use crate::components::UiContext;
+
+/// Renders the recap.
+pub(super) fn recap(ui: &UiContext) -> Html {
+    let close_and_run = |command: UiCommand| {
+        let run = ui.run.clone();
+        Callback::from(move |_: MouseEvent| {
+            run.emit(UiCommand::Ui(UiChange::CloseDialog));
+            run.emit(command.clone());
+        })
+    };
+    let line = |(text, chapter): (&'static str, usize)| {
+        let file = chapter_file(chapter)?;
+        let onclick = close_and_run(UiCommand::OpenScenario(file.key));
+        Some(html! {
+            <li>
+                <span>{ text }</span>
+                <button type="button" class="plain" data-scenario={file.key} title={file.title()} {onclick}>{ t!("recap-chapter", chapter) }</button>
+            </li>
+        })
+    };
+    let explore = close_and_run(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
+    html! {
+        <div class="recap" data-part="recap">
+            <p>{ t!("recap-introduction") }</p>
+            { for recap::sections().into_iter().map(|section| html! {
+                <section>
+                    <h3>{ section.heading }</h3>
+                    <ul>{ for section.lines.into_iter().filter_map(line) }</ul>
+                </section>
+            }) }
+            <button type="button" class="pill" data-command="explore" onclick={explore}>{ t!("player-explore-on-your-own") }</button>
+        </div>
+    }
+}
