@@ -340,7 +340,7 @@ fn replacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     undo("New cluster")?;
     browser.run("location.hash = 'v=2&scenario=split-vote'")?;
     undo("Open scenario")?;
-    browser.run("location.hash = 'tab=learn&v=2&scenario=committed&at=150'")?;
+    browser.run("location.hash = 'tab=learn&v=2&scenario=committing-entries&at=150'")?;
     browser.wait(
         "the chapter",
         "return !!document.querySelector('.player.learn')",
