@@ -25,7 +25,7 @@ const PLACEHOLDER_CSS: &str = "../static/first.css";
 const README_SVG: &str = "../docs/pictures/election.svg";
 
 /// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
-const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 336.0)];
+const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 317.0)];
 
 /// Simulated time that the placeholder covers, in microseconds. It plays for three seconds.
 const PLACEHOLDER_US: u64 = 150_000;
