@@ -84,7 +84,7 @@ fn errors(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         is_aligned,
         true.into(),
     )?;
-    browser.wait("the errors to be announced in a live region", "const s = document.querySelector('[data-part=editor-said]'); return s.getAttribute('role') === 'status' && s.innerText.startsWith('2 errors. The first: line 2, column 7')")?;
+    browser.wait("the errors to be announced in a live region", "const s = document.querySelector('[data-part=editor-said]'); return s.getAttribute('role') === 'status' && s.innerText.startsWith('2 errors. First error: line 2, column 7')")?;
     check_eq(
         "the format button is disabled",
         browser.run("return document.querySelector('[data-action=format-text]').disabled")?,
