@@ -6,11 +6,13 @@
 //! a term has two leaders. The counterexample explains the harmful violation, not the precursor.
 
 mod decisive;
+mod demonstration;
 mod failure;
 mod stall;
 mod steps;
 mod text;
 
+pub use demonstration::{demonstration, fails};
 pub use failure::{property_violated_without, worst_violation};
 use raftworks_sim::{
     Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
@@ -53,6 +55,11 @@ impl Counterexample {
     /// Returns the number of the failing event, at which playback stops.
     pub fn failed_at(&self) -> u64 {
         self.steps.last().map_or(0, |step| step.event)
+    }
+
+    /// Returns the index of the step whose result the first `moment` events show, if there is one.
+    pub fn step_at(&self, moment: u64) -> Option<usize> {
+        self.steps.iter().rposition(|step| step.event + 1 == moment)
     }
 
     /// Returns the marks to draw after the first `moment` events. Only the decisive step and the

@@ -182,40 +182,83 @@ fn marks_describe_the_state_that_is_shown() {
     assert_eq!((marks.servers.len(), marks.arrows.len()), (3, 2));
 }
 
+/// A reader who follows the steps must never believe that a running server is down.
 #[test]
 fn steps_mention_the_restart_of_every_server_that_they_crash() {
     let mut mentioned = 0;
     for rule in Rule::all() {
         let run = run_example(rule);
-        let steps = find_counterexample(&run).unwrap().steps;
-        let changes = |step: &CounterexampleStep, id| {
-            [step.event, step.event + 1]
-                .map(|moment| run.world_at(moment).host(id).unwrap().is_up())
-        };
-        for (position, step) in steps.iter().enumerate() {
-            let last = run.world_at(steps.last().unwrap().event + 1);
-            for id in last
-                .hosts()
-                .iter()
-                .filter(|host| host.is_up())
-                .map(raftworks_sim::Host::id)
-            {
-                let has_step = || {
-                    steps[position..]
-                        .iter()
-                        .any(|it| changes(it, id) == [false, true])
-                };
-                if changes(step, id) == [true, false] && !has_step() {
-                    let restart = format!("Server {id} restarts");
-                    assert!(
-                        step.sentence.contains(&restart),
-                        "{}: {step:?}",
-                        rule.name()
-                    );
-                    mentioned += 1;
+        let mut believed_down: Vec<ServerId> = Vec::new();
+        for step in find_counterexample(&run).unwrap().steps {
+            let [before, after] = [step.event, step.event + 1].map(|it| run.world_at(it));
+            for (before, after) in before.hosts().iter().zip(after.hosts()) {
+                let id = after.id();
+                let is_believed_down = believed_down.contains(&id);
+                assert!(
+                    !(is_believed_down && before.is_up()),
+                    "{}: {step:?}",
+                    rule.name()
+                );
+                if step.sentence.contains(&format!("Server {id} restarts")) {
+                    believed_down.retain(|other| *other != id);
+                    mentioned += usize::from(!after.is_up());
+                } else if before.is_up() && !after.is_up() {
+                    believed_down.push(id);
                 }
             }
         }
     }
     assert!(mentioned > 0);
+}
+
+#[test]
+fn marks_are_drawn_only_at_their_step_and_match_its_state() {
+    for rule in Rule::all() {
+        let run = run_example(rule);
+        let counterexample = find_counterexample(&run).unwrap();
+        for (event, marks) in &counterexample.highlights {
+            let step = counterexample.step_at(event + 1).unwrap();
+            assert_eq!(counterexample.steps[step].event, *event);
+            let world = run.world_at(event + 1);
+            let append = describe::message_name(MessageKind::AppendEntries);
+            // A message that arrives at this very step may be from a leader that is gone by now.
+            let is_earlier = counterexample.steps[step].objection.is_none();
+            for (from, ..) in marks
+                .arrows
+                .iter()
+                .filter(|it| is_earlier && it.2 == append)
+            {
+                assert!(world.host(*from).unwrap().is_leader(), "{}", rule.name());
+            }
+        }
+    }
+}
+
+#[test]
+fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
+    for pair in Rule::all().windows(2) {
+        let scenario = Arc::new(demonstration(pair).unwrap());
+        let mut run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
+        run.seek_time(scenario.until);
+        assert_eq!(run.world().disabled_rules().len(), 2);
+        let details = find_counterexample(&run)
+            .unwrap_or_else(|| panic!("{pair:?}"))
+            .details;
+        // A rule that is said to prevent the failure does so, although the other one stays off.
+        let property = failure::failing_violation(&run).map(|it| it.property);
+        for &rule in pair
+            .iter()
+            .filter(|it| details.ends_with(&prevention_text(**it)))
+        {
+            let mut repaired = Scenario::clone(&scenario);
+            repaired.cluster.set(Setting::Rule(rule, true));
+            let repaired = run_of(&repaired.to_string(), scenario.until.0);
+            let mut violations = repaired.world().violations().iter();
+            let failed_at = run.world_at(failure_event(&run).unwrap() + 1).now();
+            assert!(
+                !violations.any(|it| Some(it.property) == property && it.time <= failed_at),
+                "{pair:?}"
+            );
+        }
+    }
 }
