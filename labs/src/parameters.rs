@@ -9,9 +9,6 @@ use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange};
 
-/// The name of the main URL parameter of every lab.
-pub(crate) const MAIN_PARAM: &str = "ask";
-
 /// The inputs that the user can set in a lab.
 pub trait LabParameters: Default + Clone + PartialEq + 'static {
     /// The tab of the lab that these parameters belong to.

@@ -1,6 +1,5 @@
 ## CRDT lab
 
-crdt-title = Raft vs. CRDTs
 crdt-application = Anwendung
 crdt-with-raft = Mit Raft
 crdt-with-crdts = Mit CRDTs

@@ -1,6 +1,5 @@
 ## Security lab
 
-security-title = Sicherheit
 security-network-attacker = Netzwerkangreifer
 security-byzantine-server = Byzantinischer Server
 security-names-eavesdrop = Hört mit
@@ -49,7 +48,6 @@ security-protect-encryption = Nachrichten verschlüsseln
 security-protect-signatures = Nachrichten signieren
 security-limit = Rate-Limit hinzufügen
 security-play = Angriff abspielen
-security-play-here = Meinen Cluster angreifen
 security-skipped-no-leader = Auf dieser Schutzstufe hat innerhalb von 20 Election-Timeouts kein Leader einen Schreibzugriff committet. Es gibt nichts anzugreifen.
 security-skipped-already-unsafe = Dieser Cluster verletzt auch ohne den Angriff eine Sicherheitseigenschaft.
 security-skipped-already-unavailable = Der Cluster fällt in diesem Szenario auch ohne Eingriff des Angreifers aus.
@@ -105,3 +103,5 @@ security-entry-is = In Term { $term } steht in Eintrag { $index }: „{ $command
 security-no-command = In Term { $term } ist Eintrag { $index } kein Befehl.
 security-evidence = Beweis anzeigen
 security-save-evidence = Beweis speichern
+security-levels = Jeder Schutz schließt die vorherigen ein
+security-adapted = Jeder Angriff ist an diesen Cluster angepasst. Ein nicht anwendbarer Angriff sagt nichts über ihn aus.

@@ -1,6 +1,5 @@
 ## CRDT lab
 
-crdt-title = Raft vs. CRDTs
 crdt-application = Application
 crdt-with-raft = With Raft
 crdt-with-crdts = With CRDTs

@@ -1,6 +1,5 @@
 ## Security lab
 
-security-title = Security
 security-network-attacker = Network attacker
 security-byzantine-server = Byzantine server
 security-names-eavesdrop = Eavesdrops
@@ -49,7 +48,6 @@ security-protect-encryption = Encrypt messages
 security-protect-signatures = Sign messages
 security-limit = Add a rate limit
 security-play = Play attack
-security-play-here = Attack my cluster
 security-skipped-no-leader = No leader committed a write within 20 election timeouts at this protection level, so there is nothing to attack.
 security-skipped-already-unsafe = This cluster violates a safety property even without the attack.
 security-skipped-already-unavailable = The cluster has an outage in this scenario even without the attacker’s interference.
@@ -105,3 +103,5 @@ security-entry-is = In term { $term }, entry { $index } is “{ $command }”.
 security-no-command = In term { $term }, entry { $index } is not a command.
 security-evidence = Show proof
 security-save-evidence = Save proof
+security-levels = Each protection includes the previous ones
+security-adapted = Each attack is adapted to this cluster. An attack marked n/a says nothing about it.

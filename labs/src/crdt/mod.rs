@@ -9,4 +9,4 @@ pub mod view;
 use raftworks_view::app::state::Tab;
 
 /// The tab that shows the CRDT lab.
-pub const TAB: Tab = Tab::Lab("worlds");
+pub const TAB: Tab = Tab::Lab("crdt");

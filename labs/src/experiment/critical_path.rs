@@ -92,9 +92,19 @@ pub struct Bottleneck {
     pub source: DelaySource,
     /// The source's share of the total time, from 0 to 1.
     pub share: f64,
+    /// The share of every source.
+    shares: BySource,
 }
 
 impl Bottleneck {
+    /// Returns the sources that take at least 1% of the time with their shares, largest first.
+    pub fn breakdown(&self) -> Vec<(DelaySource, f64)> {
+        let mut shares: Vec<_> = DelaySource::ALL.into_iter().zip(self.shares).collect();
+        shares.retain(|(_, share)| *share >= 0.01);
+        shares.sort_by(|a, b| b.1.total_cmp(&a.1));
+        shares
+    }
+
     /// Returns the series that [`Bottleneck::find`] needs, which uses the first few of `seeds`.
     pub fn series(scenario: &Arc<Scenario>, seeds: &Range<u64>) -> Series {
         Series {
@@ -190,12 +200,14 @@ impl LatencyBreakdown {
         let leader_dominates = delays[leader] > LEADER_DISK_SHARE * disks;
         delays[leader] = if leader_dominates { disks } else { 0.0 };
         delays[all] = disks - delays[leader];
+        let shares = delays.map(|delay| delay / total);
         let delays = DelaySource::ALL.into_iter().zip(delays);
         let (source, delay) = delays.max_by(|a, b| a.1.total_cmp(&b.1))?;
         let has_responses = self.request_shares.iter().any(|share| *share > 0.0);
         has_responses.then_some(Bottleneck {
             source,
             share: delay / total,
+            shares,
         })
     }
 }
@@ -475,7 +487,10 @@ mod tests {
                 // Speeding up only the leader's disk does not help.
                 "latency 1ms\ndisk 20ms\nat 0s disk 1 latency 20ms\n".to_owned(),
                 DelaySource::Disks,
-                [("20ms", "1ms"), ("takes 20ms", "takes 1ms")],
+                [
+                    ("20ms", "1ms"),
+                    ("disk 1 latency 20ms", "disk 1 latency 1ms"),
+                ],
             ),
             (
                 // One follower is far away, so the quorum includes the leader.
@@ -486,7 +501,7 @@ mod tests {
                 .concat(),
                 DelaySource::LeaderDisk,
                 [
-                    ("takes 30ms", "takes 1ms"),
+                    ("disk 1 latency 30ms", "disk 1 latency 1ms"),
                     ("latency 100ms", "latency 30ms"),
                 ],
             ),

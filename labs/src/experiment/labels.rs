@@ -3,32 +3,42 @@
 
 use raftworks_view::i18n::decimal;
 
+use super::charts::{AxisScale, AxisTitles};
 use super::metric::Metric;
 use crate::t;
 
-/// Returns a metric's name, and the title of its CDF chart.
+/// Returns a metric's name, and the title of the vertical axis of its CDF.
 pub fn metric_labels(metric: Metric) -> (&'static str, &'static str) {
     match metric {
         Metric::Failover => (
             t!("experiment-measures-failover"),
-            t!("experiment-measures-failover.description"),
+            t!("experiment-measures-failover.share"),
         ),
         Metric::Latency => (
             t!("experiment-measures-latency"),
-            t!("experiment-measures-latency.description"),
+            t!("experiment-measures-latency.share"),
         ),
         Metric::Throughput => (
             t!("experiment-measures-throughput"),
-            t!("experiment-measures-throughput.description"),
+            t!("experiment-share-of-runs"),
         ),
         Metric::Elections => (
             t!("experiment-measures-elections"),
-            t!("experiment-measures-elections.description"),
+            t!("experiment-share-of-runs"),
         ),
         Metric::Messages => (
             t!("experiment-measures-messages"),
-            t!("experiment-measures-messages.description"),
+            t!("experiment-share-of-runs"),
         ),
+    }
+}
+
+/// Returns the axis titles for the CDF of a metric.
+pub fn cdf_titles(metric: Metric, scale: &AxisScale) -> AxisTitles {
+    let (name, share) = metric_labels(metric);
+    AxisTitles {
+        x: scale.title(name),
+        y: share.to_owned(),
     }
 }
 

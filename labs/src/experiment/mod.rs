@@ -19,6 +19,7 @@ pub mod labels;
 pub mod metric;
 pub mod no_measurement;
 pub mod outage;
+pub mod reading;
 mod runner;
 mod series;
 pub mod statistics;
@@ -99,6 +100,9 @@ pub trait ExperimentReport {
     /// Draws the results, or returns `None` if there are too few.
     fn chart(&self, size: ChartSize) -> Option<Chart>;
 
+    /// Says in one sentence what the chart shows, or returns `None` if it shows nothing.
+    fn reading(&self) -> Option<String>;
+
     /// Formats the results as CSV.
     fn to_csv(&self) -> String;
 
@@ -117,11 +121,8 @@ pub trait MeasuringLab: Experiment<Report: ExperimentReport> + PartialEq + 'stat
     /// The name of exported files, without an extension.
     const FILE_STEM: &str;
 
-    /// Sets up the experiment for these parameters and the user's run.
+    /// Sets up the experiment for these parameters and the cluster of `run`.
     fn new(parameters: &Self::Parameters, run: &Run) -> Self;
-
-    /// Returns the lab's title.
-    fn title() -> &'static str;
 
     /// Describes the results, or the experiment while there are none.
     fn summary(&self, report: Option<&Self::Report>) -> LabSummary;

@@ -10,11 +10,15 @@ use raftworks_view::app::state::Tab;
 
 use super::leader_crash::{Agreement, FailoverResults};
 use super::presets::{FIGURE_16_QUANTILES, FailoverPreset, UPPER_HALF_LEN};
-use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
+use crate::experiment::charts::{
+    AxisScale, AxisTitles, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart,
+};
 use crate::experiment::csv::CsvWriter;
+use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Statistic;
 use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
+    reading,
 };
 use crate::parameters::LabParameters;
 use crate::t;
@@ -84,10 +88,6 @@ impl MeasuringLab for ReproductionLab {
             preset: FailoverPreset::Figure16,
             seeds: None,
         }
-    }
-
-    fn title() -> &'static str {
-        t!("reproduction-title")
     }
 
     fn summary(&self, report: Option<&ReproductionReport>) -> LabSummary {
@@ -162,15 +162,18 @@ impl ExperimentReport for ReproductionReport {
             FailoverPreset::Figure16 => t!("elections-paper"),
             FailoverPreset::WideArea | FailoverPreset::Backoff => t!("elections-as-published"),
         };
-        (!curves.is_empty()).then(|| {
-            cdf_chart(
-                t!("elections-elected-within"),
-                legend,
-                &curves,
-                &scale,
-                size,
-            )
-        })
+        let titles = AxisTitles {
+            x: scale.title(t!("elections-election-time")),
+            y: t!("elections-elected-within").to_owned(),
+        };
+        (!curves.is_empty()).then(|| cdf_chart(&titles, legend, &curves, &scale, size))
+    }
+
+    fn reading(&self) -> Option<String> {
+        let named = self
+            .complete_results()
+            .map(|it| (short_name(it), &it.times_ms));
+        reading::extremes(Metric::Failover, named)
     }
 
     fn to_csv(&self) -> String {
@@ -241,7 +244,7 @@ mod tests {
         assert_eq!(rows(&report).each_ref().map(Vec::len), [6, 5]);
         assert_eq!(
             lab.summary(Some(&report)).headline,
-            ReproductionLab::title()
+            t!("reproduction-title")
         );
         assert_eq!(report.chart((800.0, 500.0)), None);
         // The first row has 100 runs.
@@ -264,6 +267,7 @@ mod tests {
         );
         let drawing = report.chart((800.0, 500.0)).unwrap().drawing;
         assert_eq!(drawing.matches("class=\"dot\"").count(), 2);
+        assert!(report.reading().unwrap().starts_with("The median is"));
         assert_eq!(report.to_csv().lines().count(), 2);
     }
 }

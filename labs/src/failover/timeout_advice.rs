@@ -13,7 +13,7 @@ use super::etcd::{EtcdTimers, MIN_HEARTBEATS};
 use super::leader_crash::TimeoutRange;
 use super::spurious_timeouts::spurious_timeouts_per_year;
 use crate::experiment::charts::{
-    AxisScale, AxisUnit, Bar, CdfCurve, Chart, ChartSize, cdf_chart, with_bars,
+    AxisScale, AxisTitles, AxisUnit, Band, Bar, Chart, ChartSize, threshold_chart, with_bars,
 };
 use crate::experiment::csv::{CsvWriter, format_number};
 use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample, Statistic};
@@ -302,6 +302,24 @@ impl TimeoutReport {
         obsolete.into_iter().chain(kept).collect()
     }
 
+    /// Draws how often each timeout expires spuriously, with the assessed ranges as bands.
+    fn spurious_chart(&self, chosen: &TimeoutAssessment, size: ChartSize) -> Chart {
+        let bands = self.assessments().into_iter().map(|(label, it)| Band {
+            label,
+            range: it.range_ms(),
+        });
+        let bands: Vec<Band> = bands.collect();
+        let ends: Vec<f64> = bands.iter().map(|band| band.range.1).collect();
+        let scale = AxisScale::from_zero(&ends, AxisUnit::Milliseconds);
+        let titles = AxisTitles {
+            x: scale.title(t!("timeouts-axis")),
+            y: t!("timeouts-spurious-chart").to_owned(),
+        };
+        let rate = |ms| chosen.spurious_with_fixed_timeout(ms);
+        let limit = (MAX_SPURIOUS_PER_YEAR, t!("timeouts-limit"));
+        threshold_chart(&titles, &scale, rate, limit, &bands, size)
+    }
+
     /// Returns the assessed ranges with their labels, starting with the one to use.
     pub fn assessments(&self) -> Vec<(&'static str, &TimeoutAssessment)> {
         let current = self.current.iter().map(|it| (t!("timeouts-current"), it));
@@ -317,21 +335,49 @@ impl TimeoutReport {
 }
 
 impl ExperimentReport for TimeoutReport {
-    /// Draws both sides of the trade-off: the failover times, and the spurious timeouts below them.
+    /// Draws both sides of the trade-off: the spurious timeouts, and the failover times below them.
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let (mut curves, mut bars) = (Vec::new(), Vec::new());
-        for (label, it) in self.assessments() {
-            curves.push(CdfCurve::new(label.to_owned(), &it.failover_ms));
-            bars.push(Bar {
-                label: format!("{label} ({}): {}", it.range_text(), it.spurious_text()),
-                count: it.spurious_per_year,
-            });
-        }
-        let values = curves.iter().flat_map(|curve| curve.sample.values());
-        let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
-        let title = t!("experiment-measures-failover.description");
-        let failovers = |size| cdf_chart(title, "", &curves, &scale, size);
-        (!bars.is_empty()).then(|| with_bars(t!("timeouts-spurious-chart"), &bars, size, failovers))
+        let assessments = self.assessments();
+        let (_, chosen) = assessments.first()?;
+        let bars = assessments.iter().map(|(label, it)| Bar {
+            label: (*label).to_owned(),
+            value: it.failover_ms.quantile(0.5),
+            text: it.median_failover_text(),
+        });
+        let bars: Vec<Bar> = bars.collect();
+        let spurious = |size| self.spurious_chart(chosen, size);
+        Some(with_bars(
+            t!("timeouts-failover-chart"),
+            &bars,
+            size,
+            spurious,
+        ))
+    }
+
+    fn reading(&self) -> Option<String> {
+        let numbers = |it: &TimeoutAssessment| (it.spurious_text(), it.median_failover_text());
+        Some(match (self.recommended(), &self.current) {
+            (Some(best), Some(current)) => {
+                let ((count, median), (old_count, old_median)) = (numbers(best), numbers(current));
+                t!(
+                    "timeouts-reading-change",
+                    count,
+                    median,
+                    old_count,
+                    old_median
+                )
+            }
+            (best, current) => {
+                let chosen = best.or(current.as_ref())?;
+                let (count, median) = numbers(chosen);
+                t!(
+                    "timeouts-reading",
+                    range = chosen.range_text(),
+                    count,
+                    median
+                )
+            }
+        })
     }
 
     fn to_csv(&self) -> String {
@@ -344,8 +390,7 @@ impl ExperimentReport for TimeoutReport {
             "spurious_per_year",
         ]);
         for (_, assessment) in self.assessments() {
-            let (min_us, max_us) = assessment.cluster.election_timeout();
-            let range_ms = [min_us, max_us].map(|us| us as f64 / 1_000.0);
+            let range_ms = <[f64; 2]>::from(assessment.range_ms());
             let quantiles =
                 [0.5, 0.9, 0.99].map(|fraction| assessment.failover_ms.quantile(fraction));
             let numbers = range_ms
@@ -373,6 +418,24 @@ impl TimeoutAssessment {
             duration = i18n::duration(min_us),
             other_duration = i18n::duration(max_us)
         )
+    }
+
+    fn range_ms(&self) -> (f64, f64) {
+        let (min_us, max_us) = self.cluster.election_timeout();
+        (min_us as f64 / 1_000.0, max_us as f64 / 1_000.0)
+    }
+
+    fn median_failover_text(&self) -> String {
+        AxisUnit::Milliseconds.format(self.failover_ms.quantile(0.5))
+    }
+
+    /// Returns the bound on spurious timeouts per year if every timeout were `timeout_ms`, or `None`
+    /// if that is not longer than the heartbeat interval.
+    fn spurious_with_fixed_timeout(&self, timeout_ms: f64) -> Option<f64> {
+        let us = (timeout_ms * 1_000.0) as u64;
+        (us > self.cluster.longest_heartbeat_us()).then(|| {
+            spurious_timeouts_per_year(&self.cluster.clone().with_election_timeout((us, us)))
+        })
     }
 
     fn is_stable(&self) -> bool {

@@ -15,8 +15,11 @@ use crate::experiment::charts::AxisUnit;
 use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
-use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
+use crate::parameters::{InvalidValue, LabParameters, parse_parameter};
 use crate::t;
+
+/// The URL parameter for the form.
+const CONDITIONS_PARAM: &str = "conditions";
 
 /// A text field of the lab's form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -118,18 +121,18 @@ impl TimeoutParameters {
 }
 
 impl LabParameters for TimeoutParameters {
-    const TAB: Tab = Tab::Lab("timeouts");
+    const TAB: Tab = Tab::Lab("timeout-tuning");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let words: Vec<&str> = self
             .filled_fields()
             .flat_map(|(it, text)| [it.name(), text])
             .collect();
-        vec![(MAIN_PARAM, words.join(" "))]
+        vec![(CONDITIONS_PARAM, words.join(" "))]
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
-        parse_parameter(query, MAIN_PARAM, TimeoutParameters::parse)
+        parse_parameter(query, CONDITIONS_PARAM, TimeoutParameters::parse)
     }
 }
 
@@ -215,10 +218,6 @@ impl MeasuringLab for TimeoutLab {
             text,
             error,
         }
-    }
-
-    fn title() -> &'static str {
-        t!("timeouts-title")
     }
 
     fn summary(&self, report: Option<&TimeoutReport>) -> LabSummary {
@@ -318,8 +317,20 @@ mod tests {
         assert_eq!(before.actions(&advice).len(), 1);
         assert_eq!(advice.to_csv().lines().count(), 3);
         let drawing = advice.chart((800.0, 500.0)).unwrap().drawing;
-        assert_eq!(drawing.matches("class=\"curve").count(), 2);
-        assert_eq!(drawing.matches("<rect class=\"heat").count(), 2);
+        for text in ["Election timeout (ms)", "recommended", "current"] {
+            assert!(
+                drawing.contains(&format!(">{text}<")),
+                "{text} in {drawing}"
+            );
+        }
+        let [best, current] = [&advice.best, &advice.current].map(|it| it.as_ref().unwrap());
+        let reading = advice.reading().unwrap();
+        let rates = [best, current].map(|it| it.spurious_text());
+        let claim = format!(
+            "at most {} spurious timeouts per year instead of up to {},",
+            rates[0], rates[1]
+        );
+        assert!(reading.contains(&claim), "{reading}");
 
         let (min_us, max_us) = advice.best.unwrap().cluster.election_timeout();
         let after = lab(

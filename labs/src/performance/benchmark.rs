@@ -4,10 +4,13 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use raftworks_view::i18n::decimal;
+
 use super::tuning::has_less_progress;
 use super::{format_change, labels, samples_to_csv};
 use crate::experiment::charts::{
-    AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, heatmap, sweep_chart,
+    AxisScale, AxisTitles, AxisUnit, Bar, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart,
+    heatmap, sweep_chart, with_bars,
 };
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
@@ -15,9 +18,12 @@ use crate::experiment::no_measurement::NoMeasurement;
 use crate::experiment::statistics::{Ratio, Sample};
 use crate::experiment::variant::{ScenarioVariant, SweepParameter};
 use crate::experiment::{
-    Experiment, ExperimentReport, LabSummary, Probe, Series, SeriesResults, TrialSource,
+    Experiment, ExperimentReport, LabSummary, Probe, Series, SeriesResults, TrialSource, reading,
 };
 use crate::{experiment, t};
+
+/// The number of sources of delay that the chart has room for.
+const MAX_BARS: usize = 4;
 
 /// The experiment that measures variants of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -211,6 +217,36 @@ impl BenchmarkReport {
         }
     }
 
+    /// Returns the label of each variant.
+    fn names(&self) -> impl Iterator<Item = &str> {
+        self.benchmark
+            .variants
+            .iter()
+            .map(|variant| match &*variant.name {
+                "" => t!("performance-baseline"),
+                name => name,
+            })
+    }
+
+    /// Draws the CDFs, and for a single variant also where its time goes.
+    fn distributions(&self, size: ChartSize) -> Chart {
+        let cdf =
+            |size| distribution_chart(self.benchmark.metric, self.names(), &self.samples, size);
+        let [Some(bottleneck)] = &self.bottlenecks[..] else {
+            return cdf(size);
+        };
+        let bars = bottleneck
+            .breakdown()
+            .into_iter()
+            .map(|(source, share)| Bar {
+                label: labels::delay_source(source).to_owned(),
+                value: share,
+                text: t!("performance-share", percent = decimal(100.0 * share, 0)),
+            });
+        let bars: Vec<Bar> = bars.take(MAX_BARS).collect();
+        with_bars(t!("performance-breakdown"), &bars, size, cdf)
+    }
+
     fn value(&self, index: usize) -> f64 {
         self.samples[index].get(self.benchmark.metric.statistic())
     }
@@ -289,25 +325,11 @@ fn describe_ratio(ratio: &Ratio) -> String {
 impl ExperimentReport for BenchmarkReport {
     /// Draws a line chart for one swept parameter, a heatmap for two, and CDFs for none.
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let Benchmark {
-            metric,
-            variants,
-            swept,
-            ..
-        } = &self.benchmark;
+        let Benchmark { metric, swept, .. } = &self.benchmark;
         let (unit, statistic) = (AxisUnit::of(*metric), metric.statistic());
-        let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
-        let title = t!(
-            "experiment-by",
-            measured = experiment::labels::metric_labels(*metric).0,
-            parameter_names = parameter_names.join(", ")
-        );
+        let (quantity, _) = experiment::labels::metric_labels(*metric);
         Some(match &swept[..] {
-            [] => {
-                let others = variants.iter().skip(1).map(|variant| variant.name.as_str());
-                let names = std::iter::once(t!("performance-baseline")).chain(others);
-                distribution_chart(*metric, names, &self.samples, size)
-            }
+            [] => self.distributions(size),
             [parameter] => {
                 let point = |(label, sample): (&String, &Sample)| SweepPoint {
                     label: label.clone(),
@@ -321,13 +343,30 @@ impl ExperimentReport for BenchmarkReport {
                     .zip(&self.samples)
                     .map(point)
                     .collect();
-                sweep_chart(&title, &points, unit, size)
+                let titles = AxisTitles {
+                    x: parameter.name(),
+                    y: unit.title(quantity),
+                };
+                sweep_chart(&titles, &points, unit, size)
             }
             [columns, rows, ..] => {
                 let cells: Vec<f64> = self.samples.iter().map(|it| it.get(statistic)).collect();
-                heatmap(&title, [&columns.values, &rows.values], &cells, unit, size)
+                let titles = AxisTitles {
+                    x: columns.name(),
+                    y: rows.name(),
+                };
+                let values = [&columns.values[..], &rows.values[..]];
+                heatmap(quantity, &titles, values, &cells, unit, size)
             }
         })
+    }
+
+    fn reading(&self) -> Option<String> {
+        let metric = self.benchmark.metric;
+        match &self.samples[..] {
+            [only] => reading::distribution(metric, only),
+            all => reading::extremes(metric, self.names().map(str::to_owned).zip(all)),
+        }
     }
 
     fn to_csv(&self) -> String {
@@ -340,7 +379,7 @@ impl ExperimentReport for BenchmarkReport {
     }
 }
 
-/// Draws the CDF of each sample. A single sample gets a histogram instead of a label.
+/// Draws the CDF of each sample. A single sample has its percentiles marked instead of a label.
 pub(super) fn distribution_chart<'a>(
     metric: Metric,
     names: impl IntoIterator<Item = &'a str>,
@@ -357,7 +396,7 @@ pub(super) fn distribution_chart<'a>(
         AxisUnit::of(metric),
     );
     cdf_chart(
-        experiment::labels::metric_labels(metric).1,
+        &experiment::labels::cdf_titles(metric, &scale),
         "",
         &curves,
         &scale,

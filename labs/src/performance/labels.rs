@@ -44,3 +44,20 @@ pub fn bottleneck(bottleneck: &Bottleneck) -> String {
         DelaySource::Idle => t!("performance-limits-idle", percent),
     }
 }
+
+/// Returns the name of a source of delay.
+pub fn delay_source(source: DelaySource) -> &'static str {
+    match source {
+        DelaySource::Clients => t!("performance-source-clients"),
+        DelaySource::Network => t!("performance-source-network"),
+        DelaySource::Bandwidth => t!("performance-source-bandwidth"),
+        DelaySource::LeaderDisk => t!("performance-source-leader-disk"),
+        DelaySource::Disks => t!("performance-source-disks"),
+        DelaySource::StateMachine => t!("performance-source-state-machine"),
+        DelaySource::Stalls => t!("performance-source-stalls"),
+        DelaySource::Polling => t!("performance-source-polling"),
+        DelaySource::Unknown => t!("performance-source-unknown"),
+        DelaySource::Timer => t!("performance-source-timer"),
+        DelaySource::Idle => t!("performance-source-idle"),
+    }
+}

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use raftworks_sim::{DelayDistribution, Scenario};
 
 use super::{labels, samples_to_csv};
-use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
+use crate::experiment::charts::{AxisTitles, AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
@@ -289,12 +289,18 @@ impl ExperimentReport for LoadReport {
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
         let (latency, _) = experiment::labels::metric_labels(Metric::Latency);
-        let title = t!(
-            "experiment-by",
-            measured = latency,
-            parameter_names = t!("performance-offered-load")
-        );
-        Some(sweep_chart(&title, &points, AxisUnit::Milliseconds, size))
+        let unit = AxisUnit::Milliseconds;
+        let titles = AxisTitles {
+            x: t!("performance-offered-load").to_owned(),
+            y: unit.title(latency),
+        };
+        Some(sweep_chart(&titles, &points, unit, size))
+    }
+
+    fn reading(&self) -> Option<String> {
+        let levels = self.levels.iter();
+        let named = levels.map(|it| (t!("performance-rate", rate = it.rate), &it.latency_ms));
+        experiment::reading::extremes(Metric::Latency, named)
     }
 
     fn to_csv(&self) -> String {

@@ -103,7 +103,7 @@ impl Experiment for PerformanceLab {
 impl MeasuringLab for PerformanceLab {
     type Parameters = PerformanceParameters;
 
-    const FILE_STEM: &str = "measured";
+    const FILE_STEM: &str = "performance";
 
     fn new(parameters: &PerformanceParameters, run: &Run) -> PerformanceLab {
         let (text, additions) = measurable_scenario(run, parameters.goal);
@@ -114,10 +114,6 @@ impl MeasuringLab for PerformanceLab {
             text,
             additions,
         }
-    }
-
-    fn title() -> &'static str {
-        t!("performance-title")
     }
 
     fn summary(&self, report: Option<&PerformanceReport>) -> LabSummary {
@@ -204,6 +200,10 @@ impl PerformanceReport {
 impl ExperimentReport for PerformanceReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
         self.inner().chart(size)
+    }
+
+    fn reading(&self) -> Option<String> {
+        self.inner().reading()
     }
 
     fn to_csv(&self) -> String {

@@ -9,11 +9,13 @@ use raftworks_view::app::state::Tab;
 use raftworks_view::i18n;
 
 use crate::experiment::metric::Metric;
-use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
+use crate::parameters::{LabParameters, parse_parameter};
 use crate::{experiment, t};
 
+/// The URL parameter for the goal.
+const METRIC_PARAM: &str = "metric";
 /// The URL parameter for overrides that are compared or swept.
-const OVERRIDES_PARAM: &str = "with";
+const OVERRIDES_PARAM: &str = "compare";
 /// The URL parameter for overrides that are tuned.
 const TUNE_PARAM: &str = "tune";
 
@@ -114,10 +116,10 @@ impl Default for PerformanceParameters {
 }
 
 impl LabParameters for PerformanceParameters {
-    const TAB: Tab = Tab::Lab("speed");
+    const TAB: Tab = Tab::Lab("performance");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        let mut query = vec![(MAIN_PARAM, self.goal.name().to_owned())];
+        let mut query = vec![(METRIC_PARAM, self.goal.name().to_owned())];
         if !self.overrides.is_empty() {
             query.push((
                 if self.tunes {
@@ -132,7 +134,7 @@ impl LabParameters for PerformanceParameters {
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
-        let goal = parse_parameter(query, MAIN_PARAM, |name| {
+        let goal = parse_parameter(query, METRIC_PARAM, |name| {
             let goal = PerformanceGoal::all().find(|goal| goal.name() == name);
             goal.ok_or((
                 name,

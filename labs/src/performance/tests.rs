@@ -102,7 +102,7 @@ fn overrides_are_compared_with_the_baseline() {
         "200 of 200 runs"
     );
     assert!(
-        summary.details.contains("% higher than with your"),
+        summary.details.contains("% higher than the baseline"),
         "{summary:?}"
     );
     assert_eq!(report.to_csv().lines().count(), 3);
@@ -120,6 +120,36 @@ fn setting_that_never_elects_is_not_the_best() {
 }
 
 #[test]
+fn the_chart_shows_where_the_time_goes() {
+    let (report, summary) = run(&lab(
+        "until 1s\nlatency 1ms\ndisk 16ms\n",
+        LATENCY,
+        "",
+        false,
+    ));
+    let drawing = report.chart(SIZE).unwrap().drawing;
+    let percent = summary.details.split("Disk writes take ").nth(1).unwrap();
+    let percent = percent.split_once(' ').unwrap().0;
+    for text in [
+        "Disk writes",
+        percent,
+        "Client network",
+        "Requests completed (%)",
+    ] {
+        assert!(
+            drawing.contains(&format!(">{text}<")),
+            "{text} in {drawing}"
+        );
+    }
+    // Four messages and one disk write take 20 ms.
+    let reading = report.reading().unwrap();
+    assert!(
+        reading.starts_with("Half of the requests complete within 20 ms"),
+        "{reading}"
+    );
+}
+
+#[test]
 fn lists_are_swept() {
     let lab = lab(CLUSTER, LATENCY, "latency 30ms,2ms; disk 1ms,9ms", false);
     let (report, summary) = run(&lab);
@@ -130,6 +160,9 @@ fn lists_are_swept() {
         "{summary:?}"
     );
     let drawing = report.chart(SIZE).unwrap().drawing;
+    let reading = report.reading().unwrap();
+    assert!(reading.contains("(latency 2ms; disk 1ms) to"), "{reading}");
+    assert!(reading.ends_with("(latency 30ms; disk 9ms)."), "{reading}");
     assert_eq!(drawing.matches("<rect").count(), 4, "{drawing}");
     assert!(
         lab.command()

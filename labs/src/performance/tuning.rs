@@ -333,6 +333,11 @@ impl ExperimentReport for TuningReport {
         ))
     }
 
+    fn reading(&self) -> Option<String> {
+        let names = [t!("performance-baseline"), t!("performance-best")].map(str::to_owned);
+        crate::experiment::reading::extremes(self.metric, names.into_iter().zip(&self.samples))
+    }
+
     fn to_csv(&self) -> String {
         let names = [String::new(), self.best_overrides().unwrap_or_default()];
         samples_to_csv(self.metric, names.into_iter().zip(&self.samples))

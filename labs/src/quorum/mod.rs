@@ -1,10 +1,11 @@
-//! The quorum lab answers what-if questions about a cluster: which failures it survives, which
+//! The fault tolerance lab answers what-if questions about a cluster: which failures it survives, which
 //! quorum sizes are safe, where the leader should be, and how to change the membership.
 //!
 //! Unlike the other labs, it draws on the cluster view, where a click marks a server or a link as
 //! failed without affecting the run.
 
 pub mod advice;
+mod demonstration;
 pub mod labels;
 pub mod membership_plan;
 pub mod overlap;
@@ -15,32 +16,23 @@ mod url_parameter;
 pub mod view;
 
 use raftworks_view::app::state::{AppState, Tab, UiChange};
-use raftworks_view::selection::Selection;
-use view::QuorumQuestion;
 
-use crate::parameters::LabParameters;
+/// The section on how many more failures the cluster tolerates.
+pub const TOLERANCE_TAB: Tab = Tab::Lab("fault-tolerance");
+/// The section on which server should be the leader.
+pub const PLACEMENT_TAB: Tab = Tab::Lab("leader-placement");
+/// The section that plans a membership change.
+pub const PLAN_TAB: Tab = Tab::Lab("membership-plan");
+/// The section on which quorum sizes are safe.
+pub const SIZES_TAB: Tab = Tab::Lab("quorum-sizes");
 
-/// Applies a UI change like [`AppState::with_change`], and also updates the quorum lab's question.
+/// Applies a UI change like [`AppState::with_change`], and forgets the hypothetical failures once
+/// they have been injected.
 #[must_use]
 pub fn reduce(app: &AppState, change: &UiChange) -> AppState {
     let mut next = app.with_change(change);
-    let mut question = QuorumQuestion::of(&next);
-    match *change {
-        // A question can be asked from any tab, and opens this lab rather than the last one used.
-        UiChange::SetLabState(ref state) if state.tab == Tab::Labs => {
-            next.last_lab = Tab::Labs;
-            return next.with_change(&UiChange::SwitchTab(Tab::Labs));
-        }
-        UiChange::SwitchTab(_) => question = QuorumQuestion::default(),
-        // The hypothetical failures have just been injected.
-        UiChange::ActionApplied if matches!(question, QuorumQuestion::Failures(_)) => {
-            question = QuorumQuestion::default();
-        }
-        // The click belongs to the partition that is being drawn.
-        UiChange::Select(Selection::Server(_)) if app.partition_side.is_some() => return next,
-        UiChange::Select(selection) if app.lab_handles_clicks() => question.on_click(selection),
-        _ => return next,
+    if *change == UiChange::ActionApplied {
+        next.lab_states.retain(|state| state.tab != TOLERANCE_TAB);
     }
-    next.set_lab_state(question.into_state());
     next
 }

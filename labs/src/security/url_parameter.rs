@@ -1,6 +1,5 @@
-//! Reads and writes the URL parameter that selects an attack and a protection level in the security
-//! lab. For example, `ask=replay-heartbeat mac` selects the attack `replay-heartbeat` and the
-//! level `mac`.
+//! Reads and writes the URL parameters that select an attack and a protection level in the security
+//! lab, as in `attack=forge-votes&protection=signatures`.
 
 use raftworks_sim::{PROTECTIONS, World};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
@@ -8,34 +7,37 @@ use raftworks_view::app::state::Tab;
 
 use super::THREATS;
 use super::view::AttackCase;
-use crate::parameters::{LabParameters, MAIN_PARAM, parse_parameter};
+use crate::parameters::{LabParameters, parse_parameter};
+
+const ATTACK_PARAM: &str = "attack";
+const PROTECTION_PARAM: &str = "protection";
 
 impl LabParameters for AttackCase {
-    const TAB: Tab = Tab::Lab("threats");
+    const TAB: Tab = Tab::Lab("security");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        vec![(
-            MAIN_PARAM,
-            format!("{} {}", self.threat.name(), self.protection),
-        )]
+        vec![
+            (ATTACK_PARAM, self.threat.name().to_owned()),
+            (PROTECTION_PARAM, self.protection.name().to_owned()),
+        ]
     }
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
-        parse_parameter(query, MAIN_PARAM, parse_attack)
-    }
-}
-
-fn parse_attack(text: &str) -> Result<AttackCase, (&str, ExpectedValue)> {
-    let (attack, protection) = text.split_once(' ').unwrap_or((text, ""));
-    let threat = THREATS.iter().find(|threat| threat.name() == attack);
-    let protection = PROTECTIONS
-        .into_iter()
-        .find(|level| level.name() == protection);
-    match (threat, protection) {
-        (Some(&threat), Some(protection)) => Ok(AttackCase { threat, protection }),
-        _ => Err((
-            text,
-            ExpectedValue::OneOf("replay-heartbeat mac, forge-votes signatures, \u{2026}"),
-        )),
+        let threat = parse_parameter(query, ATTACK_PARAM, |name| {
+            let threat = THREATS.iter().copied().find(|it| it.name() == name);
+            threat.ok_or((
+                name,
+                ExpectedValue::OneOf("replay-heartbeat, forge-votes, \u{2026}"),
+            ))
+        })?;
+        let protection = parse_parameter(query, PROTECTION_PARAM, |name| {
+            let level = PROTECTIONS.into_iter().find(|it| it.name() == name);
+            level.ok_or((name, ExpectedValue::OneOf("off, mac, signatures, \u{2026}")))
+        })?;
+        let default = AttackCase::default();
+        Ok(Some(AttackCase {
+            threat: threat.unwrap_or(default.threat),
+            protection: protection.unwrap_or(default.protection),
+        }))
     }
 }

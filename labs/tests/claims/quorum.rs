@@ -494,7 +494,11 @@ fn recommended_leader_takes_over_and_commits_sooner() {
         let is_close =
             measured_us.is_some_and(|us| (estimate_us / 2..=estimate_us * 3 / 2).contains(&us));
         tally.record("commit latency", is_close, fork, &(&estimates, measured_us));
-        if let Some(button) = fork.ask(&QuorumQuestion::Leader).primary {
+        let extra_delays_ms = Vec::new();
+        if let Some(button) = fork
+            .ask(&QuorumQuestion::Leader { extra_delays_ms })
+            .primary
+        {
             let mut after = fork.clone();
             let best = Some(estimates[0].0);
             let leads = after.press(&button) && after.wait_for(3, |world| world.leader() == best);

@@ -29,6 +29,7 @@ const select = async what => {
   await there(`[data-key=${what}].chosen`);
 };
 const onTo = async selector => { for (;;) { for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
+const lab = async (card, section) => { await press('[data-nav=labs]'); await press(`[data-lab=${card}]`); if (section) await press(`[data-section=${section}]`); };
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
 
@@ -200,34 +201,34 @@ pub(crate) const VIEWS: &[PageView] = &[
         "key('f'); await there('.presenting .server')",
     ),
     view(
-        "speed",
+        "performance",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(5)'); await there('.chart .curve.is-yours')",
+        "await lab('performance'); await there('.chart .curve.is-yours')",
     ),
     view(
-        "elections",
+        "failover",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(4)'); await there('.chart .curve.is-yours'); await press('[data-menu=save-chart] summary')",
+        "await lab('failover'); await there('.chart .curve.is-yours'); await press('[data-menu=save-chart] summary')",
     ),
     view(
         "timeouts",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(3)'); await there('.chart .curve.is-yours')",
+        "await lab('failover', 'timeout-tuning'); await there('.chart .curve.is-yours')",
     ),
     view(
         "figure-16",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(4)'); await press('[data-command=figure-16]'); await there('.published abbr')",
+        "await lab('failover', 'figure-16'); await there('.published abbr')",
     ),
     view(
-        "worlds",
+        "crdt",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-last-child(2)'); await there('.worlds .balance'); raftworks.pause(); raftworks.seekTime(4500000); await press('[data-part=ending] summary')",
+        "await lab('crdt'); await there('.comparison .balance'); raftworks.pause(); raftworks.seekTime(4500000); await press('[data-part=ending] summary')",
     ),
     view(
         "attacks",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :last-child'); await there('[data-outcome=caught]'); await press('[data-outcome=caught]'); await there('[data-command=proof]'); await press('[data-command=proof]'); await there('.proof')",
+        "await lab('security'); await there('[data-outcome=caught]'); await press('[data-outcome=caught]'); await there('[data-command=proof]'); await press('[data-command=proof]'); await there('.proof')",
     ),
     view(
         "gate",
@@ -283,22 +284,42 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "two-leaders",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /my cluster|meinem Cluster/.test(document.querySelector('[data-command=another-way]')?.innerText))",
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /my cluster|meinem Cluster/.test(document.querySelector('[data-command=another-failure]')?.innerText))",
+    ),
+    view(
+        "two-rules",
+        RUN,
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await press('[data-command=disable-another]'); await press('[data-part=rules] [data-rule=commit-majority]'); await there('[data-part=broken]')",
     ),
     view(
         "labs",
         RUN,
-        "await press('[data-nav=labs]'); await there('[data-part=lab]'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
+        "await press('[data-nav=labs]'); await there('[data-part=gallery]')",
+    ),
+    view(
+        "placement",
+        RUN,
+        "await lab('fault-tolerance', 'leader-placement'); await there('[data-command=transfer]')",
+    ),
+    view(
+        "lab-replay",
+        RUN,
+        "await lab('fault-tolerance', 'quorum-sizes'); await press('[data-command=watch]'); raftworks.play(); await there('[data-part=broken]')",
+    ),
+    view(
+        "fault-tolerance",
+        RUN,
+        "await lab('fault-tolerance'); await there('[data-part=lab]'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
     ),
     view(
         "plan",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-child(3)'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('.steps li')",
+        "await lab('fault-tolerance', 'membership-plan'); await there('.steps li')",
     ),
     view(
         "unsafe",
         RUN,
-        "await press('[data-nav=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .commands > :nth-child(4)'); await there('.needed.is-wrong')",
+        "await lab('fault-tolerance', 'quorum-sizes'); await there('.needed.is-wrong')",
     ),
     view(
         "many",
@@ -316,7 +337,7 @@ pub(crate) const VIEWS: &[PageView] = &[
         "raftworks.seekTime(900000)",
     ),
     view(
-        "embed-worlds",
+        "embed-crdt",
         "embed.html?autoplay=0&start=4s#text=application+bank%0Aservers+7%0Auntil+6s%0Aclient+near+1+pause+2600ms%0Aclient+near+4+pause+3200ms%0Aat+2s+partition+1+2+3+|+4+5+6+7%0Aat+5s+heal",
         "await there('.balance')",
     ),

@@ -592,3 +592,16 @@ break-it-in-your-cluster = In meinem Cluster reproduzieren
 break-it-another-way = Weiteren Fehler suchen
 break-it-searching = Fuzzing deines Clusters ohne die Regel. Bisherige Läufe: { $count }.
 break-it-not-found = Das Fuzzing konnte diesen Fehler in deinem Cluster nicht reproduzieren.
+break-it-disable-row = Deaktivieren
+break-it-enable-row = Aktivieren
+break-it-disable-another = Weitere Regel deaktivieren
+break-it-disabled-rules = Deaktivierte Regeln
+break-it-add-invitation = Wähle eine weitere Regel zum Deaktivieren.
+break-it-stay-disabled =
+    { $count ->
+        [one] Die durchgestrichene Regel bleibt deaktiviert.
+       *[other] Die { $count } durchgestrichenen Regeln bleiben deaktiviert.
+    }
+break-it-several = Raft läuft ohne { $count } seiner Regeln.
+break-it-several-more = Die Simulation hält beim Fehler an und erklärt ihn.
+break-it-masked = In diesem Szenario wird kein Fehler erkannt. Das heißt nicht, dass Raft ohne diese Regeln korrekt ist.

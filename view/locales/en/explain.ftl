@@ -594,3 +594,16 @@ break-it-in-your-cluster = Reproduce in my cluster
 break-it-another-way = Find another failure
 break-it-searching = Fuzzing your cluster with the rule disabled. Runs so far: { $count }.
 break-it-not-found = Fuzzing did not reproduce this failure in your cluster.
+break-it-disable-row = Disable
+break-it-enable-row = Enable
+break-it-disable-another = Disable another rule
+break-it-disabled-rules = Disabled rules
+break-it-add-invitation = Choose another rule to disable.
+break-it-stay-disabled =
+    { $count ->
+        [one] The rule that is crossed out stays disabled.
+       *[other] The { $count } rules that are crossed out stay disabled.
+    }
+break-it-several = Raft runs without { $count } of its rules.
+break-it-several-more = The simulation stops at the failure and explains it.
+break-it-masked = No failure is detected in this scenario. That does not mean that Raft is correct without these rules.

@@ -25,9 +25,9 @@ pub enum Tab {
     Explore,
     /// Experiments that disable a Raft rule to show why it is needed.
     BreakIt,
-    /// The quorum lab, which answers what-if questions. It also represents all labs in the header.
+    /// The gallery of labs. It also represents all labs in the header.
     Labs,
-    /// A lab that replaces the cluster view with its own, identified by its name in URLs.
+    /// A section of a lab, identified by its name in URLs.
     Lab(&'static str),
 }
 
@@ -35,6 +35,9 @@ pub enum Tab {
 pub const HEADER_TABS: [Tab; 4] = [Tab::Learn, Tab::Explore, Tab::BreakIt, Tab::Labs];
 
 impl Tab {
+    /// The page on which a lab plays one of its runs, such as an attack.
+    pub const LAB_REPLAY: Tab = Tab::Lab("lab-replay");
+
     /// Returns the identifier used in links and tests.
     pub fn key(self) -> &'static str {
         match self {
@@ -54,21 +57,17 @@ impl Tab {
 
     /// Returns whether the header highlights `tab` while `self` is active.
     pub fn belongs_to(self, tab: Tab) -> bool {
-        self == tab || (self.is_standalone_lab() && tab == Tab::Labs)
+        self == tab || (self.is_lab() && tab == Tab::Labs)
     }
 
     /// Returns the tab that the header highlights while `self` is active.
     #[must_use]
     pub fn in_header(self) -> Tab {
-        if self.is_standalone_lab() {
-            Tab::Labs
-        } else {
-            self
-        }
+        if self.is_lab() { Tab::Labs } else { self }
     }
 
-    /// Returns whether this is a lab that replaces the cluster view.
-    pub fn is_standalone_lab(self) -> bool {
+    /// Returns whether this is a section of a lab.
+    pub fn is_lab(self) -> bool {
         matches!(self, Tab::Lab(_))
     }
 }
@@ -201,8 +200,10 @@ pub struct AppState {
     pub partition_side: Option<Vec<ServerId>>,
     /// The state of each lab whose parameters differ from their defaults.
     pub lab_states: Vec<LabState>,
-    /// The most recently visited lab.
-    pub last_lab: Tab,
+    /// Whether the user has asked the lab for Explore's cluster instead of its example.
+    pub lab_uses_my_cluster: bool,
+    /// The tab that was active before the current one.
+    pub previous_tab: Tab,
     /// Query parameters of a link to a lab, kept until the lab has parsed them.
     pub pending_lab_query: Option<Rc<str>>,
     /// The "why" question whose answer is on display.
@@ -245,7 +246,9 @@ pub enum UiChange {
     StartPartition,
     /// Stops defining a partition.
     EndPartition,
-    /// Sets the parameters of a lab.
+    /// Chooses between Explore's cluster and the example in the open lab, and resets its parameters.
+    UseMyCluster(bool),
+    /// Shows a lab with these parameters.
     SetLabState(LabState),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
     SetPendingLabQuery(Option<Rc<str>>),
@@ -287,7 +290,7 @@ impl AppState {
 
     /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
     pub fn lab_handles_clicks(&self) -> bool {
-        self.tab == Tab::Labs && self.panel == Panel::default()
+        self.tab.belongs_to(Tab::Labs) && self.panel == Panel::default()
     }
 
     /// Returns the state of a lab, or `None` if it has its default parameters.
@@ -296,7 +299,7 @@ impl AppState {
     }
 
     /// Replaces the state of a lab.
-    pub fn set_lab_state(&mut self, state: LabState) {
+    fn set_lab_state(&mut self, state: LabState) {
         self.lab_states.retain(|other| other.tab != state.tab);
         if !state.query.is_empty() {
             self.lab_states.push(state);
@@ -317,25 +320,21 @@ impl AppState {
         next.pending_lab_query = None;
         match *change {
             UiChange::SwitchTab(tab) => {
-                // Returning to *Labs* reopens the lab that the user last visited.
-                let is_returning = tab == Tab::Labs && !self.tab.belongs_to(Tab::Labs);
-                let tab = if is_returning && self.last_lab.is_standalone_lab() {
-                    self.last_lab
-                } else {
-                    tab
-                };
-                if tab.belongs_to(Tab::Labs) {
-                    next.last_lab = tab;
+                // A lab is left as it is while one of its runs is replayed.
+                if tab != Tab::LAB_REPLAY
+                    && !(self.tab == Tab::LAB_REPLAY && tab == self.previous_tab)
+                {
+                    next.lab_states.clear();
+                    next.lab_uses_my_cluster = false;
+                }
+                if tab != self.tab {
+                    next.previous_tab = self.tab;
                 }
                 next.tab = tab;
                 next.dialog = None;
                 next.question = None;
                 next.is_sheet_open = false;
-                if tab == Tab::Labs {
-                    // The quorum lab takes its input from clicks on the servers in the ring.
-                    next.main_view = MainView::Ring;
-                }
-                if tab.in_header() != self.tab.in_header() {
+                if tab != self.tab {
                     next.main_view = MainView::Ring;
                     next.partition_side = None;
                 }
@@ -370,7 +369,14 @@ impl AppState {
                 next.main_view = MainView::Ring;
             }
             UiChange::EndPartition => next.partition_side = None,
-            UiChange::SetLabState(ref state) => next.set_lab_state(state.clone()),
+            UiChange::UseMyCluster(is_used) => {
+                next.lab_uses_my_cluster = is_used;
+                next.lab_states.clear();
+            }
+            UiChange::SetLabState(ref state) => {
+                next.tab = state.tab;
+                next.set_lab_state(state.clone());
+            }
             UiChange::SetPendingLabQuery(ref query) => next.pending_lab_query.clone_from(query),
             UiChange::CloseSheet => {
                 next.is_sheet_open = false;
@@ -448,6 +454,21 @@ mod tests {
             .with_change(&UiChange::EndPartition)
             .with_change(&server(3));
         assert_eq!(state.selection, Selection::Server(ServerId(3)));
+    }
+
+    #[test]
+    fn a_lab_keeps_its_cluster_only_during_a_replay() {
+        let lab = Tab::Lab("security");
+        let after_visiting = |other| {
+            let mine = [UiChange::SwitchTab(lab), UiChange::UseMyCluster(true)];
+            after(
+                mine.into_iter()
+                    .chain([other, lab].map(UiChange::SwitchTab)),
+            )
+            .lab_uses_my_cluster
+        };
+        assert!(after_visiting(Tab::LAB_REPLAY));
+        assert!(!after_visiting(Tab::Explore) && !after_visiting(Tab::Lab("failover")));
     }
 
     #[test]

@@ -279,7 +279,9 @@ impl ServerDrawer<'_> {
     }
 
     fn is_leader(&self) -> bool {
-        self.is_up() && self.host.node().role() == Role::Leader
+        let leaders = self.options.what_if.and_then(|it| it.leaders.as_ref());
+        let is_leader = self.host.node().role() == Role::Leader;
+        self.is_up() && leaders.map_or(is_leader, |it| it.contains(&self.host.id()))
     }
 
     fn is_candidate(&self) -> bool {

@@ -13,6 +13,8 @@ use crate::markup::term_colours;
 pub struct WhatIfOverlay {
     /// Servers to draw as down. All others are drawn as up.
     pub down: Vec<ServerId>,
+    /// Servers to draw as leaders, in place of the actual ones.
+    pub leaders: Option<Vec<ServerId>>,
     /// Labels that replace the servers' roles.
     pub labels: Vec<(ServerId, String)>,
     /// Sets of servers to outline as quorums.

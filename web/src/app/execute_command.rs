@@ -31,7 +31,7 @@ pub(super) fn execute_command(
     }
     match command {
         UiCommand::Act(actions) => {
-            let is_sandbox = matches!(state.tab, Tab::Explore | Tab::Labs);
+            let is_sandbox = state.tab == Tab::Explore;
             let needs_preflight = is_sandbox && !state.is_presenting && !state.is_embed();
             let warning = needs_preflight
                 .then(|| player.with(|run, _| preflight(run, &actions)))

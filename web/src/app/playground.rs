@@ -1,9 +1,6 @@
 //! The layout of the full playground: the header, the current tab and any open dialog.
 
-use std::rc::Rc;
-
-use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
-use raftworks_labs::{LabParameters, crdt};
+use raftworks_labs::crdt;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
 use yew::prelude::*;
@@ -12,7 +9,6 @@ use super::shortcuts::use_shortcuts;
 use super::url_sync::use_url_sync;
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
-use crate::components::cluster_svg::DisplayOptions;
 use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
 use crate::components::hover::use_hover_highlighting;
@@ -24,7 +20,7 @@ use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 use crate::tabs::counterexample::use_failure;
 use crate::tabs::explore::Explore;
-use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::tabs::lazy::use_lazy;
 use crate::tabs::learn::Learn;
 
 /// Layout of the full playground.
@@ -48,15 +44,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     );
     use_url_sync(ui);
     let failure = use_failure(ui, lazy);
-    let lab = use_lab(ui, lazy);
-    let highlights = lab.as_ref().map(|lab| {
-        let what_if = Some(lab.overlay.clone());
-        Rc::new(DisplayOptions {
-            what_if,
-            ..DisplayOptions::default()
-        })
-    });
-    let highlights = highlights.or_else(|| failure.highlights.clone());
+    let highlights = failure.highlights.clone();
     let is_sandbox = state.tab == Tab::Explore && !state.is_presenting;
     let branches = lazy.filter(|_| is_sandbox).map(|it| (it.branch_menu)(ui));
     let main_view = match lazy.filter(|_| is_not_ring) {
@@ -70,8 +58,10 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         state.is_sheet_open.then_some("sheet-up")
     );
     let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
-    let is_lab =
-        !shows_panels && lazy.is_some() && (state.tab.is_standalone_lab() || lab.is_some());
+    let labs = lazy.filter(|_| state.tab.belongs_to(Tab::Labs));
+    let is_replay = state.tab == Tab::LAB_REPLAY;
+    // A lab draws its own caption and stage, unless a panel or a replay takes its place.
+    let is_lab = labs.is_some() && !shows_panels && !is_replay;
     // State classes that the styles of several components depend on.
     let page_class = classes!(
         "page",
@@ -85,15 +75,20 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                 { header(ui) }
             }
             <div class="viewport">
+                if let Some(labs) = labs.filter(|_| !state.is_presenting) {
+                    { (labs.lab_bar)(ui) }
+                }
                 <main {class}>
-                    if let Some(lazy) = lazy.filter(|_| state.tab.is_standalone_lab() && !shows_panels) {
-                        { (lazy.standalone_lab)(ui) }
+                    if let Some(labs) = labs {
+                        { (labs.lab_page)(ui, is_lab) }
+                    }
+                    if is_lab {
                     } else if state.tab == Tab::Learn && !shows_panels {
                         <Learn ui={ui.clone()} />
                     } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
                         { (lazy.break_it)(ui, failure.counterexample.clone()) }
-                    } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
-                        { (lazy.quorum_lab)(ui, lab) }
+                    } else if is_replay && !shows_panels {
+                        <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                     } else {
                         <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                         <Explore ..ui.clone() />
@@ -104,7 +99,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                     if state.partition_side.is_some() {
                         <PartitionBar ..ui.clone() />
                     }
-                    if !state.tab.is_standalone_lab() || shows_panels || lazy.is_none() {
+                    if !is_lab {
                         { main_view }
                     }
                     if is_sandbox {
@@ -145,22 +140,4 @@ fn use_players_tab(ui: &UiContext) {
             }
         }
     });
-}
-
-/// Returns the quorum lab's view model while that lab is open and no panel covers it.
-#[hook]
-fn use_lab(ui: &UiContext, lazy: Option<LazyModule>) -> Option<Rc<QuorumLabView>> {
-    let state = &ui.state;
-    let is_open = state.tab == Tab::Labs && state.panel == Panel::default();
-    let cache = use_memo((), |()| QuorumCache::default());
-    let key = (lazy.filter(|_| is_open), QuorumQuestion::of(state), cache);
-    let view = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        key,
-        |(lazy, question, cache), run, _| {
-            lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), question, cache)))
-        },
-    );
-    (*view).clone()
 }

@@ -1,10 +1,8 @@
 //! Keeps the URL fragment in sync with the UI, so that reload, Back and Forward restore it.
 
 use std::cell::RefCell;
-use std::mem::{Discriminant, discriminant};
 use std::rc::Rc;
 
-use raftworks_labs::quorum::view::QuorumQuestion;
 use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LAB_TABS, LabParameters, crdt};
 use raftworks_view::app::commands::UiCommand;
@@ -26,9 +24,9 @@ use crate::tabs::{self, learn};
 /// delayed, so that Back returns to the initial state even if the user acts immediately.
 const UPDATE_DELAY_MS: u32 = 700;
 
-/// The state whose change creates a history entry: run generation, number of actions, tab, kind of
-/// lab query, and selected attack and protection.
-type HistoryKey = (u64, usize, Tab, Discriminant<QuorumQuestion>, AttackCase);
+/// The state whose change creates a history entry: run generation, number of actions, tab, and
+/// selected attack and protection.
+type HistoryKey = (u64, usize, Tab, AttackCase);
 
 /// The history key and fragment most recently written to the URL.
 #[derive(Default)]
@@ -218,7 +216,6 @@ fn write_url(
         player.generation(),
         actions,
         state.tab,
-        discriminant(&QuorumQuestion::of(state)),
         AttackCase::of(state),
     );
     let is_new = last_url.history_key.is_some_and(|last| last != key);

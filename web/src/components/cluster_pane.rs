@@ -36,7 +36,7 @@ pub struct ClusterPaneProps {
 #[component]
 pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let (ui, state) = (&props.ui, &props.ui.state);
-    let is_guided = matches!(state.tab, Tab::Learn | Tab::Labs);
+    let is_guided = matches!(state.tab.in_header(), Tab::Learn | Tab::Labs);
     let is_sandbox = !is_guided && !state.is_presenting && !state.is_embed();
     let options = DisplayOptions {
         selection: state.selection,

@@ -2,7 +2,7 @@
 //! types). The user picks an example application, such as a shopping cart, and sees how it behaves
 //! with each.
 //!
-//! An application runs on a copy of the user's cluster. The chart shows that run next to the same
+//! An application runs on its own cluster or on one like Explore's. The chart shows that run next to the same
 //! workload replicated without Raft.
 
 use std::cell::RefCell;
@@ -21,7 +21,8 @@ use raftworks_view::timeline::playback_rate::{PlaybackRate, application_speed};
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{LabNotice, question_menu};
+use super::LabNotice;
+use super::cluster_source::ClusterSource;
 use crate::components::caption::{CaptionPane, headline};
 use crate::components::{UiContext, use_size, use_view_model};
 use crate::platform::{prefers_reduced_motion, scroll_into_view};
@@ -67,18 +68,44 @@ impl ComparisonCache {
     }
 }
 
-/// Starts an application on a copy of Explore's cluster.
-fn start_application(player: &Player, app: ExampleApp) {
+/// Starts an application, on a cluster like Explore's or on its own.
+fn start_application(player: &Player, app: ExampleApp, uses_my_cluster: bool) {
     let adapted = player.with_explore_run(|run, _| app.adapt_to(run.world()));
-    let is_adapted = adapted.is_some();
+    let is_too_small = uses_my_cluster && adapted.is_none();
+    let adapted = adapted.filter(|_| uses_my_cluster);
     if let Some(scenario) = adapted.map(Arc::new).or_else(|| app.scenario().ok()) {
         player.open_in_current_tab((*scenario).clone());
         // Start shortly before the network partition.
         player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
-        if !is_adapted {
+        if is_too_small {
             player.notify(|| raftworks_labs::t!("crdt-default-cluster").to_owned());
         }
+    }
+}
+
+/// Starts the current application again, or else the first.
+pub(super) fn restart(player: &Player, uses_my_cluster: bool) {
+    let app = player.with(|run, _| ExampleApp::from_scenario(run.scenario()));
+    start_application(player, app.unwrap_or(APP_ORDER[0]), uses_my_cluster);
+}
+
+/// Returns the source of the cluster on which `run` plays its application.
+///
+/// If Explore's cluster has the settings of the example, both are true and the user's choice counts.
+pub(super) fn source(player: &Player, run: &Run, uses_my_cluster: bool) -> ClusterSource {
+    let Some(app) = ExampleApp::from_scenario(run.scenario()) else {
+        return ClusterSource::Example;
+    };
+    let text = run.scenario().to_string();
+    let is_example = app.scenario().is_ok_and(|it| it.to_string() == text);
+    let adapted = player.with_explore_run(|own, _| app.adapt_to(own.world()));
+    match adapted {
+        Some(it) if it.to_string() == text && (uses_my_cluster || !is_example) => {
+            ClusterSource::Explore
+        }
+        _ if is_example => ClusterSource::Example,
+        _ => ClusterSource::Other,
     }
 }
 
@@ -109,14 +136,11 @@ fn CrdtLab(ui: &UiContext) -> Html {
     let speed = player.with(|run, _| {
         ExampleApp::from_scenario(run.scenario()).map(|_| application_speed(run.scenario()))
     });
-    use_effect_with(
-        (player.clone(), speed),
-        move |(player, speed)| match speed {
-            _ if is_embed => {}
-            Some(speed) => player.set_playback_rate(PlaybackRate::Fixed(*speed)),
-            None => start_application(player, APP_ORDER[0]),
-        },
-    );
+    use_effect_with((player.clone(), speed), move |(player, speed)| {
+        if let Some(speed) = speed.filter(|_| !is_embed) {
+            player.set_playback_rate(PlaybackRate::Fixed(speed));
+        }
+    });
     let is_over = shown.as_ref().as_ref().is_some_and(|view| view.is_over);
     use_effect_with((player.clone(), is_over), |(player, is_over)| {
         if *is_over {
@@ -136,7 +160,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
                 <CaptionPane ui={ui.clone()} />
             } else {
                 <section class="narration" aria-label={t!("player-caption")}>
-                    <div class="breadcrumb">{ question_menu(ui, raftworks_labs::t!("crdt-title")) }{ selector }</div>
+                    <div class="breadcrumb">{ selector }</div>
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(summary) }
                         <p class="more">{ details }</p>
@@ -154,9 +178,9 @@ fn CrdtLab(ui: &UiContext) -> Html {
 fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     let player = &ui.player;
     let switch_app = {
-        let player = player.clone();
+        let (player, uses_my_cluster) = (player.clone(), ui.state.lab_uses_my_cluster);
         Callback::from(move |app: ExampleApp| {
-            start_application(&player, app);
+            start_application(&player, app, uses_my_cluster);
         })
     };
     let onchange = switch_app.reform(|event: Event| {
@@ -178,11 +202,11 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     let selector = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
     let heal = ui.run_on_click(UiCommand::Act(vec![Action::Heal]));
     let results = html! {
-        <section class="sidebar lab" data-part="worlds">
+        <section class="sidebar lab" data-part="crdt">
             { table(&view.rows) }
             <div class="button-row">
                 if view.is_partitioned {
-                    <button type="button" class={button_class(view.awaits_healing)} data-command="mend" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
+                    <button type="button" class={button_class(view.awaits_healing)} data-command="heal" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
                 }
                 <button type="button" class={button_class(view.is_over)} data-command="next-application" onclick={next}>{ view.next.1 }</button>
             </div>
@@ -235,5 +259,5 @@ fn ComparisonChart(props: &ComparisonChartProps) -> Html {
         });
     }
     let summary = props.view.as_ref().as_ref().map(|view| view.headline);
-    html! { <svg class="chart worlds" ref={svg_ref} role="img" aria-label={summary} /> }
+    html! { <svg class="chart comparison" ref={svg_ref} role="img" aria-label={summary} /> }
 }

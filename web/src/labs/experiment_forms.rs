@@ -4,8 +4,8 @@
 use std::rc::Rc;
 
 use raftworks_labs::LabParameters;
+use raftworks_labs::experiment::Evaluation;
 use raftworks_labs::experiment::charts::ChartSize;
-use raftworks_labs::experiment::{Evaluation, MeasuringLab};
 use raftworks_labs::failover::elections::{
     CrashMarker, CrashReplay, ElectionLab, ElectionParameters, ElectionReport, TimingSlider,
 };
@@ -25,6 +25,7 @@ use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::experiment_page::{ExperimentPage, LabControls};
+use super::open_replay;
 use crate::components::UiContext;
 use crate::platform::value_unless_focused;
 
@@ -54,8 +55,8 @@ fn target_value(event: &Event) -> String {
     input.map_or(String::new(), |input| input.value())
 }
 
-/// Renders the button that applies timeouts to the user's cluster and shows it, unless the cluster
-/// has them already.
+/// Renders the button that applies timeouts to Explore's run and shows it, unless the cluster has
+/// them already.
 fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
     if actions.is_empty() {
         return Html::default();
@@ -68,24 +69,65 @@ fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
         ui.player
             .notify(|| raftworks_labs::t!("elections-in-use").to_owned());
     });
-    html! { <button type="button" class="pill" data-command="use-these" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
+    html! { <button type="button" class="pill" data-command="apply" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
 }
 
 /// The id of the text field for overrides.
-const OVERRIDES_ID: &str = "other-settings";
+const OVERRIDES_ID: &str = "overrides";
 
-/// The suggestions for the overrides field.
-const SUGGESTED_OVERRIDES: [&str; 6] = [
-    "latency 1ms,5ms,20ms,50ms",
-    "disk 1ms,5ms,20ms",
-    "loss 0%,1%,5%,10%",
-    "servers 3,5,7,9",
-    "election-timeout 100ms..200ms,150ms..300ms,300ms..600ms",
-    "latency 1ms,5ms,20ms; disk 1ms,5ms,20ms",
-];
+/// Returns the label and the overrides of each ready-made sweep.
+fn sweeps() -> [(&'static str, &'static str); 7] {
+    use raftworks_labs::t;
+    [
+        (t!("performance-vary-nothing"), ""),
+        (t!("performance-vary-disk"), "disk 1ms,5ms,10ms,20ms"),
+        (t!("performance-vary-latency"), "latency 1ms,5ms,20ms,50ms"),
+        (
+            t!("performance-vary-both"),
+            "latency 1ms,5ms,20ms; disk 1ms,5ms,20ms",
+        ),
+        (t!("performance-vary-loss"), "loss 0%,1%,5%,10%"),
+        (t!("performance-vary-servers"), "servers 3,5,7,9"),
+        (
+            t!("performance-vary-timeout"),
+            "election-timeout 100ms..200ms,150ms..300ms,300ms..600ms",
+        ),
+    ]
+}
+
+/// Renders a list of ready-made sweeps, which fill in the overrides.
+fn sweep_selector(ui: &UiContext, parameters: &PerformanceParameters) -> Html {
+    let (goal, current) = (parameters.goal, &parameters.overrides);
+    let onchange = set_parameters(ui, move |event: Event| {
+        let select = event.target_dyn_into::<HtmlSelectElement>();
+        PerformanceParameters {
+            goal,
+            overrides: select.map_or(String::new(), |select| select.value()),
+            tunes: false,
+        }
+    });
+    let is_custom = sweeps().iter().all(|(_, overrides)| overrides != current);
+    let custom = is_custom.then(|| {
+        (
+            raftworks_labs::t!("performance-vary-custom"),
+            current.as_str(),
+        )
+    });
+    let option = |(label, overrides): (&str, &str)| {
+        html! { <option value={overrides.to_owned()} selected={overrides == current}>{ label }</option> }
+    };
+    let options: Vec<Html> = sweeps()
+        .map(option)
+        .into_iter()
+        .chain(custom.map(option))
+        .collect();
+    html! {
+        <label><span>{ raftworks_labs::t!("performance-vary") }</span><select data-part="sweep" {onchange}>{ for options }</select></label>
+    }
+}
 
 impl LabControls for PerformanceLab {
-    const DATA_PART: &str = "speed";
+    const DATA_PART: &str = "performance";
     const BOOK_PAGE: &str = "book/measure.html";
 
     fn form(&self, ui: &UiContext, report: Option<&PerformanceReport>) -> Html {
@@ -113,15 +155,15 @@ impl LabControls for PerformanceLab {
         };
         html! {
             <>
-                <div class="asks">
-                    <label><span>{ raftworks_labs::t!("performance-metric") }</span><select data-part="measured" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
+                <div class="lab-form">
+                    <label><span>{ raftworks_labs::t!("performance-metric") }</span><select data-part="metric" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
                     if goal != PerformanceGoal::MaxLoad {
+                        { sweep_selector(ui, &self.parameters) }
                         <label>
                             <span>{ raftworks_labs::t!("performance-settings") }</span>
-                            <input type="text" id={OVERRIDES_ID} list="often-asked" placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
+                            <input type="text" id={OVERRIDES_ID} placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
                                 value={value_unless_focused(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
                         </label>
-                        <datalist id="often-asked">{ for SUGGESTED_OVERRIDES.map(|line| html! { <option value={line} /> }) }</datalist>
                     }
                     if let Some(error) = self.error() {
                         <p role="alert">{ error }</p>
@@ -135,19 +177,24 @@ impl LabControls for PerformanceLab {
     }
 
     /// Offers to tune the settings, and afterwards to play the scenario with the best ones.
-    fn buttons(self: &Rc<Self>, ui: &UiContext, report: Option<&PerformanceReport>) -> Html {
-        if let Some(PerformanceReport::Tuning(tuning)) = report
+    fn buttons(
+        self: &Rc<Self>,
+        ui: &UiContext,
+        report: Option<&PerformanceReport>,
+        is_mine: bool,
+    ) -> Html {
+        if let Some(PerformanceReport::Tuning(tuning)) = report.filter(|_| is_mine)
             && let Some(overrides) = tuning.best_overrides()
         {
             let (ui, lab) = (ui.clone(), Rc::clone(self));
             let onclick = Callback::from(move |_: MouseEvent| {
                 if let Some(scenario) = lab.scenario_with(&overrides) {
-                    ui.player.open_on_new_branch(scenario, &overrides);
                     ui.run
                         .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
+                    ui.player.open_in_current_tab(scenario);
                 }
             });
-            return html! { <button type="button" class="pill" data-command="use-them" {onclick}>{ raftworks_labs::t!("performance-apply") }</button> };
+            return html! { <button type="button" class="pill" data-command="apply" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> };
         }
         let Some(tuned) = self.tuned.clone() else {
             return Html::default();
@@ -157,14 +204,14 @@ impl LabControls for PerformanceLab {
 }
 
 impl LabControls for ElectionLab {
-    const DATA_PART: &str = "elections";
+    const DATA_PART: &str = "failover";
     const BOOK_PAGE: &str = "book/failover.html";
 
     fn form(&self, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
         html! { <div class="parameters">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self)) }</div> }
     }
 
-    fn buttons(self: &Rc<Self>, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
+    fn buttons(self: &Rc<Self>, ui: &UiContext, _: Option<&ElectionReport>, is_mine: bool) -> Html {
         let timing = ElectionParameters::of(&ui.state).timing;
         let (label, baseline) = match self.baseline {
             None => (raftworks_labs::t!("elections-compare"), Some(self.timing)),
@@ -175,8 +222,9 @@ impl LabControls for ElectionLab {
         html! {
             <>
                 <button type="button" class="plain" data-command="compare" onclick={toggle_baseline}>{ label }</button>
-                <button type="button" class="plain" data-command="figure-16" onclick={ui.change_on_click(UiChange::SwitchTab(Figure16Parameters::TAB))}>{ ReproductionLab::title() }</button>
-                { apply_timeouts_button(ui, self.actions()) }
+                if is_mine {
+                    { apply_timeouts_button(ui, self.actions()) }
+                }
             </>
         }
     }
@@ -257,13 +305,13 @@ fn crash_marker(CrashMarker { at, seed, label }: CrashMarker, replay: &Callback<
     });
     let transform = format!("translate({:.1} {:.1})", at.x, at.y);
     html! {
-        <g key={seed.to_string()} class="mark" role="button" tabindex="0" aria-label={label.clone()} data-run={seed.to_string()} {transform} {onclick} {onkeydown}>
+        <g class="mark" role="button" tabindex="0" aria-label={label.clone()} data-run={seed.to_string()} {transform} {onclick} {onkeydown}>
             <title>{ label }</title><circle class="around" r="22" /><circle r="11" /><path d="M-3 -5.5 6 0 -3 5.5Z" />
         </g>
     }
 }
 
-/// Opens a crash in Explore, on a new branch so that the user's own run is kept.
+/// Opens a run on the replay page, at the crash of its leader.
 fn play_crash(
     ui: &UiContext,
     CrashReplay {
@@ -271,16 +319,12 @@ fn play_crash(
         crash_time,
     }: CrashReplay,
 ) {
-    let name = scenario.title.clone();
-    ui.player.pause();
-    ui.player.open_on_new_branch(scenario, &name);
+    open_replay(ui, scenario);
     ui.player.seek_time(crash_time.0);
-    ui.run
-        .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
 }
 
 impl LabControls for TimeoutLab {
-    const DATA_PART: &str = "timeouts";
+    const DATA_PART: &str = "timeout-tuning";
     const BOOK_PAGE: &str = "book/election-timeouts.html";
 
     fn form(&self, ui: &UiContext, _: Option<&TimeoutReport>) -> Html {
@@ -301,24 +345,30 @@ impl LabControls for TimeoutLab {
             }
         };
         html! {
-            <div class="asks">
+            <div class="lab-form">
                 { for ConditionField::ALL.map(input) }
                 if let Some(error) = &self.error {
                     <p role="alert">{ error }</p>
                 }
+                <p class="quiet">{ raftworks_labs::t!("timeouts-spurious-meaning") }</p>
             </div>
         }
     }
 
-    fn buttons(self: &Rc<Self>, ui: &UiContext, report: Option<&TimeoutReport>) -> Html {
-        report.map_or_else(Html::default, |it| {
+    fn buttons(
+        self: &Rc<Self>,
+        ui: &UiContext,
+        report: Option<&TimeoutReport>,
+        is_mine: bool,
+    ) -> Html {
+        report.filter(|_| is_mine).map_or_else(Html::default, |it| {
             apply_timeouts_button(ui, self.actions(it))
         })
     }
 }
 
 impl LabControls for ReproductionLab {
-    const DATA_PART: &str = "figure";
+    const DATA_PART: &str = "figure-16";
     const BOOK_PAGE: &str = "book/failover.html";
 
     fn form(&self, _: &UiContext, report: Option<&ReproductionReport>) -> Html {

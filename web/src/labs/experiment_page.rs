@@ -12,9 +12,10 @@ use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::LabNotice;
+use super::cluster_source::{ClusterSource, use_cluster_source};
 use super::export::SaveMenu;
 use super::trial_scheduler::use_experiment;
-use super::{LabNotice, question_menu};
 use crate::components::caption::headline;
 use crate::components::{UiContext, use_size, use_view_model};
 use crate::player::{Player, UpdateRate};
@@ -29,8 +30,14 @@ pub(super) trait LabControls: MeasuringLab + Sized {
     /// Renders the inputs, and any results that are not in the chart.
     fn form(&self, ui: &UiContext, report: Option<&Self::Report>) -> Html;
 
-    /// Renders the buttons that precede the Save menu.
-    fn buttons(self: &Rc<Self>, _ui: &UiContext, _report: Option<&Self::Report>) -> Html {
+    /// Renders the buttons that precede the Save menu. `is_mine` is set if the lab shows Explore's
+    /// cluster, to which its results can then be applied.
+    fn buttons(
+        self: &Rc<Self>,
+        _ui: &UiContext,
+        _report: Option<&Self::Report>,
+        _is_mine: bool,
+    ) -> Html {
         Html::default()
     }
 
@@ -48,6 +55,7 @@ where
 {
     // The cluster is hidden while the lab is open.
     use_effect_with(ui.player.clone(), Player::pause);
+    let is_mine = use_cluster_source(ui) == ClusterSource::Explore;
     let parameters = L::Parameters::of(&ui.state);
     let lab = use_view_model(
         &ui.player,
@@ -66,6 +74,7 @@ where
     });
 
     let report = evaluation.report.as_ref();
+    let reading = report.and_then(ExperimentReport::reading);
     let status = lab.status(report, progress);
     let toggle_stopped = {
         let lab = Rc::clone(&lab);
@@ -75,7 +84,6 @@ where
         <>
             <section class="narration" aria-label={t!("player-caption")}>
                 <div class="breadcrumb">
-                    { question_menu(ui, L::title()) }
                     <span>{ status.text }</span>
                     if !status.is_finished {
                         <button type="button" class="plain" data-command="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-continue") } else { raftworks_labs::t!("experiment-stop") } }</button>
@@ -87,19 +95,22 @@ where
                 </div>
                 <LabNotice ..ui.clone() />
             </section>
-            <section class="sidebar lab" data-part={L::DATA_PART}>
+            <section class="sidebar lab has-no-timeline" data-part={L::DATA_PART}>
                 { lab.form(ui, report) }
                 <div class="button-row">
-                    { lab.buttons(ui, report) }
+                    { lab.buttons(ui, report, is_mine) }
                     if report.is_some() {
                         <SaveMenu<L> command={lab.command()} evaluation={Rc::clone(&evaluation)} />
                     }
                     <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
-            <section class="stage">
-                <svg class="chart" ref={chart} role="img" aria-label={summary.headline.clone()} />
-                { L::overlay(ui, &evaluation, size) }
+            <section class="stage figure">
+                <p class="reading" data-part="reading">{ reading.clone() }</p>
+                <div class="plot">
+                    <svg class="chart" ref={chart} role="img" aria-label={reading.unwrap_or_else(|| raftworks_labs::t!("performance-measuring").to_owned())} />
+                    { L::overlay(ui, &evaluation, size) }
+                </div>
             </section>
         </>
     }

@@ -1,55 +1,69 @@
-//! The quorum lab: a playground page where the user explores fault tolerance, quorum sizes, leader
+//! The fault tolerance lab: a playground page where the user explores fault tolerance, quorum sizes, leader
 //! placement and membership changes.
 //!
-//! The lab answers what-if questions about the user's cluster. Hypothetical changes do not affect
+//! The lab answers what-if questions about a cluster. Hypothetical changes do not affect
 //! the run until the user applies them.
 
 use std::rc::Rc;
 
-use raftworks_labs::LabParameters;
 use raftworks_labs::quorum::view::{
-    LabButton, LabDetails, PlanStepView, QuorumLabView, QuorumQuestion, annual_downtimes,
+    LabButton, LabDetails, MAX_EXTRA_DELAY_MS, PlanStepView, QuorumCache, QuorumLabView,
+    QuorumQuestion, annual_downtimes, downtime_reading, downtime_ticks, quorum_lab_view,
     voter_advice,
 };
-use raftworks_sim::Quorums;
+use raftworks_sim::{Quorums, Scenario};
 use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::UiChange;
 use raftworks_view::{i18n, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{LabNotice, question_menu};
+use super::cluster_source::{ClusterSource, apply_to_explore, use_cluster_source};
+use super::{LabNotice, open_replay};
 use crate::components::caption::headline;
+use crate::components::cluster_pane::ClusterPane;
+use crate::components::cluster_svg::DisplayOptions;
 use crate::components::{UiContext, use_view_model};
-use crate::platform;
+use crate::platform::prefers_reduced_motion;
 use crate::player::UpdateRate;
 
 /// Selectable fractions of time for which each server is down.
 const DOWN_FRACTIONS: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];
 /// Index of the default entry in `DOWN_FRACTIONS`.
 const DEFAULT_DOWN_INDEX: usize = 2;
-/// Largest cluster size offered when the user guesses which size has the most downtime.
-const MAX_QUIZ_SERVERS: u64 = 5;
-/// Local storage key that records that the user has guessed, so that the quiz is shown only once.
-const HAS_GUESSED_KEY: &str = "guessed";
+/// Playback speed at which a demonstration reaches its violation within a few seconds.
+const DEMONSTRATION_SPEED: f64 = 0.025;
 
-/// Renders the quorum lab.
-pub(crate) fn render(ui: &UiContext, lab: Rc<QuorumLabView>) -> Html {
-    html! { <QuorumLab ui={ui.clone()} {lab} /> }
-}
-
-#[derive(Properties, PartialEq)]
-struct QuorumLabProps {
-    ui: UiContext,
-    lab: Rc<QuorumLabView>,
+/// Renders the open section of the fault tolerance lab.
+pub(super) fn render(ui: &UiContext) -> Html {
+    html! { <QuorumLab ..ui.clone() /> }
 }
 
 #[component]
-fn QuorumLab(props: &QuorumLabProps) -> Html {
-    let (ui, lab) = (&props.ui, &props.lab);
+fn QuorumLab(ui: &UiContext) -> Html {
+    let is_mine = use_cluster_source(ui) == ClusterSource::Explore;
+    let key = (
+        Rc::clone(&ui.state),
+        use_memo((), |()| QuorumCache::default()),
+    );
+    let view = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        key,
+        |(state, cache), run, _| {
+            let question = QuorumQuestion::of(state, run.world()).unwrap_or_default();
+            (quorum_lab_view(run.world(), &question, cache), question)
+        },
+    );
+    let (lab, question) = &*view;
+    let ui = &with_lab_commands(ui, question.clone(), is_mine);
+    let highlights = Rc::new(DisplayOptions {
+        what_if: Some(lab.overlay.clone()),
+        ..DisplayOptions::default()
+    });
     html! {
         <>
             <section class="narration" aria-label={t!("player-caption")}>
-                <div class="breadcrumb">{ question_menu(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }
                     <p class="more">{ &lab.explanation }</p>
@@ -57,30 +71,100 @@ fn QuorumLab(props: &QuorumLabProps) -> Html {
                 <LabNotice ..ui.clone() />
             </section>
             <section class="sidebar lab" data-part="lab">
+                { buttons(ui, lab, is_mine) }
                 { match &lab.details {
-                    LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.is_plain.then_some(lab.voters)} is_real={lab.primary.is_none()} /> },
+                    LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.is_plain.then_some(lab.voters)} is_real={*question == QuorumQuestion::default()} /> },
                     LabDetails::Steps { strategies, steps } => plan_steps(ui, strategies, steps),
-                    LabDetails::Nothing => Html::default(),
+                    LabDetails::Delays(delays_ms) => delay_sliders(ui, delays_ms),
                     LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
                 } }
-                <div class="button-row">
-                    if let Some(primary) = &lab.primary {
-                        { button(ui, primary, "pill", lab.disabled_reason.is_some()) }
-                    }
-                    { for lab.secondary.iter().map(|other| button(ui, other, "plain", false)) }
-                    <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
-                </div>
-                if let Some(reason) = &lab.disabled_reason {
-                    <p class="quiet" role="status">{ reason }</p>
-                }
+                <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
             </section>
+            <ClusterPane ui={ui.clone()} highlights={Some(highlights)} />
         </>
+    }
+}
+
+/// Returns a context in which selecting a server or a link changes the question, and in which
+/// actions go to Explore's run if the lab shows it.
+fn with_lab_commands(ui: &UiContext, question: QuorumQuestion, is_mine: bool) -> UiContext {
+    let outer = ui.clone();
+    let run = Callback::from(move |command| match command {
+        UiCommand::Ui(UiChange::Select(selection)) if outer.state.partition_side.is_none() => {
+            let mut question = question.clone();
+            question.on_click(selection);
+            outer.run.emit(UiCommand::Ui(question.into_change()));
+        }
+        UiCommand::Act(actions) if is_mine => {
+            apply_to_explore(&outer.player, actions);
+            outer.run.emit(UiCommand::Ui(UiChange::ActionApplied));
+        }
+        other => outer.run.emit(other),
+    });
+    UiContext { run, ..ui.clone() }
+}
+
+/// Renders the buttons of an answer.
+fn buttons(ui: &UiContext, lab: &QuorumLabView, is_mine: bool) -> Html {
+    let button = |it: &LabButton, class, disabled| {
+        let mut it = it.clone();
+        if it.name == LabButton::APPLY && !is_mine {
+            raftworks_labs::t!("labs-apply-here").clone_into(&mut it.label);
+        }
+        button(ui, &it, class, disabled)
+    };
+    html! {
+        <div class="button-row lab-actions">
+            { for lab.demonstration.iter().map(|scenario| demonstration_button(ui, scenario.clone())) }
+            { for lab.primary.iter().map(|it| button(it, "pill", lab.disabled_reason.is_some())) }
+            { for lab.secondary.iter().map(|it| button(it, "plain", false)) }
+            if let Some(reason) = &lab.disabled_reason {
+                <p class="quiet" role="status">{ reason }</p>
+            }
+        </div>
     }
 }
 
 fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -> Html {
     html! {
         <button key={it.name} type="button" {class} data-command={it.name} {disabled} onclick={ui.run_on_click(it.command.clone())}>{ &it.label }</button>
+    }
+}
+
+fn demonstration_button(ui: &UiContext, scenario: Scenario) -> Html {
+    let ui = ui.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        open_replay(&ui, scenario.clone());
+        ui.player.set_speed(DEMONSTRATION_SPEED);
+        ui.player.set_playing(!prefers_reduced_motion());
+    });
+    html! { <button type="button" class="pill" data-command="watch" {onclick}>{ raftworks_labs::t!("quorum-watch") }</button> }
+}
+
+/// Renders a slider for each server's hypothetical extra delay.
+fn delay_sliders(ui: &UiContext, delays_ms: &[u64]) -> Html {
+    let slider = |(index, ms): (usize, &u64)| {
+        let delays_ms = delays_ms.to_vec();
+        let oninput = ui.run.reform(move |event: InputEvent| {
+            let mut extra_delays_ms = delays_ms.clone();
+            let input = event.target_dyn_into::<HtmlInputElement>();
+            extra_delays_ms[index] = input.and_then(|it| it.value().parse().ok()).unwrap_or(0);
+            UiCommand::Ui(QuorumQuestion::Leader { extra_delays_ms }.into_change())
+        });
+        let text = format!("+{ms} ms");
+        html! {
+            <label class="parameter" key={index}>
+                <span>{ raftworks_labs::t!("quorum-extra-delay", server = index + 1) }</span>
+                <input type="range" min="0" max={MAX_EXTRA_DELAY_MS.to_string()} value={ms.to_string()} aria-valuetext={text.clone()} {oninput} />
+                <output>{ text }</output>
+            </label>
+        }
+    };
+    html! {
+        <div class="parameters">
+            <h2>{ raftworks_labs::t!("quorum-extra-delays") }</h2>
+            { for delays_ms.iter().enumerate().map(slider) }
+        </div>
     }
 }
 
@@ -104,7 +188,7 @@ fn plan_steps(ui: &UiContext, strategies: &[(LabButton, bool)], steps: &[PlanSte
     }
     html! {
         <>
-            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-membership-plan")}>{ for strategies.iter().map(choice) }</div>
+            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-strategy")}>{ for strategies.iter().map(choice) }</div>
             <ol class="steps">{ for steps.iter().enumerate().map(step) }</ol>
         </>
     }
@@ -146,13 +230,10 @@ struct DowntimeChartProps {
     is_real: bool,
 }
 
-/// Chart of the expected downtime by cluster size. On the first visit, the user must first guess
-/// which size is the worst.
+/// Chart of the expected downtime by cluster size.
 #[component]
 fn DowntimeChart(props: &DowntimeChartProps) -> Html {
     let chosen = use_state(|| DEFAULT_DOWN_INDEX);
-    let is_quiz = use_state(|| platform::load(HAS_GUESSED_KEY).is_none());
-    let answered = use_state(|| false);
     let onchange = {
         let chosen = chosen.clone();
         Callback::from(move |event: Event| {
@@ -176,41 +257,30 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
         let percent = i18n::decimal(part * 100.0, 1);
         html! { <option key={percent.clone()} selected={index == *chosen}>{ raftworks_labs::t!("quorum-percent", percent) }</option> }
     };
-    let guess = {
-        let (is_quiz, answered) = (is_quiz.setter(), answered.setter());
-        Callback::from(move |_: MouseEvent| {
-            platform::store(HAS_GUESSED_KEY, "1");
-            is_quiz.set(false);
-            answered.set(true);
-        })
-    };
-    let all = annual_downtimes(down).into_iter();
-    let rows = all.filter(|downtime| !*is_quiz || downtime.servers <= MAX_QUIZ_SERVERS).map(|downtime| {
+    let downtimes = annual_downtimes(down);
+    let percent = |fraction: f64| format!("{:.0}%", 100.0 * fraction);
+    let rows = downtimes.iter().map(|downtime| {
         let is_yours = Some(downtime.servers as usize) == props.voters;
-        let part = format!("{:.0}%", 100.0 * downtime.log_fraction);
-        let size = raftworks_labs::t!("quorum-of-servers", servers = downtime.servers);
-        if *is_quiz {
-            return html! { <li key={downtime.servers.to_string()}><button type="button" class="pill is-line" data-guess={downtime.servers.to_string()} onclick={guess.clone()}>{ size }</button></li> };
-        }
         html! {
             <li key={downtime.servers.to_string()} class={is_yours.then_some("is-yours")}>
-                <span>{ size }</span>
-                <svg aria-hidden="true"><line x2={part.clone()} y1="50%" y2="50%" /><circle cx={part} cy="50%" r={if is_yours { "7" } else { "5" }} /></svg>
-                <span>{ downtime.duration }if let Some(better) = downtime.worse_than { <small>{ raftworks_labs::t!("quorum-longer-than", duration = better) }</small> }</span>
+                <span>{ raftworks_labs::t!("quorum-of-servers", servers = downtime.servers) }</span>
+                <svg aria-hidden="true"><rect width={percent(downtime.log_fraction.max(0.01))} height="100%" rx="4" /></svg>
+                <span>{ &downtime.duration }</span>
             </li>
         }
     });
+    let tick = |(fraction, label): (f64, String)| html! { <text x={percent(fraction)} y="12">{ label }</text> };
     html! {
-        <section class={classes!("outages", is_quiz.then_some("asks"))}>
+        <section class="outages">
             <div class="panel-head">
-                <h2>{ if *is_quiz { raftworks_labs::t!("quorum-guess") } else { raftworks_labs::t!("quorum-outage") } }</h2>
+                <h2>{ raftworks_labs::t!("quorum-outage") }</h2>
                 <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>{ for DOWN_FRACTIONS.into_iter().enumerate().map(option) }</select>
             </div>
             <ul>{ for rows }</ul>
-            if *answered {
-                <p class="more" role="status">{ raftworks_labs::t!("quorum-guessed") }</p>
-            }
-            if let Some((text, action)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*is_quiz) {
+            <svg class="outage-ticks" aria-hidden="true">{ for downtime_ticks().map(tick) }</svg>
+            <p class="axis-title">{ raftworks_labs::t!("quorum-downtime-axis") }</p>
+            <p class="more" data-part="reading">{ downtime_reading(&downtimes) }</p>
+            if let Some((text, action)) = advice.as_ref().as_ref().filter(|_| props.is_real) {
                 <p class="more" data-part="advice">{ text }</p>
                 { button(&props.ui, action, "pill", false) }
             }

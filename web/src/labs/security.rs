@@ -1,108 +1,145 @@
-//! The threat lab: a playground page that simulates attacks on a cluster, such as forged messages.
+//! The security lab: a playground page that simulates attacks on a cluster, such as forged messages.
 //! It shows the outcome of each attack at each level of message protection, and the user can watch
 //! any of these runs.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raftworks_labs::LabParameters;
+use raftworks_labs::security::labels;
 use raftworks_labs::security::view::{
     AttackCase, AttackOutcome, AttackResult, Attacker, FEATURED_THREATS, THREATS, Threat,
-    captioned_scenario, describe_not_applicable, run_attack, view,
+    captioned_scenario, run_attack, view,
 };
-use raftworks_labs::{LabParameters, security};
-use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
+use raftworks_sim::{PROTECTIONS, Protection, Run, Time};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{Tab, UiChange};
-use raftworks_view::{i18n, t};
+use raftworks_view::t;
 use yew::prelude::*;
 
+use super::cluster_source::{ClusterSource, use_cluster_source};
 use super::equivocation_proof::{ProofView, prove_equivocation};
-use super::{LabNotice, question_menu};
-use crate::components::UiContext;
+use super::{LabNotice, open_replay};
 use crate::components::caption::headline;
+use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::platform::{TaskTimer, now_ms, prefers_reduced_motion};
-use crate::player::Player;
+use crate::player::{Player, UpdateRate};
 
 /// Time budget for running attacks before yielding to the browser, in milliseconds.
 const SLICE_MS: f64 = 10.0;
 
-/// Renders the threat lab.
-pub(crate) fn render(ui: &UiContext) -> Html {
-    html! { <ThreatLab ..ui.clone() /> }
+/// Renders the security lab.
+pub(super) fn render(ui: &UiContext) -> Html {
+    html! { <SecurityLab ..ui.clone() /> }
 }
 
-/// Results of the attacks run so far, with one trial per protection.
-type TrialResults = Vec<(Threat, Rc<Vec<AttackResult>>)>;
-
-thread_local! {
-    /// Trials are deterministic, so their results are cached across visits.
-    static RESULT_CACHE: RefCell<TrialResults> = const { RefCell::new(Vec::new()) };
-}
-
-#[derive(Default)]
-struct TrialRunner {
+/// Runs attacks on one cluster in time slices, and keeps their results.
+struct AttackRunner {
+    /// The run to attack and the time at which to start, or `None` for each attack's own scenario.
+    target: Option<(Run, Time)>,
+    /// The results so far. Those of one attack are in the order of the protections.
+    results: RefCell<Vec<(Threat, AttackResult)>>,
     next_slice: TaskTimer,
+    render: UseForceUpdateHandle,
 }
 
-impl TrialRunner {
-    /// Runs the attacks that are not cached yet, in time slices, and publishes the results after
-    /// each slice.
-    fn run(self: &Rc<Self>, threats: Vec<Threat>, set_results: UseStateSetter<Rc<TrialResults>>) {
+impl AttackRunner {
+    /// Returns the results of an attack so far, from the weakest protection on.
+    fn results(&self, threat: Threat) -> Vec<AttackResult> {
+        let all = self.results.borrow();
+        all.iter()
+            .filter(|it| it.0 == threat)
+            .map(|it| it.1.clone())
+            .collect()
+    }
+
+    /// Runs the attacks that have no result yet, and re-renders after each slice.
+    fn run(self: &Rc<Self>, threats: Vec<Threat>) {
         let this = Rc::clone(self);
         self.next_slice.schedule(0, move || {
-            let started = now_ms();
-            let mut results = RESULT_CACHE.take();
-            let is_new = |threat: &&Threat| !results.iter().any(|(other, _)| other == *threat);
-            let missing: Vec<Threat> = threats.iter().filter(is_new).copied().collect();
-            let mut missing = missing.into_iter();
-            for threat in missing.by_ref() {
-                let trials = PROTECTIONS.into_iter().filter_map(|protection| {
-                    let scenario = threat.scenario(protection).ok()?;
-                    Some(run_attack(&scenario, scenario.seed))
-                });
-                results.push((threat, Rc::new(trials.collect())));
-                if now_ms() - started > SLICE_MS {
-                    break;
-                }
+            let (started_ms, mut is_finished) = (now_ms(), false);
+            while !is_finished && now_ms() - started_ms < SLICE_MS {
+                is_finished = threats
+                    .iter()
+                    .find_map(|threat| this.run_next(*threat))
+                    .is_none();
             }
-            set_results.set(Rc::new(results.clone()));
-            RESULT_CACHE.set(results);
-            if missing.next().is_some() {
-                this.run(threats, set_results);
+            if !is_finished {
+                this.run(threats);
             }
+            this.render.force_update();
         });
     }
+
+    /// Runs an attack with the next protection, or returns `None` if there is none left.
+    fn run_next(&self, threat: Threat) -> Option<()> {
+        let protection = *PROTECTIONS.get(self.results(threat).len())?;
+        let result = if let Some((run, time)) = &self.target {
+            let attack = threat.adapt_to(run, *time, protection);
+            attack.map_or_else(AttackResult::from, |it| it.result)
+        } else {
+            let scenario = threat.scenario(protection).ok()?;
+            run_attack(&scenario, scenario.seed)
+        };
+        self.results.borrow_mut().push((threat, result));
+        Some(())
+    }
+
+    /// Plays an attack on the replay page.
+    fn play(&self, ui: &UiContext, case: AttackCase, result: &AttackResult) -> Option<()> {
+        if let Some((run, time)) = &self.target {
+            let attack = case.threat.adapt_to(run, *time, case.protection).ok()?;
+            open_replay(ui, (*attack.scenario).clone());
+            ui.player.seek_time(time.0);
+        } else {
+            open_replay(ui, captioned_scenario(case, result)?);
+            ui.player.next_caption();
+        }
+        ui.player.set_playing(!prefers_reduced_motion());
+        Some(())
+    }
+}
+
+/// Returns the runner for the lab's cluster, which runs the attacks in `order`.
+#[hook]
+fn use_attack_runner(ui: &UiContext, order: Vec<Threat>) -> Rc<AttackRunner> {
+    let (player, render) = (&ui.player, use_force_update());
+    let is_example = use_cluster_source(ui) == ClusterSource::Example;
+    let generation = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, _, _| player.generation(),
+    );
+    let runner = use_memo((is_example, *generation), |_| AttackRunner {
+        target: (!is_example).then(|| player.with(|run, at| (run.fork(), Time(at.time_us)))),
+        results: RefCell::default(),
+        next_slice: TaskTimer::default(),
+        render,
+    });
+    let running = Rc::clone(&runner);
+    use_effect_with((is_example, *generation, order), move |(.., order)| {
+        running.run(order.clone());
+        move || running.next_slice.cancel()
+    });
+    runner
 }
 
 #[component]
-fn ThreatLab(ui: &UiContext) -> Html {
+fn SecurityLab(ui: &UiContext) -> Html {
     let case = AttackCase::of(&ui.state);
-    let shows_all = use_state_eq(|| false);
-    let results = use_state(|| Rc::new(RESULT_CACHE.with_borrow(Clone::clone)));
-    let runner = use_memo((), |()| TrialRunner::default());
     let AttackCase { threat, protection } = case;
+    let shows_all = use_state_eq(|| false);
     // The cluster view is hidden in this lab.
     use_effect_with(ui.player.clone(), Player::pause);
-    // Always list the selected attack, which a link may have chosen.
+    // Always list the selected attack, which a link may have chosen, and run it first.
     let is_shown = |it: &Threat| *shows_all || FEATURED_THREATS.contains(it) || *it == threat;
     let shown: Vec<Threat> = THREATS.iter().copied().filter(is_shown).collect();
-    {
-        let (runner, set_results) = (Rc::clone(&runner), results.setter());
-        use_effect_with(shown.clone(), move |shown| {
-            // Run the selected attack first.
-            let mut order = shown.clone();
-            order.sort_by_key(|it| *it != threat);
-            runner.run(order, set_results);
-            move || runner.next_slice.cancel()
-        });
-    }
-    let cached = results.iter().find(|(it, _)| *it == threat);
-    let details = cached.and_then(|(_, trials)| view(threat, protection, trials));
-    let choose = ui
-        .run
-        .reform(|case: AttackCase| UiCommand::Ui(case.into_change()));
-    let outcome = cached.and_then(|(_, trials)| trials.get(protection as usize));
+    let runner = use_attack_runner(ui, [&[threat], &shown[..]].concat());
+    let outcome = runner
+        .results(threat)
+        .get(protection as usize)
+        .map(|it| it.outcome);
     // The button that suggests a stronger protection can select a cell that is out of view.
     let last_case = use_mut_ref(|| case);
     use_effect_with((case, outcome.is_some()), move |(case, has_result)| {
@@ -110,128 +147,113 @@ fn ThreatLab(ui: &UiContext) -> Html {
             platform::scroll_into_view(".attacks [aria-pressed=true]");
         }
     });
-    let play = {
-        let (ui, trial) = (ui.clone(), outcome.cloned());
-        Callback::from(move |_: MouseEvent| {
-            let Some(trial) = &trial else { return };
-            if let Some(scenario) = captioned_scenario(case, trial) {
-                play_from(&ui, &scenario, None);
-            }
-        })
-    };
-    let play_here = {
-        let ui = ui.clone();
-        Callback::from(move |_: MouseEvent| play_on_own_cluster(&ui, case))
-    };
     let toggle = {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
-    let mitigation = details.as_ref().and_then(|details| details.mitigation);
-    let mitigation = mitigation.map(|(mitigation, label)| {
-        let onclick = choose.reform(move |_: MouseEvent| mitigation);
-        html! { <button type="button" class="plain" data-command="protect" {onclick}>{ label }</button> }
-    });
-    let is_caught = outcome.is_some_and(|trial| trial.outcome == AttackOutcome::Caught);
     html! {
         <>
             <section class="narration" aria-label={t!("player-caption")}>
-                <div class="breadcrumb">{ question_menu(ui, raftworks_labs::t!("security-title")) }<span>{ security::labels::protection_name(protection) }</span></div>
-                if let Some(details) = &details {
-                    <div class="sentence" data-part="sentence" aria-live="polite">
-                        { headline(&details.headline) }
-                        <p class="more">{ &details.description }</p>
-                        <p class="more">{ &details.reason }</p>
-                    </div>
-                }
+                { selected_attack(ui, &runner, case) }
                 <LabNotice ..ui.clone() />
-                // Render the buttons only with the text above them, which would otherwise shift
-                // them.
-                if details.is_some() {
-                    <div class="button-row">
-                        <button type="button" class="pill" data-command="play-attack" onclick={play}>{ raftworks_labs::t!("security-play") }</button>
-                        <button type="button" class="plain" data-command="play-attack-here" onclick={play_here}>{ raftworks_labs::t!("security-play-here") }</button>
-                        { for mitigation }
-                    </div>
-                }
             </section>
-            <section class="sidebar lab" data-part="threats">
-                if is_caught {
+            <section class="sidebar lab has-no-timeline" data-part="security">
+                if outcome == Some(AttackOutcome::Caught) && runner.target.is_none() {
                     <ProofPanel key={threat.name()} ui={ui.clone()} {threat} />
                 }
-                <p class="quiet">{ raftworks_labs::t!("security-legend") }</p>
+                { protections(protection) }
                 <div class="button-row">
                     <button type="button" class="plain" data-command="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { raftworks_labs::t!("security-show-few") } else { raftworks_labs::t!("security-show-all") } }</button>
                     <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
-            <section class="stage">{ matrix(&shown, &results, case, &choose) }</section>
+            <section class="stage attack-stage">{ matrix(ui, &shown, &runner, case) }</section>
         </>
     }
 }
 
-/// Plays the attack on the user's cluster, starting at the playhead.
-fn play_on_own_cluster(ui: &UiContext, AttackCase { threat, protection }: AttackCase) {
-    let now_us = ui.player.playhead().time_us;
-    let adapt = |run: &Run, _| threat.adapt_to(run, Time(now_us), protection);
-    match ui.player.with(adapt) {
-        Ok(attack) => play_from(ui, &attack.scenario, Some(now_us)),
-        Err(it) => ui.player.notify(move || describe_not_applicable(it)),
+/// Describes the selected attack and its outcome, once it has run with every protection.
+fn selected_attack(ui: &UiContext, runner: &Rc<AttackRunner>, case: AttackCase) -> Html {
+    let results = runner.results(case.threat);
+    let details =
+        view(case.threat, case.protection, &results).filter(|_| results.len() == PROTECTIONS.len());
+    let Some((details, result)) = details.zip(results.get(case.protection as usize).cloned())
+    else {
+        return Html::default();
+    };
+    let is_playable = !matches!(result.outcome, AttackOutcome::NotApplicable(_));
+    let play = {
+        let (ui, runner) = (ui.clone(), Rc::clone(runner));
+        Callback::from(move |_: MouseEvent| _ = runner.play(&ui, case, &result))
+    };
+    html! {
+        <>
+            <div class="sentence" data-part="sentence" aria-live="polite">
+                { headline(&details.headline) }
+                <p class="more">{ &details.description }</p>
+                <p class="more"><b>{ labels::protection_name(case.protection) }{ ": " }</b>{ &details.reason }</p>
+            </div>
+            <div class="button-row">
+                <button type="button" class="pill" data-command="play-attack" disabled={!is_playable} onclick={play}>{ raftworks_labs::t!("security-play") }</button>
+                if let Some((mitigation, label)) = details.mitigation {
+                    <button type="button" class="plain" data-command="protect" onclick={ui.change_on_click(mitigation.into_change())}>{ label }</button>
+                }
+            </div>
+        </>
     }
 }
 
-/// Opens `scenario` on a new branch in the Explore tab, at `time_us` or else at its first caption.
-fn play_from(ui: &UiContext, scenario: &Scenario, time_us: Option<u64>) {
-    let title = scenario.localize(i18n::language().code(), &scenario.title);
-    ui.player.open_on_new_branch(scenario.clone(), title);
-    match time_us {
-        Some(time_us) => ui.player.seek_time(time_us),
-        None => ui.player.next_caption(),
+/// Explains each protection level, and highlights the selected one.
+fn protections(selected: Protection) -> Html {
+    let item = |it: Protection| {
+        html! {
+            <li class={(it == selected).then_some("is-selected")}><b>{ labels::protection_name(it) }{ ": " }</b>{ labels::protection_description(it) }</li>
+        }
+    };
+    html! {
+        <section class="protections">
+            <h2>{ raftworks_labs::t!("security-levels") }</h2>
+            <ul>{ for PROTECTIONS.map(item) }</ul>
+        </section>
     }
-    let explore = UiChange::SwitchTab(Tab::Explore);
-    ui.run.emit(UiCommand::Ui(explore));
-    ui.player.set_playing(!prefers_reduced_motion());
 }
 
 /// Renders the result matrix, with one row per attack and one column per protection.
-fn matrix(
-    shown: &[Threat],
-    results: &TrialResults,
-    case: AttackCase,
-    choose: &Callback<AttackCase>,
-) -> Html {
+fn matrix(ui: &UiContext, shown: &[Threat], runner: &AttackRunner, selected: AttackCase) -> Html {
     // Each protection includes the ones before it.
     let heading = |it: Protection| {
         let plus = if it > Protection::Mac { "+ " } else { "" };
-        html! { <th scope="col" title={security::labels::protection_description(it)}>{ plus }{ security::labels::protection_name(it) }</th> }
+        html! { <th scope="col">{ plus }{ labels::protection_name(it) }</th> }
     };
-    let headings = PROTECTIONS.map(heading);
+    let row = |&threat: &Threat| {
+        let results = runner.results(threat);
+        let cell = |protection: Protection| {
+            let case = AttackCase { threat, protection };
+            let onclick = ui
+                .run
+                .reform(move |_: MouseEvent| UiCommand::Ui(case.into_change()));
+            html! {
+                <td data-column={labels::protection_name(protection)}>if let Some(result) = results.get(protection as usize) {
+                    <button type="button" data-outcome={result.outcome.name()} aria-pressed={(case == selected).to_string()} {onclick}>{ labels::outcome_name(result.outcome) }</button>
+                }</td>
+            }
+        };
+        html! { <tr key={threat.name()}><th scope="row">{ labels::threat_name(threat) }</th>{ for PROTECTIONS.map(cell) }</tr> }
+    };
     let group = |attacker: Attacker, name: &'static str| {
         let rows = shown.iter().filter(|threat| threat.attacker() == attacker);
-        let rows = rows.map(|&threat| {
-            let trials = results.iter().find(|(other, _)| *other == threat);
-            let cells = PROTECTIONS.into_iter().map(|protection| {
-                let trial = trials.and_then(|(_, trials)| trials.get(protection as usize));
-                let is_chosen = case == AttackCase { threat, protection };
-                let onclick = choose.reform(move |_: MouseEvent| AttackCase { threat, protection });
-                let outcome = trial.map(|trial| trial.outcome);
-                html! {
-                    <td data-column={security::labels::protection_name(protection)}>if let Some(outcome) = outcome {
-                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ security::labels::outcome_name(outcome) }</button>
-                    }</td>
-                }
-            });
-            html! { <tr key={threat.name()}><th scope="row">{ security::labels::threat_name(threat) }</th>{ for cells }</tr> }
-        });
-        html! { <tbody><tr><th scope="rowgroup" colspan="6">{ name }</th></tr>{ for rows }</tbody> }
+        html! { <tbody><tr><th scope="rowgroup" colspan="6">{ name }</th></tr>{ for rows.map(row) }</tbody> }
     };
     html! {
-        <div class="attacks"><table>
-            <caption>{ raftworks_labs::t!("security-lesson") }</caption>
-            <thead><tr><td></td>{ for headings }</tr></thead>
-            { group(Attacker::Network, raftworks_labs::t!("security-network-attacker")) }
-            { group(Attacker::Insider, raftworks_labs::t!("security-byzantine-server")) }
-        </table></div>
+        <div class="attacks">
+            <table>
+                <caption>{ if runner.target.is_none() { raftworks_labs::t!("security-lesson") } else { raftworks_labs::t!("security-adapted") } }</caption>
+                <thead><tr><td></td>{ for PROTECTIONS.map(heading) }</tr></thead>
+                { group(Attacker::Network, raftworks_labs::t!("security-network-attacker")) }
+                { group(Attacker::Insider, raftworks_labs::t!("security-byzantine-server")) }
+            </table>
+            <p class="quiet">{ raftworks_labs::t!("security-legend") }</p>
+        </div>
     }
 }
 

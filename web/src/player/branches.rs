@@ -143,19 +143,6 @@ impl Player {
         self.seek_time(now);
     }
 
-    /// Opens `scenario` at its start on a new branch of the current tab's run.
-    pub fn open_on_new_branch(&self, scenario: Scenario, name: &str) {
-        let (seed, source) = (scenario.seed, ScenarioSource::Text(scenario.to_string()));
-        let stored = self.to_saved_run(&self.0.run.borrow());
-        let name = shorten(name.to_owned());
-        self.0.tree.borrow_mut().fork(name, 0, stored);
-        let run = Run::new(Arc::new(scenario), seed).with_event_index();
-        self.replace_run(SavedRun::new(run, source));
-        self.0.prompts.reset();
-        self.0.pacer.reset();
-        self.sync_playhead();
-    }
-
     /// Starts the recovery phase on a new branch, permanently healing a quorum, and returns whether
     /// the cluster will recover.
     ///

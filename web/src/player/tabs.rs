@@ -119,6 +119,15 @@ impl Player {
         f(&self.0.tabs.get(Tab::Explore).run.borrow(), playhead)
     }
 
+    /// Replaces the current tab's run with a copy of Explore's, paused at the same position.
+    pub fn open_copy_of_explore(&self) {
+        let (copy, time_us) =
+            self.in_explore(|it| (it.to_saved_run(&it.0.run.borrow()), it.0.time_us.get()));
+        self.pause();
+        self.load(copy);
+        self.0.time_us.set(time_us);
+    }
+
     /// Calls `f` while Explore is the current tab, without notifying the views of a switch.
     pub fn in_explore<R>(&self, f: impl FnOnce(&Player) -> R) -> R {
         let current = self.0.tabs.current.replace(Tab::Explore);
@@ -143,7 +152,7 @@ mod tests {
         player.set_speed(0.5);
         player.play();
         let before = (digest(&player), player.playhead());
-        for tab in [Tab::Learn, Tab::BreakIt, Tab::Lab("speed")] {
+        for tab in [Tab::Learn, Tab::BreakIt, Tab::Lab("performance")] {
             player.switch_tab(tab);
             assert!(!player.playhead().playing && player.undo_step().is_none());
             player.open_scenario("leader-election");

@@ -1,7 +1,7 @@
-//! The "Break it" tab: disables one Raft rule to show the failure that it prevents.
+//! The "Break it" tab: disables Raft rules to show the failures that they prevent.
 //!
-//! A known counterexample plays immediately, on a new branch. Meanwhile, Web Workers fuzz the
-//! user's own cluster for another way to fail.
+//! A known counterexample plays immediately, in the tab's own run. Meanwhile, Web Workers fuzz
+//! Explore's cluster for another way to fail.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -9,29 +9,27 @@ use std::sync::Arc;
 use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
 use raftworks_sim::scenario::Directive;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
-use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::counterexample_search::{CounterexampleProgress, CounterexampleQuery};
-use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_view::app::sandbox::DEFAULT_SERVERS;
+use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::controls::rule_switches::rules;
 use raftworks_view::explain::counterexample::{
-    Counterexample, find_counterexample, property_violated_without,
+    Counterexample, demonstration, fails, find_counterexample, property_violated_without,
 };
 use raftworks_view::i18n::localize;
-use raftworks_view::scenarios::chapter;
-use raftworks_view::scenarios::rule_examples::example;
+use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use raftworks_view::{describe, i18n, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::caption::CaptionPane;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_language, use_view_model};
 use crate::platform;
 use crate::platform::WorkerPool;
 use crate::player::{Player, UpdateRate};
 use crate::tabs::counterexample::render_counterexample;
-use crate::tabs::learn;
 
 /// Wall-clock playback time until the violation, in seconds.
 const PLAYBACK_SECS: f64 = 6.0;
@@ -49,7 +47,16 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
     html! { <BreakIt ui={ui.clone()} {counterexample} /> }
 }
 
-/// Shows the list of rules, or the consequences of the one that is disabled.
+/// A screen that the user has asked for, which lasts until another run is opened.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Screen {
+    /// The list of rules, although some are disabled.
+    List,
+    /// The rerun with this rule enabled again.
+    Enabled(Rule),
+}
+
+/// Shows the list of rules, or the consequences of those that are disabled.
 #[component]
 fn BreakIt(props: &BreakItProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
@@ -57,48 +64,31 @@ fn BreakIt(props: &BreakItProps) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| {
-            (
-                run.world().disabled_rules().first().copied(),
-                player.generation(),
-            )
-        },
+        |player, run, _| (run.world().disabled_rules(), player.generation()),
     );
-    let (disabled, generation) = *view;
-    // The re-enabled rule, and the player generation for which that is valid.
-    let restored = use_state(|| None::<(Rule, u64)>);
-    let restored_rule = restored.filter(|(_, run)| *run == generation);
-    let disable = ui.run.reform(UiCommand::DisableRule);
-    match (disabled, restored_rule) {
-        (None, None) => html! { <RuleList ui={ui.clone()} {disable} /> },
-        (None, Some((rule, _))) => {
-            let disable_again = {
-                let player = player.clone();
-                Callback::from(move |_: MouseEvent| {
-                    return_to_original(&player);
-                    disable.emit(rule);
-                })
-            };
-            let player = player.clone();
-            let show_all = Callback::from(move |_: MouseEvent| return_to_original(&player));
-            html! { <CaptionPane ui={ui.clone()} replacement={rule_restored_caption(ui, rule, disable_again, show_all)} /> }
+    let (disabled, generation) = &*view;
+    let requested = use_state(|| None::<(Screen, u64)>);
+    let screen = requested.filter(|(_, at)| at == generation).map(|it| it.0);
+    let show = {
+        let player = player.clone();
+        Callback::from(move |screen| requested.set(Some((screen, player.generation()))))
+    };
+    match screen {
+        Some(Screen::Enabled(rule)) => {
+            html! { <CaptionPane ui={ui.clone()} replacement={rule_enabled_caption(ui, rule)} /> }
         }
-        (Some(rule), _) => {
-            let (counterexample, player) = (props.counterexample.clone(), player.clone());
-            let on_restore =
-                Callback::from(move |rule| restored.set(Some((rule, player.generation()))));
-            html! { <DisabledRule key={rule.name()} ui={ui.clone()} {rule} {counterexample} {on_restore} /> }
+        None if !disabled.is_empty() => {
+            let key = i18n::join(disabled.iter().map(|rule| rule.name()), " ");
+            html! { <DisabledRules {key} ui={ui.clone()} rules={disabled.clone()} counterexample={props.counterexample.clone()} {show} /> }
         }
+        _ => html! { <RuleList ..ui.clone() /> },
     }
 }
 
 /// Renders the caption and buttons for the rerun with the rule enabled again.
-fn rule_restored_caption(
-    ui: &UiContext,
-    rule: Rule,
-    disable_again: Callback<MouseEvent>,
-    show_all: Callback<MouseEvent>,
-) -> Html {
+fn rule_enabled_caption(ui: &UiContext, rule: Rule) -> Html {
+    let player = ui.player.clone();
+    let show_all = Callback::from(move |_: MouseEvent| play_without(&player, &[]));
     html! {
         <>
             <div class="sentence" data-part="with-the-rule">
@@ -107,81 +97,61 @@ fn rule_restored_caption(
             </div>
             <div class="button-row">
                 <button type="button" class="pill" data-command="all-rules" onclick={show_all}>{ t!("break-it-all-rules") }</button>
-                <button type="button" class="plain" data-command="take-again" onclick={disable_again}>{ t!("break-it-disable") }</button>
-                { back_to_tutorial_button(ui) }
+                <button type="button" class="plain" data-command="disable-again" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("break-it-disable") }</button>
+                { exit_buttons(ui) }
             </div>
         </>
     }
 }
 
-/// Renders a button back to the tutorial, if the user disabled the rule from a chapter.
-fn back_to_tutorial_button(ui: &UiContext) -> Html {
-    let is_chapter = |run: &SavedRun| matches!(run.source, ScenarioSource::BuiltIn(key) if chapter(key).is_some());
-    let is_from_chapter = original_branch(&ui.player).is_some_and(|branch| {
-        ui.player.with_tree(|tree| {
-            tree.get(branch)
-                .and_then(|it| it.stored.as_ref())
-                .is_some_and(is_chapter)
-        })
-    });
+/// Renders the buttons that lead to Explore, and back to the course if the user came from there.
+fn exit_buttons(ui: &UiContext) -> Html {
     html! {
-        if is_from_chapter {
-            <button type="button" class="plain back-to-course" data-command="back-to-the-course" onclick={ui.run_on_click(UiCommand::OpenScenario(learn::saved_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
-        }
+        <>
+            <button type="button" class="plain" data-command="open-in-explore" onclick={ui.run_on_click(UiCommand::OpenInExplore)}>{ t!("command-open-in-explore") }</button>
+            if ui.state.previous_tab == Tab::Learn {
+                <button type="button" class="plain back-to-course" data-command="back-to-the-course" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Learn))}>{ t!("break-it-back-to-the-course") }</button>
+            }
+        </>
     }
 }
 
-/// Switches back to the branch that was active before a rule was disabled.
-fn return_to_original(player: &Player) {
-    player.set_playback_rate(raftworks_view::timeline::playback_rate::PlaybackRate::Reading);
-    if let Some(branch) = original_branch(player) {
-        player.switch_branch(branch);
-    }
-}
-
-/// Plays the same scenario with `rule` enabled, on a new branch of the user's original run.
-fn rerun_with_rule(player: &Player, rule: Rule) {
+/// Plays the same scenario with `rule` enabled, and returns whether it is free of failures.
+fn rerun_with_rule(player: &Player, rule: Rule) -> bool {
     let mut scenario = player.with(|run, _| Scenario::clone(run.scenario()));
     let off = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
-    let others = player.with(|run, _| run.world().disabled_rules());
-    scenario.cluster.options.rules = raftworks_sim::Rules::default();
-    for other in others.into_iter().filter(|other| *other != rule) {
-        scenario.cluster.set(Setting::Rule(other, false));
-    }
+    scenario.cluster.set(Setting::Rule(rule, true));
     scenario.steps.retain(|step| step.directive != off);
-    let speed = scenario.until.0 as f64 / 1_000_000.0 / PLAYBACK_SECS;
-    return_to_original(player);
-    player.open_on_new_branch(scenario, t!("break-it-holds"));
+    let (speed, holds) = (
+        scenario.until.0 as f64 / 1_000_000.0 / PLAYBACK_SECS,
+        !fails(&scenario),
+    );
+    player.open_in_current_tab(scenario);
     player.set_speed(speed);
     player.set_playing(!platform::prefers_reduced_motion());
+    holds
 }
 
 /// Plays the known counterexample for disabling `rule`.
 pub(crate) fn disable_rule(player: &Player, rule: Rule) {
-    play_counterexample(player, example(rule), rule);
+    play_without(player, &[rule]);
 }
 
-/// Returns the nearest ancestor branch in which all rules are enabled.
-fn original_branch(player: &Player) -> Option<u32> {
-    player.with_tree(|tree| {
-        let mut branch = tree.get(tree.current())?;
-        loop {
-            branch = tree.get(branch.fork?.parent)?;
-            let stored = branch.stored.as_ref()?;
-            if stored.run.world().disabled_rules().is_empty() {
-                return Some(branch.id);
-            }
-        }
-    })
+/// Plays a known counterexample with exactly these rules disabled, or a healthy cluster if there
+/// are none.
+fn play_without(player: &Player, rules: &[Rule]) {
+    if let Some(scenario) = demonstration(rules) {
+        return play_counterexample(player, scenario);
+    }
+    player.open_new_cluster(DEFAULT_SERVERS);
+    player.set_speed(DEFAULT_SPEED);
+    player.set_playing(!platform::prefers_reduced_motion());
 }
 
-/// Plays a counterexample on a new branch, at a speed that reaches the violation in a few seconds.
+/// Plays a counterexample at a speed that reaches the violation in a few seconds.
 ///
 /// If the user prefers reduced motion, seeks straight to the violation.
-fn play_counterexample(player: &Player, text: &str, rule: Rule) {
-    let Ok(mut scenario) = Scenario::parse(text) else {
-        return;
-    };
+fn play_counterexample(player: &Player, mut scenario: Scenario) {
     let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
     run.seek_time(scenario.until);
     let counterexample = find_counterexample(&run);
@@ -189,35 +159,44 @@ fn play_counterexample(player: &Player, text: &str, rule: Rule) {
         .as_ref()
         .and_then(|counterexample| counterexample.steps.last());
     let (event, time_us) = last.map_or((0, scenario.until.0), |step| (step.event, step.time_us));
-    if property_violated_without(rule).is_some() {
+    if last.is_some() && !run.world().violations().is_empty() {
         // End soon after the violation. The rest would only take up space on the timeline.
         scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
         scenario.expectations.clear();
     }
-    player.open_on_new_branch(scenario, describe::rule_text(rule).sentence);
+    player.open_in_current_tab(scenario);
+    player.set_speed(time_us as f64 / 1_000_000.0 / PLAYBACK_SECS);
     if platform::prefers_reduced_motion() {
-        player.seek(event + 1);
+        player.pause_after_event(event);
     } else {
-        player.set_speed(time_us as f64 / 1_000_000.0 / PLAYBACK_SECS);
         player.play();
     }
 }
 
-/// Properties of [`RuleList`].
-#[derive(Properties, PartialEq)]
-struct RuleListProps {
-    ui: UiContext,
-    disable: Callback<Rule>,
+/// Renders a row that disables `rule` in addition to those in `disabled`, or enables it again.
+fn rule_row(player: &Player, rule: Rule, disabled: &[Rule]) -> Html {
+    let is_disabled = disabled.contains(&rule);
+    let mut next = disabled.to_vec();
+    next.retain(|other| *other != rule);
+    next.extend((!is_disabled).then_some(rule));
+    let player = player.clone();
+    let onclick = Callback::from(move |_: MouseEvent| play_without(&player, &next));
+    html! {
+        <li key={rule.name()}><button type="button" class={is_disabled.then_some("is-disabled")} data-rule={rule.name()} {onclick}>
+            <span>{ describe::rule_text(rule).sentence }</span>{ " " }
+            <b>{ if is_disabled { t!("break-it-enable-row") } else { t!("break-it-disable-row") } }</b>
+        </button></li>
+    }
 }
 
 /// Lists the rules by group, with a search field that matches their names and descriptions.
 #[component]
-fn RuleList(props: &RuleListProps) -> Html {
-    let ui = &props.ui;
+fn RuleList(ui: &UiContext) -> Html {
     let query = use_state_eq(String::new);
     let groups = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        rules(run.world())
+        (rules(run.world()), run.world().disabled_rules())
     });
+    let (groups, disabled) = &*groups;
     let oninput = {
         let query = query.setter();
         Callback::from(move |event: InputEvent| {
@@ -228,19 +207,11 @@ fn RuleList(props: &RuleListProps) -> Html {
     };
     let needle = i18n::fold_case(query.trim());
     let row = |rule: Rule| {
-        let (name, disable) = (rule.name(), props.disable.clone());
         let text = describe::rule_text(rule);
-        let haystack = i18n::fold_case(&[text.sentence, text.keywords, name].join(" "));
-        if !haystack.contains(&needle) {
-            return None;
-        }
-        let onclick = Callback::from(move |_: MouseEvent| disable.emit(rule));
-        Some(html! {
-            <li key={name}>
-                <span id={["rule-", name].concat()}>{ text.sentence }</span>
-                <button type="button" data-rule={name} aria-describedby={["rule-", name].concat()} {onclick}>{ t!("player-disable-rule") }</button>
-            </li>
-        })
+        let haystack = i18n::fold_case(&[text.sentence, text.keywords, rule.name()].join(" "));
+        haystack
+            .contains(&needle)
+            .then(|| rule_row(&ui.player, rule, disabled))
     };
     let groups = groups.iter().filter_map(|(heading, group)| {
         let rows: Vec<Html> = group.iter().filter_map(|rule| row(rule.rule)).collect();
@@ -256,8 +227,13 @@ fn RuleList(props: &RuleListProps) -> Html {
     let groups: Vec<Html> = groups.collect();
     let replacement = html! {
         <div class="sentence">
-            <h1 class="headline">{ t!("break-it-invitation") }</h1>
-            <p class="more">{ t!("break-it-what-happens") }</p>
+            if disabled.is_empty() {
+                <h1 class="headline">{ t!("break-it-invitation") }</h1>
+                <p class="more">{ t!("break-it-what-happens") }</p>
+            } else {
+                <h1 class="headline">{ t!("break-it-add-invitation") }</h1>
+                <p class="more">{ t!("break-it-stay-disabled", count = disabled.len()) }</p>
+            }
         </div>
     };
     html! {
@@ -274,14 +250,14 @@ fn RuleList(props: &RuleListProps) -> Html {
     }
 }
 
-/// Properties of [`DisabledRule`].
+/// Properties of [`DisabledRules`].
 #[derive(Properties, PartialEq)]
-struct DisabledRuleProps {
+struct DisabledRulesProps {
     ui: UiContext,
-    rule: Rule,
+    rules: Vec<Rule>,
     counterexample: Option<Rc<Counterexample>>,
-    /// Called when the scenario is rerun with the rule enabled again.
-    on_restore: Callback<Rule>,
+    /// Switches to another screen.
+    show: Callback<Screen>,
 }
 
 /// State of the search for another counterexample.
@@ -319,36 +295,116 @@ impl CounterexampleSearch {
     }
 }
 
-/// Shows the consequences of a disabled rule, and searches for other counterexamples.
+/// Shows the consequences of the disabled rules.
 #[component]
-fn DisabledRule(props: &DisabledRuleProps) -> Html {
-    let (ui, player, rule) = (&props.ui, &props.ui.player, props.rule);
+fn DisabledRules(props: &DisabledRulesProps) -> Html {
+    let (ui, player, rules) = (&props.ui, &props.ui.player, &props.rules[..]);
+    let key = (player.clone(), rules.len());
+    // The step that the cluster view shows is marked, so this depends on the position.
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        key,
+        |(player, count), run, at| {
+            (
+                introduction(run, *count),
+                player.generation(),
+                (!at.playing).then(|| run.moment()),
+            )
+        },
+    );
+    let ([title, description], generation, _) = &*view;
+    let is_masked = use_memo(*generation, |_| {
+        rules.len() > 1 && !player.with(|run, _| fails(run.scenario()))
+    });
+    let description = if *is_masked {
+        t!("break-it-masked")
+    } else {
+        description
+    };
+    let disable_another = {
+        let player = player.clone();
+        props.show.reform(move |_: MouseEvent| {
+            player.pause();
+            Screen::List
+        })
+    };
+    let replacement = html! {
+        <>
+            if let Some(counterexample) = &props.counterexample {
+                { render_counterexample(player, counterexample) }
+            } else {
+                <div class="sentence"><h1 class="headline">{ title }</h1><p class="more">{ description }</p></div>
+            }
+            if rules.len() > 1 {
+                <h2 class="group">{ t!("break-it-disabled-rules") }</h2>
+                <ul class="list" data-part="disabled-rules">{ for rules.iter().map(|rule| rule_row(player, *rule, rules)) }</ul>
+            }
+            <div class="button-row">
+                if let [rule] = rules {
+                    { enable_button(player, *rule, &props.show) }
+                }
+                <button type="button" class="plain" data-command="disable-another" onclick={disable_another}>{ t!("break-it-disable-another") }</button>
+                { exit_buttons(ui) }
+                if let [rule] = rules {
+                    <FuzzButton player={player.clone()} rule={*rule} />
+                }
+            </div>
+        </>
+    };
+    html! { <CaptionPane ui={ui.clone()} {replacement} /> }
+}
+
+/// Returns the headline and the details to show while a run with `count` disabled rules plays.
+fn introduction(run: &Run, count: usize) -> [String; 2] {
+    let scenario = run.scenario();
+    if count > 1 {
+        // The example's own text may no longer be true.
+        [
+            t!("break-it-several", count),
+            t!("break-it-several-more").to_owned(),
+        ]
+    } else if scenario.title.is_empty() {
+        [t!("break-it-found").to_owned(), String::new()]
+    } else {
+        [&scenario.title, &scenario.description].map(|text| localize(run.world(), text).to_string())
+    }
+}
+
+/// Renders the button that plays the same scenario with `rule` enabled.
+fn enable_button(player: &Player, rule: Rule, show: &Callback<Screen>) -> Html {
+    let (player, show) = (player.clone(), show.clone());
+    let onclick = Callback::from(move |_: MouseEvent| {
+        if rerun_with_rule(&player, rule) {
+            show.emit(Screen::Enabled(rule));
+        }
+    });
+    html! { <button type="button" class="pill" data-command="enable-rule" {onclick}>{ t!("break-it-enable") }</button> }
+}
+
+/// Plays a failing scenario that a search has found.
+fn play_found(player: &Player, text: &str) {
+    if let Ok(scenario) = Scenario::parse(text) {
+        play_counterexample(player, scenario);
+    }
+}
+
+/// Properties of [`FuzzButton`].
+#[derive(Properties, PartialEq)]
+struct FuzzButtonProps {
+    player: Player,
+    rule: Rule,
+}
+
+/// Fuzzes Explore's cluster without a rule, and offers to play the failure that it finds.
+#[component]
+fn FuzzButton(props: &FuzzButtonProps) -> Html {
+    let (player, rule) = (&props.player, props.rule);
+    use_language(player);
     let search = use_mut_ref(|| None::<CounterexampleSearch>);
     let attempt = use_mut_ref(|| 0_u32);
     let update = use_force_update();
-    let texts = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
-        let scenario = run.scenario();
-        [&scenario.title, &scenario.description].map(|text| localize(run.world(), text))
-    });
-    let title = if texts[0].is_empty() {
-        t!("break-it-found")
-    } else {
-        &texts[0]
-    };
-    let restore = {
-        let (player, restore) = (player.clone(), props.on_restore.clone());
-        Callback::from(move |_: MouseEvent| {
-            if original_branch(&player).is_some() {
-                rerun_with_rule(&player, rule);
-                restore.emit(rule);
-            } else {
-                player.set_playback_rate(
-                    raftworks_view::timeline::playback_rate::PlaybackRate::Reading,
-                );
-                player.act(Action::Switch(Setting::Rule(rule, true)));
-            }
-        })
-    };
+    let protects_property = *use_memo(rule, |rule| property_violated_without(*rule).is_some());
     let cancel = {
         let (search, update) = (search.clone(), update.clone());
         Callback::from(move |_: MouseEvent| {
@@ -376,7 +432,7 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
                 *state = (!is_requested).then(|| CounterexampleSearch::Found(text.clone()));
                 drop(state);
                 if is_requested {
-                    play_counterexample(&player, &text, rule);
+                    play_found(&player, &text);
                 }
             }
             update.force_update();
@@ -386,11 +442,10 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         let (search, player) = (search.clone(), player.clone());
         Callback::from(move |()| {
             if let Some(CounterexampleSearch::Found(text)) = search.take() {
-                play_counterexample(&player, &text, rule);
+                play_found(&player, &text);
                 return update.force_update();
             }
-            let from = original_branch(&player).and_then(|branch| player.mirror(branch));
-            let link = from.as_ref().unwrap_or(&player).link();
+            let link = player.in_explore(Player::link);
             let link = link.split_once('#').map_or("", |(_, link)| link);
             *attempt.borrow_mut() += 1;
             let attempt = *attempt.borrow();
@@ -413,19 +468,13 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         })
     };
     {
-        let (start_search, player) = (start_search.clone(), player.clone());
+        let start_search = start_search.clone();
         use_effect_with((), move |()| {
-            if original_branch(&player).is_some() && property_violated_without(rule).is_some() {
+            if protects_property {
                 start_search.emit(());
             }
         });
     }
-    let caption = match &props.counterexample {
-        Some(counterexample) => render_counterexample(player, counterexample),
-        None => html! {
-            <div class="sentence"><h1 class="headline">{ title }</h1><p class="more">{ &texts[1] }</p></div>
-        },
-    };
     let state = search.borrow();
     let progress = match &*state {
         None | Some(CounterexampleSearch::Found(_)) => Html::default(),
@@ -441,20 +490,13 @@ fn DisabledRule(props: &DisabledRuleProps) -> Html {
         }
     };
     let is_found = matches!(&*state, Some(CounterexampleSearch::Found(_)));
-    let can_search = !matches!(&*state, Some(CounterexampleSearch::Running { .. }))
-        && property_violated_without(rule).is_some();
-    let replacement = html! {
+    let is_running = matches!(&*state, Some(CounterexampleSearch::Running { .. }));
+    html! {
         <>
-            { caption }
-            <div class="button-row">
-                <button type="button" class="pill" data-command="put-back" onclick={restore}>{ t!("break-it-enable") }</button>
-                if can_search {
-                    <button type="button" class="plain" data-command="another-way" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
-                }
-                { back_to_tutorial_button(ui) }
-            </div>
+            if protects_property && !is_running {
+                <button type="button" class="plain" data-command="another-failure" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
+            }
             { progress }
         </>
-    };
-    html! { <CaptionPane ui={ui.clone()} {replacement} /> }
+    }
 }

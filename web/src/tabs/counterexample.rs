@@ -137,16 +137,15 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
     FailureDisplay {
         highlights,
         steps: Rc::new(steps.collect()),
-        is_step: counterexample
-            .steps
-            .iter()
-            .any(|step| step.event + 1 == *moment),
+        is_step: counterexample.step_at(*moment).is_some(),
         counterexample: Some(Rc::clone(counterexample)),
     }
 }
 
-/// Renders a counterexample: its headline, and a button for each step that seeks to it.
+/// Renders a counterexample: its headline, and a button for each step that seeks to it. The
+/// step that the cluster view shows is marked as current.
 pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexample) -> Html {
+    let shown = player.with(|run, _| counterexample.step_at(run.moment()));
     let step = |(index, step): (
         usize,
         &raftworks_view::explain::counterexample::CounterexampleStep,
@@ -155,7 +154,7 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
         let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
         html! {
             <li key={index} class={step.objection.is_some().then_some("decisive")}>
-                <button type="button" data-step={event.to_string()} {onclick}>
+                <button type="button" data-step={event.to_string()} aria-current={(shown == Some(index)).then_some("step")} {onclick}>
                     <span class="number">{ index + 1 }</span>
                     <span>{ &step.sentence }if let Some(objection) = &step.objection { <small>{ objection }</small> }</span>
                 </button>

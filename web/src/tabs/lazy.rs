@@ -6,9 +6,8 @@
 
 use std::rc::Rc;
 
-use raftworks_labs::quorum::view::{QuorumCache, QuorumLabView, QuorumQuestion};
 use raftworks_sim::analysis::causes::CausalQuery;
-use raftworks_sim::{Rule, Run, World};
+use raftworks_sim::{Rule, Run};
 use raftworks_view::app::commands::{ImageFormat, UiCommand};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::cluster::animated_svg::ImageSubject;
@@ -55,12 +54,10 @@ pub(crate) struct LazyModule {
     pub(crate) break_it: fn(&UiContext, Option<Rc<Counterexample>>) -> Html,
     /// Plays the known counterexample for disabling a rule.
     pub(crate) disable_rule: fn(&Player, Rule),
-    /// Computes the quorum lab's view model.
-    pub(crate) what_if: fn(&World, &QuorumQuestion, &QuorumCache) -> QuorumLabView,
-    /// Renders the quorum lab.
-    pub(crate) quorum_lab: fn(&UiContext, Rc<QuorumLabView>) -> Html,
-    /// Renders the current lab, for labs that replace the cluster view with their own graphic.
-    pub(crate) standalone_lab: fn(&UiContext) -> Html,
+    /// Renders the navigation above a lab.
+    pub(crate) lab_bar: fn(&UiContext) -> Html,
+    /// Loads the open lab's cluster, and renders the lab or the gallery if the flag is set.
+    pub(crate) lab_page: fn(&UiContext, bool) -> Html,
     /// Renders the Raft vs. CRDTs comparison, for embeds.
     pub(crate) crdt_lab: fn(&UiContext) -> Html,
     /// Performs a request inside a Web Worker.
@@ -94,10 +91,9 @@ fn entry_points() -> LazyModule {
         render_counterexample: counterexample::render_counterexample,
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
-        what_if: raftworks_labs::quorum::view::quorum_lab_view,
-        quorum_lab: labs::quorum::render,
         crdt_lab: labs::crdt::render,
-        standalone_lab: labs::page,
+        lab_bar: labs::bar::render,
+        lab_page: labs::page,
         serve_request: crate::platform::serve_request,
         open_in_explore: Player::open_in_explore,
         export_image: panels::export_image,

@@ -3,13 +3,13 @@
 
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
+use super::scale::tick_label;
 use super::{
-    AxisScale, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION, ellipsize, text_width,
-    titled_drawing,
+    AxisScale, AxisTitles, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION,
+    TOP_MARGIN, ellipsize, text_width,
 };
 use crate::experiment::statistics::Sample;
 
-const HISTOGRAM_BINS: usize = 30;
 const MAX_POINTS_PER_CURVE: usize = 100;
 /// The quantiles at which a curve's label may be placed.
 const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
@@ -39,27 +39,30 @@ impl<'a> CdfCurve<'a> {
     }
 }
 
-/// Draws the curves and highlights the first. A single unnamed curve also gets a histogram.
+/// Draws the curves and highlights the first. A single unnamed curve has its percentiles marked.
 /// `legend` names the source of the published values.
 pub fn cdf_chart(
-    title: &str,
+    titles: &AxisTitles,
     legend: &str,
     curves: &[CdfCurve<'_>],
     scale: &AxisScale,
     size: ChartSize,
 ) -> Chart {
     let plot = CdfPlot::new(scale, size);
-    let mut drawing = titled_drawing(title);
+    let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
-    if let [only] = curves
-        && only.name.is_empty()
-    {
-        plot.draw_histogram(&mut drawing, only.sample);
+    if let [first] | [first, _] = curves {
+        plot.draw_area(&mut drawing, first.sample);
     }
     for (index, curve) in curves.iter().enumerate().rev() {
         plot.draw_curve(&mut drawing, curve, index == 0);
     }
     plot.draw_labels(&mut drawing, curves);
+    if let [only] = curves
+        && only.name.is_empty()
+    {
+        plot.draw_percentiles(&mut drawing, only.sample);
+    }
     if curves.iter().any(|curve| !curve.published.is_empty()) && size.0 > LEGEND_MIN_WIDTH {
         let at = Point {
             x: plot.right,
@@ -73,7 +76,7 @@ pub fn cdf_chart(
             format!("\u{25cb} {legend}"),
         );
     }
-    Chart::new(title, drawing, size)
+    Chart::new(&titles.name(), drawing, size)
 }
 
 /// The plot area of a CDF chart, which converts between data and pixel coordinates.
@@ -92,8 +95,8 @@ impl<'a> CdfPlot<'a> {
             scale,
             left: 56.0,
             right: width - 28.0,
-            top: 66.0,
-            bottom: height - 44.0,
+            top: TOP_MARGIN,
+            bottom: height - BOTTOM_MARGIN,
         }
     }
 
@@ -120,7 +123,7 @@ impl<'a> CdfPlot<'a> {
             let fraction = f64::from(percent) / 100.0;
             let start = self.point(min, fraction);
             drawing.line("grid", start, self.point(max, fraction));
-            let label = format!("{percent} %");
+            let label = percent.to_string();
             drawing.text(
                 "axis",
                 start.offset(-10.0, 4.5),
@@ -132,53 +135,61 @@ impl<'a> CdfPlot<'a> {
         // A narrow chart labels every second tick.
         let spacing = (self.right - self.left) / ticks.len() as f64;
         for &tick in ticks.iter().step_by(if spacing > 48.0 { 1 } else { 2 }) {
-            let at = self.point(tick, 0.0).offset(0.0, 24.0);
+            let at = self.point(tick, 0.0).offset(0.0, 20.0);
+            drawing.text("axis", at, TICK_FONT, Anchor::Middle, tick_label(tick));
+        }
+    }
+
+    /// Returns the vertices of a sample's curve, up to the end of the axis.
+    fn vertices(&self, sample: &Sample) -> Vec<Point> {
+        let values = sample.values();
+        let step = values.len().div_ceil(MAX_POINTS_PER_CURVE).max(1);
+        let ranked = values.iter().enumerate().step_by(step);
+        ranked
+            .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
+            .chain(values.last().map(|&last| (last, 1.0)))
+            .take_while(|(value, _)| !self.scale.is_beyond(*value))
+            .map(|(value, fraction)| self.point(value, fraction))
+            .collect()
+    }
+
+    /// Shades the area below a sample's curve.
+    fn draw_area(&self, drawing: &mut Drawing, sample: &Sample) {
+        let mut outline = self.vertices(sample);
+        if let Some(&last) = outline.last() {
+            outline.extend([last.y, self.bottom].map(|y| Point { x: self.right, y }));
+            drawing.path("area", &polyline(outline, true), None);
+        }
+    }
+
+    /// Marks the median and the 99th percentile, and connects them to the horizontal axis.
+    fn draw_percentiles(&self, drawing: &mut Drawing, sample: &Sample) {
+        for (name, fraction) in [("p50", 0.5), ("p99", 0.99)] {
+            let value = sample.quantile(fraction);
+            if !value.is_finite() {
+                continue;
+            }
+            let at = self.point(value, fraction);
+            drawing.line("guide", at, self.point(value, 0.0));
+            drawing.circle("dot is-yours", at, 5.5, None);
+            let label = format!("{name}: {}", self.scale.unit.format(value));
+            let (anchor, dx) = if at.x + 12.0 + text_width(&label, LABEL_FONT) < self.right {
+                (Anchor::Start, 12.0)
+            } else {
+                (Anchor::End, -8.0)
+            };
             drawing.text(
-                "axis",
-                at,
-                TICK_FONT,
-                Anchor::Middle,
-                self.scale.unit.format(tick),
+                "name is-yours",
+                at.offset(dx, 24.0),
+                LABEL_FONT,
+                anchor,
+                label,
             );
         }
     }
 
-    /// Draws bars whose heights add up to the height of the curve.
-    fn draw_histogram(&self, drawing: &mut Drawing, sample: &Sample) {
-        let mut counts = [0_u32; HISTOGRAM_BINS];
-        for &value in sample
-            .values()
-            .iter()
-            .filter(|it| !self.scale.is_beyond(**it))
-        {
-            let bin = (self.scale.position(value) * HISTOGRAM_BINS as f64) as usize;
-            counts[bin.min(HISTOGRAM_BINS - 1)] += 1;
-        }
-        let width = (self.right - self.left) / HISTOGRAM_BINS as f64;
-        let total = sample.values().len() as f64;
-        for (bin, count) in counts
-            .into_iter()
-            .enumerate()
-            .filter(|(_, count)| *count > 0)
-        {
-            let height = (self.bottom - self.top) * f64::from(count) / total;
-            let at = Point {
-                x: self.left + width * bin as f64 + 1.0,
-                y: self.bottom - height,
-            };
-            drawing.rectangle("share", at, (width - 2.0, height), 1.0);
-        }
-    }
-
     fn draw_curve(&self, drawing: &mut Drawing, curve: &CdfCurve<'_>, is_highlighted: bool) {
-        let values = curve.sample.values();
-        let step = values.len().div_ceil(MAX_POINTS_PER_CURVE).max(1);
-        let ranked = values.iter().enumerate().step_by(step);
-        let points = ranked
-            .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
-            .chain(values.last().map(|&last| (last, 1.0)))
-            .take_while(|(value, _)| !self.scale.is_beyond(*value))
-            .map(|(value, fraction)| self.point(value, fraction));
+        let points = self.vertices(curve.sample);
         let class = if is_highlighted {
             "curve is-yours"
         } else {

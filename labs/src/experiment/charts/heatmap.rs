@@ -4,17 +4,18 @@
 use raftworks_view::markup::svg::{Anchor, Point};
 
 use super::{
-    AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,
-    titled_drawing,
+    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT,
+    TITLE_POSITION, TOP_MARGIN, ellipsize, text_width,
 };
 
 const MIN_OPACITY: f64 = 0.04;
 /// The opacity of the darkest cell, on which text is still legible.
 const MAX_OPACITY: f64 = 0.4;
 
-/// Draws a heatmap in which larger values are darker. `cells` is in row-major order.
+/// Draws a heatmap of `quantity` in which larger values are darker. `cells` is in row-major order.
 pub fn heatmap(
-    title: &str,
+    quantity: &str,
+    titles: &AxisTitles,
     [columns, rows]: [&[String]; 2],
     cells: &[f64],
     unit: AxisUnit,
@@ -23,7 +24,7 @@ pub fn heatmap(
     let scale = AxisScale::fitting(cells, unit);
     let label_widths = rows.iter().map(|label| text_width(label, TICK_FONT));
     let left = 36.0 + label_widths.fold(20.0, f64::max).min(width / 4.0);
-    let (top, bottom) = (60.0, height - 44.0);
+    let (top, bottom) = (TOP_MARGIN, height - BOTTOM_MARGIN);
     let column_count = columns.len().max(1);
     let cell_width = (width - 28.0 - left) / column_count as f64;
     let cell_height = (bottom - top) / rows.len().max(1) as f64;
@@ -31,9 +32,14 @@ pub fn heatmap(
         x: left + cell_width * column as f64,
         y: top + cell_height * row as f64,
     };
-    let mut drawing = titled_drawing(title);
+    let mut drawing = titles.draw((width, height));
+    let legend = Point {
+        x: width - 28.0,
+        ..TITLE_POSITION
+    };
+    drawing.text("axis", legend, TICK_FONT, Anchor::End, quantity);
     for (column, label) in columns.iter().enumerate() {
-        let at = corner(column, rows.len()).offset(cell_width / 2.0, 24.0);
+        let at = corner(column, rows.len()).offset(cell_width / 2.0, 20.0);
         let label = ellipsize(label, TICK_FONT, cell_width);
         drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
     }
@@ -58,5 +64,5 @@ pub fn heatmap(
             drawing.text("heat", center, LABEL_FONT, Anchor::Middle, label);
         }
     }
-    Chart::new(title, drawing, (width, height))
+    Chart::new(quantity, drawing, (width, height))
 }

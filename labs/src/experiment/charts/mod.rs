@@ -5,6 +5,7 @@ mod cdf;
 mod heatmap;
 mod scale;
 mod sweep;
+mod threshold;
 
 pub use bars::{Bar, with_bars};
 pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
@@ -14,6 +15,9 @@ use raftworks_view::markup::escape;
 use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 pub use scale::{AxisScale, AxisUnit};
 pub use sweep::{SweepPoint, sweep_chart};
+pub use threshold::{Band, threshold_chart};
+
+use crate::t;
 
 /// The font size of tick labels, in CSS pixels.
 const TICK_FONT: f64 = 13.0;
@@ -21,10 +25,49 @@ const TICK_FONT: f64 = 13.0;
 const LABEL_FONT: f64 = 14.0;
 /// The average width of a character, relative to the font size.
 const CHAR_WIDTH: f64 = 0.54;
-const TITLE_POSITION: Point = Point { x: 24.0, y: 34.0 };
+const TITLE_POSITION: Point = Point { x: 24.0, y: 22.0 };
+/// The space above a plot, in CSS pixels.
+const TOP_MARGIN: f64 = 44.0;
+/// The space below a plot, for the ticks and the axis title, in CSS pixels.
+const BOTTOM_MARGIN: f64 = 56.0;
 
 /// The width and height of a chart, in CSS pixels.
 pub type ChartSize = (f64, f64);
+
+/// The titles of a chart's axes, each with its quantity and unit.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AxisTitles {
+    /// The title of the horizontal axis.
+    pub x: String,
+    /// The title of the vertical axis.
+    pub y: String,
+}
+
+impl AxisTitles {
+    /// Starts a drawing with the vertical axis's title above the plot and the other one below it.
+    fn draw(&self, (width, height): ChartSize) -> Drawing {
+        let mut drawing = Drawing::default();
+        let fit = |title| ellipsize(title, TICK_FONT, width - 16.0);
+        let below = Point {
+            x: width / 2.0,
+            y: height - 12.0,
+        };
+        drawing.text(
+            "title",
+            TITLE_POSITION,
+            TICK_FONT,
+            Anchor::Start,
+            fit(&self.y),
+        );
+        drawing.text("title", below, TICK_FONT, Anchor::Middle, fit(&self.x));
+        drawing
+    }
+
+    /// Returns the accessible name of the chart.
+    fn name(&self) -> String {
+        t!("experiment-by", y = self.y, x = self.x)
+    }
+}
 
 /// A rendered chart.
 #[derive(Clone, PartialEq, Debug)]
@@ -61,13 +104,6 @@ impl Chart {
     }
 }
 
-/// Starts a drawing with the chart's title.
-fn titled_drawing(title: &str) -> Drawing {
-    let mut drawing = Drawing::default();
-    drawing.text("axis", TITLE_POSITION, LABEL_FONT, Anchor::Start, title);
-    drawing
-}
-
 /// Estimates the width of a text.
 fn text_width(text: &str, font_size: f64) -> f64 {
     text.chars().count() as f64 * font_size * CHAR_WIDTH
@@ -91,7 +127,15 @@ mod tests {
 
     const SIZE: ChartSize = (800.0, 500.0);
 
+    fn titles() -> AxisTitles {
+        AxisTitles {
+            x: "x title".to_owned(),
+            y: "y title".to_owned(),
+        }
+    }
+
     fn assert_standalone(chart: &Chart) {
+        assert!(chart.drawing.contains(">x title<") && chart.drawing.contains(">y title<"));
         let svg = chart.to_svg("raftworks bench --compare \"a < b\"");
         for invalid in ["NaN", "inf", "a < b"] {
             assert!(!svg.contains(invalid), "{invalid} in {svg}");
@@ -102,17 +146,18 @@ mod tests {
     }
 
     #[test]
-    fn a_cdf_has_a_histogram_only_for_a_single_unnamed_curve() {
+    fn a_cdf_marks_percentiles_only_for_a_single_unnamed_curve() {
         let finite = (100..290).map(f64::from);
         let sample = Sample::new(finite.chain([f64::INFINITY; 10]));
         let scale = AxisScale::fitting(sample.values(), AxisUnit::Milliseconds);
         let curve = |name: &str| CdfCurve::new(name.to_owned(), &sample);
-        let one = cdf_chart("title", "others", &[curve("")], &scale, SIZE);
-        assert!(one.drawing.matches("class=\"share\"").count() > 10);
+        let one = cdf_chart(&titles(), "others", &[curve("")], &scale, SIZE);
+        // The 99th percentile is infinite, so it has no place on the axis.
+        assert!(one.drawing.contains(">p50: 19") && !one.drawing.contains(">p99"));
         assert_standalone(&one);
         let two = [curve("one"), curve("the other, which has a long name")];
-        let two = cdf_chart("title", "others", &two, &scale, (300.0, 300.0));
-        assert!(!two.drawing.contains("class=\"share\""));
+        let two = cdf_chart(&titles(), "others", &two, &scale, (300.0, 300.0));
+        assert!(!two.drawing.contains(">p50"));
         assert_standalone(&two);
     }
 
@@ -125,14 +170,26 @@ mod tests {
             interval: (value * 0.9, value * 1.1),
             p99: Some(value * 3.0),
         });
-        assert_standalone(&sweep_chart("title", &points, AxisUnit::Milliseconds, SIZE));
+        assert_standalone(&sweep_chart(
+            &titles(),
+            &points,
+            AxisUnit::Milliseconds,
+            SIZE,
+        ));
     }
 
     #[test]
     fn a_heatmap_has_a_cell_for_each_value_and_labels_on_both_axes() {
         let labels = ["5ms", "100ms"].map(str::to_owned);
         let cells = [1.0, f64::INFINITY, 3.0, f64::NAN];
-        let chart = heatmap("title", [&labels, &labels], &cells, AxisUnit::Count, SIZE);
+        let chart = heatmap(
+            "title",
+            &titles(),
+            [&labels, &labels],
+            &cells,
+            AxisUnit::Count,
+            SIZE,
+        );
         assert_eq!(chart.drawing.matches("<rect class=\"heat\"").count(), 4);
         assert_eq!(chart.drawing.matches(">100ms<").count(), 2);
         assert_standalone(&chart);

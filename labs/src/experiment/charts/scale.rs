@@ -3,6 +3,7 @@
 use raftworks_view::{describe, i18n};
 
 use crate::experiment::metric::Metric;
+use crate::t;
 
 /// The ratio of the largest to the smallest value above which a scale is logarithmic.
 const LOG_THRESHOLD: f64 = 30.0;
@@ -25,6 +26,14 @@ impl AxisUnit {
             AxisUnit::Milliseconds
         } else {
             AxisUnit::Count
+        }
+    }
+
+    /// Appends the unit to the name of a quantity.
+    pub fn title(self, quantity: &str) -> String {
+        match self {
+            AxisUnit::Milliseconds => format!("{quantity} (ms)"),
+            AxisUnit::Count => quantity.to_owned(),
         }
     }
 
@@ -113,10 +122,25 @@ impl AxisScale {
         }
     }
 
+    /// Returns the title of an axis with this scale, such as "Latency (ms)". The name of a count
+    /// already includes its unit.
+    pub fn title(&self, quantity: &str) -> String {
+        let title = self.unit.title(quantity);
+        if self.is_logarithmic {
+            return t!("experiment-log-scale", title);
+        }
+        title
+    }
+
     /// Returns whether a value lies beyond the end of the axis.
     pub fn is_beyond(&self, value: f64) -> bool {
         value > self.max
     }
+}
+
+/// Formats a tick, whose unit is in the axis title.
+pub(super) fn tick_label(value: f64) -> String {
+    i18n::decimal(value, 4)
 }
 
 /// Returns the part of the sequence …, 1, 3, 10, 30, … that covers `min` to `max`.

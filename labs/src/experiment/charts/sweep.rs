@@ -3,9 +3,10 @@
 
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
+use super::scale::tick_label;
 use super::{
-    AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,
-    titled_drawing,
+    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT,
+    TOP_MARGIN, ellipsize, text_width,
 };
 use crate::t;
 
@@ -23,9 +24,14 @@ pub struct SweepPoint {
 }
 
 /// Draws the points at equal distances, with a second line for the 99th percentile.
-pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: ChartSize) -> Chart {
+pub fn sweep_chart(
+    titles: &AxisTitles,
+    points: &[SweepPoint],
+    unit: AxisUnit,
+    size: ChartSize,
+) -> Chart {
     let plot = SweepPlot::new(points, unit, size);
-    let mut drawing = titled_drawing(title);
+    let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
     for (index, point) in points
         .iter()
@@ -74,7 +80,7 @@ pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: Cha
             );
         }
     }
-    Chart::new(title, drawing, size)
+    Chart::new(&titles.name(), drawing, size)
 }
 
 /// The plot area of a sweep chart.
@@ -96,10 +102,10 @@ impl<'a> SweepPlot<'a> {
         SweepPlot {
             points,
             scale: AxisScale::from_zero(&values.collect::<Vec<f64>>(), unit),
-            left: 76.0,
+            left: 64.0,
             right: width - 36.0,
-            top: 66.0,
-            bottom: height - 44.0,
+            top: TOP_MARGIN,
+            bottom: height - BOTTOM_MARGIN,
         }
     }
 
@@ -128,7 +134,7 @@ impl<'a> SweepPlot<'a> {
             let y = self.point(0, tick).y;
             let [start, end] = [self.left, self.right].map(|x| Point { x, y });
             drawing.line("grid", start, end);
-            let label = self.scale.unit.format(tick);
+            let label = tick_label(tick);
             drawing.text(
                 "axis",
                 start.offset(-10.0, 4.5),
@@ -147,7 +153,7 @@ impl<'a> SweepPlot<'a> {
         for (index, point) in self.points.iter().enumerate().step_by(step) {
             let at = Point {
                 x: self.point(index, 0.0).x,
-                y: self.bottom + 24.0,
+                y: self.bottom + 20.0,
             };
             let label = ellipsize(&point.label, TICK_FONT, self.column_width() * step as f64);
             drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);

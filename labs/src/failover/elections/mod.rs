@@ -16,10 +16,12 @@ use super::cluster::Cluster;
 use super::leader_crash::{CRASHES, ElectionTiming};
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::CsvWriter;
+use crate::experiment::labels::cdf_titles;
+use crate::experiment::metric::Metric;
 use crate::experiment::statistics::{Sample, Statistic, percent_change};
 use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, Probe, Series,
-    TrialProgress, TrialSource,
+    TrialProgress, TrialSource, reading,
 };
 use crate::t;
 
@@ -132,7 +134,7 @@ impl Experiment for ElectionLab {
 impl MeasuringLab for ElectionLab {
     type Parameters = ElectionParameters;
 
-    const FILE_STEM: &str = "elections";
+    const FILE_STEM: &str = "failover";
 
     fn new(parameters: &ElectionParameters, run: &Run) -> ElectionLab {
         let running = Cluster::of(run.world());
@@ -143,10 +145,6 @@ impl MeasuringLab for ElectionLab {
             text: timing.apply_to(&running).scenario().to_string(),
             running,
         }
-    }
-
-    fn title() -> &'static str {
-        t!("elections-title")
     }
 
     fn summary(&self, report: Option<&ElectionReport>) -> LabSummary {
@@ -259,8 +257,13 @@ impl ElectionReport {
 
 impl ExperimentReport for ElectionReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let title = t!("experiment-measures-failover.description");
-        Some(cdf_chart(title, "", &self.curves(), &time_scale(), size))
+        let scale = time_scale();
+        let titles = cdf_titles(Metric::Failover, &scale);
+        Some(cdf_chart(&titles, "", &self.curves(), &scale, size))
+    }
+
+    fn reading(&self) -> Option<String> {
+        reading::distribution(Metric::Failover, &self.current.times_ms)
     }
 
     /// Writes a row for each percentile and a column for each curve.
@@ -344,6 +347,13 @@ mod tests {
         );
         assert!(report.headline().starts_with("The median failover time"));
         assert_eq!(lab.actions(), []);
+        let median = AxisUnit::Milliseconds.format(report.current.times_ms.quantile(0.5));
+        assert!(
+            report
+                .reading()
+                .unwrap()
+                .contains(&format!("within {median}, and"))
+        );
 
         let other = TimeoutLab::new(&TimeoutParameters::default(), &run_of(CLUSTER, 0));
         assert_eq!(other.value(ConditionField::RoundTrip), "3ms");

@@ -11,11 +11,13 @@ use raftworks_view::i18n;
 
 use crate::failover::cluster::{Cluster, LATENCY_RANGE_US, MAX_TIME_US};
 use crate::failover::leader_crash::ElectionTiming;
-use crate::parameters::{InvalidValue, LabParameters, MAIN_PARAM, parse_parameter};
+use crate::parameters::{InvalidValue, LabParameters, parse_parameter};
 use crate::t;
 
+/// The URL parameter for the sliders.
+const TIMING_PARAM: &str = "timing";
 /// The URL parameter for the baseline.
-const BASELINE_PARAM: &str = "before";
+const BASELINE_PARAM: &str = "baseline";
 
 /// The inputs of the election lab.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -27,10 +29,10 @@ pub struct ElectionParameters {
 }
 
 impl LabParameters for ElectionParameters {
-    const TAB: Tab = Tab::Lab("elections");
+    const TAB: Tab = Tab::Lab("failover");
 
     fn to_query(&self) -> Vec<(&'static str, String)> {
-        let timings = [(MAIN_PARAM, self.timing), (BASELINE_PARAM, self.baseline)].into_iter();
+        let timings = [(TIMING_PARAM, self.timing), (BASELINE_PARAM, self.baseline)].into_iter();
         timings
             .filter_map(|(name, timing)| Some((name, format_timing(timing?))))
             .collect()
@@ -39,7 +41,7 @@ impl LabParameters for ElectionParameters {
     fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError> {
         let own = ElectionTiming::of(&Cluster::of(world));
         Ok(Some(ElectionParameters {
-            timing: parse_parameter(query, MAIN_PARAM, |text| parse_timing(text, own))?,
+            timing: parse_parameter(query, TIMING_PARAM, |text| parse_timing(text, own))?,
             baseline: parse_parameter(query, BASELINE_PARAM, |text| parse_timing(text, own))?,
         }))
     }

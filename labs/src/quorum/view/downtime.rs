@@ -10,7 +10,6 @@ use raftworks_view::panels::members::effective_configuration;
 use super::members::tolerance_phrase;
 use super::{LabButton, QuorumQuestion, refusal_reason};
 use crate::experiment::statistics::SECONDS_PER_YEAR;
-use crate::parameters::LabParameters;
 use crate::quorum::advice::recommend_voters;
 use crate::quorum::membership_plan::{ChangeStrategy, plan};
 use crate::quorum::state::ClusterState;
@@ -27,10 +26,8 @@ pub struct AnnualDowntime {
     pub servers: u64,
     /// The downtime as localized text, such as "5 min".
     pub duration: String,
-    /// The downtime on a logarithmic scale from 0 (one second or less) to 1 (the whole year).
+    /// The downtime on a logarithmic scale from 0 (one second or less) to 1 (a month).
     pub log_fraction: f64,
-    /// The next smaller cluster size, if it has less downtime.
-    pub worse_than: Option<u64>,
 }
 
 /// Returns the annual downtime for clusters of 3 to 7 servers, each of which is down for the
@@ -44,16 +41,31 @@ pub fn annual_downtimes(failure_probability: f64) -> Vec<AnnualDowntime> {
     let all: Vec<(u64, f64)> = CLUSTER_SIZES
         .filter_map(|n| Some((n, seconds(n)?)))
         .collect();
-    let downtime = |(index, &(servers, seconds)): (usize, &(u64, f64))| {
-        let before = index.checked_sub(1).and_then(|index| all.get(index));
-        AnnualDowntime {
-            servers,
-            duration: experiment::labels::format_duration(seconds),
-            log_fraction: (seconds.max(1.0).log10() / SECONDS_PER_YEAR.log10()).clamp(0.0, 1.0),
-            worse_than: before.filter(|it| it.1 < seconds).map(|it| it.0),
-        }
+    let downtime = |(servers, seconds)| AnnualDowntime {
+        servers,
+        duration: experiment::labels::format_duration(seconds),
+        log_fraction: log_fraction(seconds),
     };
-    all.iter().enumerate().map(downtime).collect()
+    all.into_iter().map(downtime).collect()
+}
+
+/// Returns the position of a downtime on the logarithmic axis.
+fn log_fraction(seconds: f64) -> f64 {
+    (seconds.max(1.0).log10() / (SECONDS_PER_YEAR / 12.0).log10()).clamp(0.0, 1.0)
+}
+
+/// Returns the position and the label of each tick of the downtime axis.
+pub fn downtime_ticks() -> [(f64, String); 3] {
+    [1.0, 60.0, 3_600.0].map(|it| (log_fraction(it), experiment::labels::format_duration(it)))
+}
+
+/// Compares four servers with three and with five, in one sentence.
+pub fn downtime_reading(downtimes: &[AnnualDowntime]) -> Option<String> {
+    let [three, four, five] = downtimes
+        .first_chunk::<3>()?
+        .each_ref()
+        .map(|it| &it.duration);
+    Some(t!("quorum-downtime-reading", three, four, five))
 }
 
 /// Returns a recommendation to add or remove voters and a button that acts on it, if that would

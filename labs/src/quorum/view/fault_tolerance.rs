@@ -10,7 +10,6 @@ use super::{
     LabButton, LabDetails, QuorumCache, QuorumLabView, QuorumQuestion, WhatIf,
     show_disjoint_quorums, with_caveat,
 };
-use crate::parameters::LabParameters;
 use crate::quorum::labels;
 use crate::quorum::overlap::disjoint_excluding_unreachable;
 use crate::quorum::state::{ClusterState, ElectionObstacles, Outage, assumes_equal_logs};
@@ -60,7 +59,6 @@ pub(super) fn view(
     let down = hypothetical.hosts().iter().filter(|host| !is_running(host));
     let down: Vec<ServerId> = down.map(Host::id).collect();
     let mut view = QuorumLabView {
-        question: t!("quorum-title"),
         explanation: t!("quorum-tap").to_owned(),
         details: LabDetails::Downtime,
         overlay: WhatIfOverlay {
@@ -75,10 +73,14 @@ pub(super) fn view(
     };
     let reset = UiCommand::Ui(QuorumQuestion::default().into_change());
     if !actions.is_empty() || what_if.exclude_down {
-        view.primary = Some(LabButton::new("turn-back", t!("quorum-reset"), reset));
+        view.primary = Some(LabButton::new("reset", t!("quorum-reset"), reset));
     }
     if !actions.is_empty() && !what_if.exclude_down {
-        let apply = LabButton::new("do-it", t!("quorum-apply"), UiCommand::Act(actions));
+        let apply = LabButton::new(
+            LabButton::APPLY,
+            t!("experiment-apply"),
+            UiCommand::Act(actions),
+        );
         view.secondary.push(apply);
     }
     let all = configuration.all().into_iter();
@@ -123,7 +125,9 @@ pub(super) fn view(
             explain_obstacles(&mut view, &obstacles);
             return view;
         }
-        Err(Outage::NoQuorum) => return no_quorum(view, what_if, &running_voters, &down_voters),
+        Err(Outage::NoQuorum) => {
+            return no_quorum(view, world, what_if, &running_voters, &down_voters);
+        }
     }
     with_caveat(view, hypothetical)
 }
@@ -131,6 +135,7 @@ pub(super) fn view(
 /// Explains a lost quorum, and offers to count the running voters only.
 fn no_quorum(
     mut view: QuorumLabView,
+    world: &World,
     what_if: &WhatIf,
     running_voters: &[ServerId],
     down_voters: &[ServerId],
@@ -140,8 +145,16 @@ fn no_quorum(
     match disjoint_excluding_unreachable(running_voters, down_voters) {
         Some(disjoint) if what_if.exclude_down => {
             view.overlay.down.clear();
-            view.overlay.labels.clear();
-            let mut view = show_disjoint_quorums(view, &disjoint);
+            let mut voters = [running_voters, down_voters].concat();
+            voters.sort_unstable();
+            let mut view = show_disjoint_quorums(view, world, &voters, &disjoint);
+            // The demonstration cannot elect a leader with less than half of the votes.
+            view.demonstration.take_if(|_| {
+                disjoint
+                    .quorums
+                    .iter()
+                    .any(|it| it.len() < voters.len() / 2)
+            });
             view.explanation.push(' ');
             view.explanation.push_str(t!("quorum-only-partitioned"));
             view
@@ -153,7 +166,7 @@ fn no_quorum(
             });
             let exclude_down = UiCommand::Ui(question.into_change());
             view.secondary.push(LabButton::new(
-                "recount",
+                "count-running",
                 t!("quorum-recount"),
                 exclude_down,
             ));

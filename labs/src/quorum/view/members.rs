@@ -13,7 +13,6 @@ use raftworks_view::describe::{capitalize, number_word, servers};
 use super::{
     LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion, refusal_reason,
 };
-use crate::parameters::LabParameters;
 use crate::quorum::membership_plan::{ChangeStrategy, MembershipStep, PlanError, StepWarning};
 use crate::quorum::state::ClusterState;
 use crate::t;
@@ -31,12 +30,12 @@ pub(super) fn view(
     let strategies = [
         (
             ChangeStrategy::SingleServer,
-            "one-by-one",
+            "single-server",
             t!("quorum-one-by-one"),
         ),
         (
             ChangeStrategy::JointConsensus,
-            "at-once",
+            "joint-consensus",
             t!("quorum-joint-consensus"),
         ),
     ];
@@ -50,7 +49,6 @@ pub(super) fn view(
         (LabButton::new(name, label, command), other == strategy)
     });
     let mut view = QuorumLabView {
-        question: t!("quorum-membership-plan"),
         overlay: membership_overlay(world, configuration.voters(), target),
         ..QuorumLabView::default()
     };

@@ -13,13 +13,16 @@ mod question;
 mod sizes;
 
 pub use cache::QuorumCache;
-pub use downtime::{AnnualDowntime, annual_downtimes, voter_advice};
-pub use question::{QuorumQuestion, WhatIf, lab_commands};
-use raftworks_sim::{Action, EventKind, Members, Quorums, Rule, World};
+pub use downtime::{
+    AnnualDowntime, annual_downtimes, downtime_reading, downtime_ticks, voter_advice,
+};
+pub use question::{MAX_EXTRA_DELAY_MS, QuorumQuestion, WhatIf};
+use raftworks_sim::{Action, EventKind, Members, Quorums, Scenario, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
 
+use crate::quorum::demonstration::demonstration;
 pub use crate::quorum::membership_plan::ChangeStrategy;
 use crate::quorum::overlap::{DisjointPair, SafetyRisk};
 use crate::quorum::state::depends_on_chance;
@@ -28,8 +31,6 @@ use crate::t;
 /// The quorum lab's answer to one question about a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct QuorumLabView {
-    /// The question being answered.
-    pub question: &'static str,
     /// The answer, in one sentence.
     pub headline: String,
     /// An explanation of the answer, or a hint about what to try next.
@@ -43,6 +44,8 @@ pub struct QuorumLabView {
     pub is_plain: bool,
     /// Supporting data shown below the answer.
     pub details: LabDetails,
+    /// A run of this cluster that shows the violation that the answer warns of.
+    pub demonstration: Option<Scenario>,
     /// The primary button, if there is one.
     pub primary: Option<LabButton>,
     /// The reason that the primary button is disabled, if it is.
@@ -63,6 +66,9 @@ pub struct LabButton {
 }
 
 impl LabButton {
+    /// The name of the button that applies the hypothetical change to the cluster.
+    pub const APPLY: &str = "apply";
+
     fn new(name: &'static str, label: impl Into<String>, command: UiCommand) -> LabButton {
         let label = label.into();
         LabButton {
@@ -88,8 +94,8 @@ pub enum LabDetails {
     },
     /// The election and commit quorum sizes.
     Sizes(Quorums),
-    /// Nothing beyond the cluster view.
-    Nothing,
+    /// The hypothetical extra delay of each server, in milliseconds.
+    Delays(Vec<u64>),
 }
 
 /// One step of a membership change plan, as localized text.
@@ -112,7 +118,6 @@ pub fn quorum_lab_view(
     let Some(configuration) = raftworks_view::panels::members::effective_configuration(world)
     else {
         return QuorumLabView {
-            question: t!("quorum-title"),
             headline: t!("quorum-unavailable").to_owned(),
             ..QuorumLabView::default()
         };
@@ -124,7 +129,10 @@ pub fn quorum_lab_view(
         QuorumQuestion::Members { target, strategy } => {
             members::view(world, configuration, (target, *strategy), cache)
         }
-        QuorumQuestion::Leader => with_caveat(placement::view(world, configuration), world),
+        QuorumQuestion::Leader { extra_delays_ms } => with_caveat(
+            placement::view(world, configuration, extra_delays_ms),
+            world,
+        ),
         QuorumQuestion::Sizes(sizes) => sizes::view(world, configuration, *sizes),
     };
     let voters = configuration.voters();
@@ -161,9 +169,14 @@ fn with_caveat(mut view: QuorumLabView, world: &World) -> QuorumLabView {
     view
 }
 
-/// Highlights two disjoint quorums in `view`, and adds a button that demonstrates the resulting
-/// violation.
-fn show_disjoint_quorums(mut view: QuorumLabView, disjoint: &DisjointPair) -> QuorumLabView {
+/// Highlights two disjoint quorums of `voters` in `view`, with the leaders that they allow, and adds
+/// a run that demonstrates the resulting violation.
+fn show_disjoint_quorums(
+    mut view: QuorumLabView,
+    world: &World,
+    voters: &[ServerId],
+    disjoint: &DisjointPair,
+) -> QuorumLabView {
     let [first, second] = disjoint
         .quorums
         .each_ref()
@@ -182,10 +195,22 @@ fn show_disjoint_quorums(mut view: QuorumLabView, disjoint: &DisjointPair) -> Qu
     view.explanation = explanation;
     view.overlay.quorums = disjoint.quorums.to_vec();
     view.overlay.is_unsafe = true;
-    let watch = |rule| LabButton::new("watch", t!("quorum-watch"), UiCommand::DisableRule(rule));
-    let watch = Rule::find(disjoint.risk.rule()).map(watch);
-    let previous_primary = std::mem::replace(&mut view.primary, watch);
-    view.secondary.splice(0..0, previous_primary);
+    let leaders = disjoint.quorums.iter().filter_map(|it| it.first().copied());
+    let label = |text: &'static str| move |id: ServerId| (id, text.to_owned());
+    if disjoint.risk == SafetyRisk::TwoLeaders {
+        view.overlay.labels = leaders.clone().map(label(t!("quorum-leader"))).collect();
+        view.overlay.leaders = Some(leaders.collect());
+    } else {
+        let (new_leader, holders) = (leaders.take(1), disjoint.quorums[1].iter().copied());
+        view.overlay.leaders = Some(new_leader.clone().collect());
+        let holders = holders.map(label(t!("quorum-has-write")));
+        view.overlay.labels = new_leader
+            .map(label(t!("quorum-new-leader")))
+            .chain(holders)
+            .collect();
+    }
+    view.demonstration = demonstration(world.hosts().len(), voters, disjoint);
+    view.secondary.splice(0..0, view.primary.take());
     view
 }
 

@@ -1,25 +1,72 @@
 //! Builds the part of the quorum lab that recommends which server should be the leader. For each
 //! server, it shows the estimated commit latency if that server were the leader.
 
-use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
+use raftworks_sim::{
+    Action, Configuration, DelayDistribution, LinkChange, Selector, ServerId, World,
+};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe::{action_label, capitalize, servers};
 use raftworks_view::i18n::duration;
 
-use super::{LabButton, LabDetails, QuorumLabView};
+use super::{LabButton, LabDetails, QuorumLabView, QuorumQuestion};
+use crate::experiment::statistics::median_delay_us;
 use crate::quorum::placement::rank_leaders;
 use crate::t;
 
 /// Minimum relative reduction in latency that justifies a leadership transfer.
 const MIN_IMPROVEMENT: f64 = 0.1;
 
-/// Builds the view that labels each server with its commit latency and recommends a leader.
-pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabView {
+/// Builds the view for a cluster whose servers are further away by `extra_delays_ms`.
+pub(super) fn view(
+    world: &World,
+    configuration: &Configuration,
+    extra_delays_ms: &[u64],
+) -> QuorumLabView {
+    let mut delays_ms = extra_delays_ms.to_vec();
+    delays_ms.resize(world.hosts().len(), 0);
+    let view = if delays_ms.iter().all(|ms| *ms == 0) {
+        recommend(world, configuration)
+    } else {
+        // The recommendation is hypothetical, so there is nothing to transfer.
+        let reset = QuorumQuestion::Leader {
+            extra_delays_ms: Vec::new(),
+        };
+        let reset = UiCommand::Ui(reset.into_change());
+        QuorumLabView {
+            primary: Some(LabButton::new("reset", t!("quorum-reset"), reset)),
+            ..recommend(&with_delays(world, &delays_ms), configuration)
+        }
+    };
+    QuorumLabView {
+        details: LabDetails::Delays(delays_ms),
+        ..view
+    }
+}
+
+/// Returns a copy of `world` in which each link is slower by the delays of both of its ends.
+fn with_delays(world: &World, delays_ms: &[u64]) -> World {
+    let mut delayed = world.clone();
+    let servers = || (1..).map(ServerId).zip(delays_ms);
+    for ((from, from_ms), (to, to_ms)) in servers().flat_map(|a| servers().map(move |b| (a, b))) {
+        let Some(link) = world.link(from, to).filter(|_| from != to) else {
+            continue;
+        };
+        let us = median_delay_us(link.settings.latency) + (from_ms + to_ms) * 1_000;
+        let change = LinkChange {
+            latency: Some(DelayDistribution::between(us, us)),
+            ..LinkChange::default()
+        };
+        let (from, to) = (Selector::Server(from), Selector::Server(to));
+        delayed.act(delayed.now(), Action::SetLink { from, to, change });
+    }
+    delayed
+}
+
+/// Labels each server with its commit latency and recommends a leader.
+fn recommend(world: &World, configuration: &Configuration) -> QuorumLabView {
     let estimates = rank_leaders(world, configuration);
     let view = QuorumLabView {
-        question: t!("quorum-leader-placement"),
-        details: LabDetails::Nothing,
         overlay: WhatIfOverlay {
             labels: estimates
                 .iter()
@@ -82,7 +129,7 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> QuorumLabVie
             let to = Selector::Server(best);
             let action = Action::Transfer { to, by: None };
             LabButton::new(
-                "hand-over",
+                "transfer",
                 action_label(&action),
                 UiCommand::Act(vec![action]),
             )

@@ -1,18 +1,21 @@
-//! The analyses that the quorum lab offers, and their entries in the command palette. Each answers
-//! one question about the user's cluster, such as "How many more servers can fail?"
+//! The inputs of the fault tolerance lab. Each of its sections answers one question about a
+//! cluster, such as "How many more servers can fail?"
 
-use raftworks_sim::{Members, Quorums, ServerId, World};
-use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
-use raftworks_view::app::state::{Tab, UiChange, toggle_server};
-use raftworks_view::describe::CommandName;
+use std::rc::Rc;
+
+use raftworks_sim::{Host, Quorums, ServerId, World};
+use raftworks_view::app::share_link;
+use raftworks_view::app::state::{AppState, LabState, Tab, UiChange, toggle_server};
 use raftworks_view::panels::members::effective_configuration;
 use raftworks_view::selection::Selection;
 
-use crate::parameters::LabParameters;
 use crate::quorum::membership_plan::ChangeStrategy;
-use crate::t;
+use crate::quorum::{PLACEMENT_TAB, PLAN_TAB, SIZES_TAB, TOLERANCE_TAB};
 
-/// A question about the user's cluster, with its hypothetical inputs.
+/// The largest delay that can be added to a server's links, in milliseconds.
+pub const MAX_EXTRA_DELAY_MS: u64 = 60;
+
+/// A question about a cluster, with its hypothetical inputs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum QuorumQuestion {
     /// How many more servers can fail, given these hypothetical faults?
@@ -25,7 +28,10 @@ pub enum QuorumQuestion {
         strategy: ChangeStrategy,
     },
     /// Which leader gives the lowest commit latency?
-    Leader,
+    Leader {
+        /// The hypothetical one-way delay that is added to each server's links, in order of ID.
+        extra_delays_ms: Vec<u64>,
+    },
     /// Are these election and commit quorum sizes safe?
     Sizes(Quorums),
 }
@@ -48,11 +54,67 @@ pub struct WhatIf {
 }
 
 impl QuorumQuestion {
+    /// Returns the question with which a section opens, or `None` if `tab` is not one of this lab.
+    ///
+    /// The membership plan makes every server a voter, and the quorums are just short of a majority.
+    pub fn initial(tab: Tab, world: &World) -> Option<QuorumQuestion> {
+        Some(match tab {
+            TOLERANCE_TAB => QuorumQuestion::default(),
+            PLACEMENT_TAB => QuorumQuestion::Leader {
+                extra_delays_ms: Vec::new(),
+            },
+            PLAN_TAB => QuorumQuestion::Members {
+                target: world.hosts().iter().map(Host::id).collect(),
+                strategy: ChangeStrategy::default(),
+            },
+            SIZES_TAB => {
+                let voters = effective_configuration(world).map_or(0, |it| it.voters().len());
+                let size = (voters / 2).max(1);
+                QuorumQuestion::Sizes(Quorums {
+                    election: size,
+                    commit: size,
+                })
+            }
+            _ => return None,
+        })
+    }
+
+    /// Returns the question of the open section, or `None` if another lab is open.
+    pub fn of(app: &AppState, world: &World) -> Option<QuorumQuestion> {
+        let stored = app
+            .lab_state(app.tab)
+            .and_then(|it| it.parameters.downcast_ref());
+        stored
+            .cloned()
+            .or_else(|| QuorumQuestion::initial(app.tab, world))
+    }
+
+    /// Returns the UI change that asks this question in its section.
+    pub fn into_change(self) -> UiChange {
+        let tab = match self {
+            QuorumQuestion::Failures(_) => TOLERANCE_TAB,
+            QuorumQuestion::Members { .. } => PLAN_TAB,
+            QuorumQuestion::Leader { .. } => PLACEMENT_TAB,
+            QuorumQuestion::Sizes(_) => SIZES_TAB,
+        };
+        let query = if self == QuorumQuestion::default() {
+            String::new()
+        } else {
+            share_link::query(&self.to_query())
+        };
+        let parameters = Rc::new(self);
+        UiChange::SetLabState(LabState {
+            tab,
+            query,
+            parameters,
+        })
+    }
+
     /// Updates the question after a click in the cluster view.
     ///
     /// A server is toggled. A link cycles through four states: cut in both directions, in one, in
     /// the other, and intact.
-    pub(crate) fn on_click(&mut self, selection: Selection) {
+    pub fn on_click(&mut self, selection: Selection) {
         match (self, selection) {
             (QuorumQuestion::Failures(what_if), Selection::Server(id)) => {
                 toggle_server(&mut what_if.servers, id);
@@ -76,62 +138,5 @@ impl QuorumQuestion {
             }
             _ => {}
         }
-    }
-}
-
-/// Returns the command palette entries that open the quorum lab or ask one of its questions about
-/// this cluster.
-pub fn lab_commands(world: &World) -> Vec<CommandItem> {
-    let item = |name: &str, keywords, change| CommandItem {
-        name: name.to_owned(),
-        keywords,
-        english_keywords: String::new(),
-        shortcut: "",
-        category: CommandCategory::View,
-        command: UiCommand::Ui(change),
-    };
-    let named = |named: &CommandName, question: QuorumQuestion| {
-        item(named.name, named.keywords, question.into_change())
-    };
-    let mut items = vec![item(
-        t!("quorum-title"),
-        raftworks_view::t!("command-labs.also"),
-        UiChange::SwitchTab(Tab::Labs),
-    )];
-    items.push(named(
-        &CommandName {
-            name: t!("quorum-leader-placement"),
-            keywords: t!("quorum-leader-placement.also"),
-        },
-        QuorumQuestion::Leader,
-    ));
-    if let Some(members) = effective_configuration(world).and_then(|it| it.members()) {
-        let target = members.voters().to_vec();
-        let sizes = below_majority(members);
-        let strategy = ChangeStrategy::default();
-        items.push(named(
-            &CommandName {
-                name: t!("quorum-membership-plan"),
-                keywords: t!("quorum-membership-plan.also"),
-            },
-            QuorumQuestion::Members { target, strategy },
-        ));
-        items.push(named(
-            &CommandName {
-                name: t!("quorum-sizes"),
-                keywords: t!("quorum-sizes.also"),
-            },
-            QuorumQuestion::Sizes(sizes),
-        ));
-    }
-    items
-}
-
-/// Returns quorum sizes that are one less than a majority, but at least 1.
-fn below_majority(members: &Members) -> Quorums {
-    let size = (members.voters().len() / 2).max(1);
-    Quorums {
-        election: size,
-        commit: size,
     }
 }

@@ -22,12 +22,11 @@ pub(super) fn view(world: &World, configuration: &Configuration, sizes: Quorums)
         commit: sizes.commit.clamp(1, voters.len().max(1)),
     };
     let mut view = QuorumLabView {
-        question: t!("quorum-sizes"),
         details: LabDetails::Sizes(sizes),
         ..QuorumLabView::default()
     };
     if let Some(disjoint) = disjoint_for_sizes(voters, sizes) {
-        return show_disjoint_quorums(view, &disjoint);
+        return show_disjoint_quorums(view, world, voters, &disjoint);
     }
     let Some(current) = configuration.members() else {
         return view;
@@ -69,6 +68,10 @@ pub(super) fn view(world: &World, configuration: &Configuration, sizes: Quorums)
         refusal_reason(world, &action)
     };
     let apply = UiCommand::Act(vec![action]);
-    view.primary = Some(LabButton::new("use-these", t!("experiment-apply"), apply));
+    view.primary = Some(LabButton::new(
+        LabButton::APPLY,
+        t!("experiment-apply"),
+        apply,
+    ));
     view
 }

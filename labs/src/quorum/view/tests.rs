@@ -1,6 +1,6 @@
 //! Tests of the quorum lab's answers and of the actions behind its buttons.
 
-use raftworks_sim::{Action, Run, Selector, ServerId};
+use raftworks_sim::{Host, Run, Selector};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::selection;
 
@@ -9,6 +9,11 @@ use crate::{ids, run_of};
 
 fn view_for(run: &Run, question: &QuorumQuestion) -> QuorumLabView {
     quorum_lab_view(run.world(), question, &QuorumCache::default())
+}
+
+fn leader(extra_delays_ms: &[u64]) -> QuorumQuestion {
+    let extra_delays_ms = extra_delays_ms.to_vec();
+    QuorumQuestion::Leader { extra_delays_ms }
 }
 
 fn view_with_toggled(text: &str, servers: &[u64]) -> QuorumLabView {
@@ -116,9 +121,10 @@ fn excluding_down_servers_allows_two_leaders() {
     assert_eq!(view.headline, "Two leaders are possible.");
     assert_eq!(view.overlay.quorums, [ids([1, 2]), ids([3, 4])]);
     assert!(view.overlay.is_unsafe && view.overlay.down.is_empty());
-    assert!(
-        matches!(view.primary.unwrap().command, UiCommand::DisableRule(rule) if rule.name() == "strict-majority")
-    );
+    assert_eq!(view.overlay.leaders, Some(ids([1, 3])));
+    let played = run_of(&view.demonstration.unwrap().to_string(), 400_000);
+    let leads = played.world().hosts().iter().map(Host::is_leader);
+    assert_eq!(leads.collect::<Vec<_>>(), [true, false, true, false, false]);
 }
 
 #[test]
@@ -207,8 +213,16 @@ fn even_cluster_sizes_have_more_downtime() {
     let downtimes = annual_downtimes(0.01);
     let durations: Vec<&str> = downtimes.iter().map(|it| it.duration.as_str()).collect();
     assert_eq!(durations, ["2.6 h", "5.2 h", "5 min", "10 min", "11 s"]);
-    let worse_than: Vec<Option<u64>> = downtimes.iter().map(|it| it.worse_than).collect();
-    assert_eq!(worse_than, [None, Some(3), None, Some(5), None]);
+    assert_eq!(
+        downtime_reading(&downtimes).unwrap(),
+        "A fourth server raises the downtime from 2.6 h to 5.2 h per year, and a fifth lowers it to 5 min."
+    );
+    // The sentence holds for every probability that the lab offers.
+    for probability in [0.001, 0.005, 0.02, 0.05] {
+        let all = annual_downtimes(probability);
+        assert!(all[2].log_fraction < all[0].log_fraction);
+        assert!(all[0].log_fraction < all[1].log_fraction);
+    }
 }
 
 #[test]
@@ -231,7 +245,7 @@ fn advice_offers_a_membership_change() {
 
 #[test]
 fn recommended_leader_depends_on_link_latency() {
-    let near = view_for(&run_of("servers 5\n", 2_000_000), &QuorumQuestion::Leader);
+    let near = view_for(&run_of("servers 5\n", 2_000_000), &leader(&[]));
     assert_eq!(
         near.headline,
         "All suitable leaders are about equally fast."
@@ -240,17 +254,17 @@ fn recommended_leader_depends_on_link_latency() {
     let far = "servers 3\nlatency 2ms\nlink 1 <-> 2 latency 40ms\nlink 1 <-> 3 latency 40ms\n\
                at 1ms timeout 1\n";
     let passive = format!("{far}server 2 campaign off\nserver 3 campaign off\n");
-    let view = view_for(&run_of(&passive, 2_000_000), &QuorumQuestion::Leader);
+    let view = view_for(&run_of(&passive, 2_000_000), &leader(&[]));
     assert_eq!(view.headline, "Server 1 is the only suitable leader.");
     assert_eq!(view.primary, None);
-    let view = view_for(&run_of(far, 2_000_000), &QuorumQuestion::Leader);
+    let view = view_for(&run_of(far, 2_000_000), &leader(&[]));
     assert_eq!(view.headline, "Server 2 should be the leader.");
     let [Action::Transfer { to, .. }] = actions(view.primary.as_ref().unwrap()) else {
         panic!("{view:?}");
     };
     assert_eq!(*to, Selector::Server(ServerId(2)));
     let down = "servers 3\nat 1s crash 1\nat 1s crash 2\n";
-    let view = view_for(&run_of(down, 2_000_000), &QuorumQuestion::Leader);
+    let view = view_for(&run_of(down, 2_000_000), &leader(&[]));
     assert_eq!(view.headline, "Writes cannot complete.");
 }
 
@@ -261,6 +275,25 @@ fn view_with_cuts(run: &Run, links: &[(u64, u64)]) -> QuorumLabView {
         ..WhatIf::default()
     };
     view_for(run, &QuorumQuestion::Failures(what_if))
+}
+
+#[test]
+fn extra_delay_matters_only_for_the_leader_and_its_fastest_quorum() {
+    let run = run_of(
+        "servers 3\nlatency 2ms\ndisk 1ms\nat 1ms timeout 1\n",
+        2_000_000,
+    );
+    let far_follower = view_for(&run, &leader(&[0, 0, 40]));
+    assert_eq!(
+        far_follower.headline,
+        "Server 1 is a good choice of leader."
+    );
+    let far_leader = view_for(&run, &leader(&[40]));
+    assert!(
+        far_leader.explanation.contains("5.0 ms, from 85 ms"),
+        "{far_leader:?}"
+    );
+    assert_eq!(far_leader.primary.unwrap().name, "reset");
 }
 
 #[test]

@@ -36,8 +36,9 @@ const MAIN_VIEWS: [&str; 15] = [
     "presentation",
     "gate",
     "labs",
-    "speed",
-    "worlds",
+    "fault-tolerance",
+    "performance",
+    "crdt",
     "attacks",
     "embed",
 ];

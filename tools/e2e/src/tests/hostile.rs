@@ -148,7 +148,7 @@ fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const title = scenario.match(/\\ntitle \"([^\\n]*)/)[1].replace(/[;,]/g, '');
         const label = `title \"${index} `;
         const text = 'servers 1\\nuntil 30ms\\nelection-timeout 2ms..3ms\\nheartbeat 1ms\\nclient pause 5ms';
-        location.hash = new URLSearchParams({ v: 2, text, tab: 'speed', with: label + title });
+        location.hash = new URLSearchParams({ v: 2, text, tab: 'performance', compare: label + title });
         await until(() => [...document.querySelectorAll('svg text')].some(it => it.textContent.includes(label)));";
     for (index, (text, scenario)) in cases()?.iter().enumerate() {
         assert_clean(

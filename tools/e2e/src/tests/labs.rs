@@ -9,6 +9,11 @@ use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
+    test(
+        "labs_open_on_examples_from_the_gallery",
+        "index.html",
+        gallery,
+    ),
     chromium_only(test(
         "the_quorum_lab_previews_and_applies_crashes",
         "index.html",
@@ -55,7 +60,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         crdt_comparison,
     ),
     test(
-        "the_threat_lab_shows_and_replays_attacks",
+        "the_security_lab_shows_and_replays_attacks",
         "index.html",
         attacks,
     ),
@@ -68,10 +73,70 @@ fn wait_for_caption(browser: &Browser<'_>, text: &str) -> TestResult {
     browser.wait(text, &script).map(drop)
 }
 
-/// Selects a lab from the menu of questions.
-fn open_lab(browser: &Browser<'_>, question: &str) -> TestResult {
-    browser.click("[data-menu=questions] summary")?;
-    browser.click(&format!("[data-command='{question}']"))
+/// Opens a section through its lab's card in the gallery.
+fn open_lab(browser: &Browser<'_>, lab: &str, section: &str) -> TestResult {
+    browser.click("[data-nav=labs]")?;
+    browser.click(&format!("[data-lab={lab}]"))?;
+    if section != lab {
+        browser.click(&format!("[data-section={section}]"))?;
+    }
+    wait_for_source(browser, "Example")
+}
+
+/// Waits until the lab says which cluster it shows.
+fn wait_for_source(browser: &Browser<'_>, text: &str) -> TestResult {
+    let script = format!(
+        "return document.querySelector('[data-part=cluster-source]')?.innerText.startsWith('{text}')"
+    );
+    browser.wait(text, &script).map(drop)
+}
+
+/// Opens a scenario in Explore, and then a section that analyzes it.
+fn analyze(browser: &Browser<'_>, text: &str, lab: &str, section: &str) -> TestResult {
+    browser.run(&format!(
+        "raftworks.open({text:?}); raftworks.pause(); raftworks.seekTime(2000000)"
+    ))?;
+    browser.wait(
+        "Explore",
+        "return !!document.querySelector('.player.explore')",
+    )?;
+    open_lab(browser, lab, section)?;
+    browser.click("[data-command=use-my-cluster]")?;
+    wait_for_source(browser, "Your cluster")
+}
+
+/// Every section opens on its example whatever Explore shows, and leaves Explore's run alone.
+fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    analyze(browser, "servers 7\n", "fault-tolerance", "fault-tolerance")?;
+    wait_for_caption(browser, "This cluster of seven tolerates three failures.")?;
+    let digest = browser.run("return raftworks.digest()")?;
+    browser.click("[data-command=use-example]")?;
+    wait_for_caption(
+        browser,
+        "One server is down. The cluster tolerates one more failure.",
+    )?;
+    browser.click("[data-command=use-my-cluster]")?;
+    browser.click("[data-section=leader-placement]")?;
+    wait_for_caption(browser, "Server 3 should be the leader.")?;
+    wait_for_source(browser, "Example")?;
+    browser.run("const it = document.querySelectorAll('.parameter input')[2]; it.value = 60; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    wait_for_caption(browser, "Server 2 should be the leader.")?;
+    browser.wait(
+        "the URL",
+        "return location.hash.includes('tab=leader-placement&delays=0+0+60')",
+    )?;
+    browser.click("[data-command=lab-back]")?;
+    let cards = "return location.hash.includes('tab=labs') && document.querySelectorAll('[data-lab] svg').length === 5";
+    browser.wait("five cards", cards)?;
+    browser.run("history.back()")?;
+    wait_for_caption(browser, "Server 2 should be the leader.")?;
+    wait_for_source(browser, "Example")?;
+    browser.click("[data-nav=explore]")?;
+    check_eq(
+        "Explore's run",
+        browser.run("return raftworks.digest()")?,
+        digest,
+    )
 }
 
 /// Starts recording every vertical position of a lab's controls, for
@@ -97,11 +162,13 @@ fn check_controls_did_not_move(browser: &Browser<'_>) -> TestResult {
 }
 
 fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("raftworks.pause(); raftworks.open('servers 5\\nmembers 1 2 3\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-nav=labs]")?;
+    analyze(
+        browser,
+        "servers 5\nmembers 1 2 3\n",
+        "fault-tolerance",
+        "fault-tolerance",
+    )?;
     wait_for_caption(browser, "This cluster of three tolerates one failure.")?;
-    // A first-time user must guess before the lab shows the result and its advice.
-    browser.click("[data-guess='4']")?;
     let works =
         "return document.querySelector('[data-part=advice]')?.innerText.includes('to 99.999')";
     browser.wait("the availability estimate for five servers", works)?;
@@ -122,29 +189,26 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         wait_for_action(browser, action)?;
         wait_for_caption(browser, left)?;
     }
-    Ok(())
+    browser.click("[data-nav=explore]")?;
+    wait_for_action(browser, "add voter 5")
 }
 
 fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser
-        .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-nav=labs]")?;
-    open_lab(browser, "Quorum sizes")?;
+    analyze(browser, "servers 7\n", "fault-tolerance", "quorum-sizes")?;
     wait_for_caption(browser, "Two leaders are possible.")?;
-    let marked = "return document.querySelectorAll('.needed.is-wrong').length === 2";
-    browser.wait("both quorums to be marked as unsafe", marked)?;
+    // Only leaders are hexagons.
+    let marked = "return document.querySelectorAll('.cluster .is-wrong .around').length === 2 && document.querySelectorAll('.server path.body').length === 2";
+    browser.wait("two unsafe quorums with a leader each", marked)?;
     browser.click("[data-command=watch]")?;
-    let violation = "return !!document.querySelector('.player.break-it .modified')";
-    browser
-        .wait("a run with the rule disabled", violation)
-        .map(drop)
+    let violation = "const { servers } = raftworks.state(); return !!document.querySelector('[data-part=broken]') && servers.length === 7 && servers.filter(it => it.role === 'leader').length === 2";
+    browser.wait("two leaders among seven servers", violation)?;
+    browser.click("[data-command=lab-back]")?;
+    wait_for_source(browser, "Your cluster")
 }
 
 fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let expect_caption = |text: &str| wait_for_caption(browser, text);
-    browser
-        .run("raftworks.pause(); raftworks.open('servers 5\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-nav=labs]")?;
+    analyze(browser, "servers 5\n", "fault-tolerance", "fault-tolerance")?;
     expect_caption("This cluster of five tolerates two failures.")?;
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-key=server-5] .body")?;
@@ -155,45 +219,54 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(up)?,
         json!([true, true, true, true, true]),
     )?;
-    browser.click("[data-command=do-it]")?;
+    browser.click("[data-command=apply]")?;
     let down = "return !raftworks.state().servers[2].up && !raftworks.state().servers[4].up";
     browser.wait("both servers to crash", down)?;
     expect_caption("Two servers are down. One more failure would stop the cluster.")?;
     browser.click("[data-key=server-1] .body")?;
     expect_caption("The cluster is unavailable.")?;
-    browser.click("[data-command=turn-back]")?;
-    expect_caption("Two servers are down. One more failure would stop the cluster.")
+    browser.click("[data-command=reset]")?;
+    expect_caption("Two servers are down. One more failure would stop the cluster.")?;
+    browser.click("[data-nav=explore]")?;
+    browser.wait("both servers to be down in Explore", down)?;
+    browser.press(&["u"])?;
+    let undone = "return raftworks.state().servers.every(server => server.up)";
+    browser.wait("the crashes to be undone", undone).map(drop)
 }
 
 /// Benchmarks the user's scenario with its baseline and alternative settings, then applies the best
 /// ones.
 fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let own = "servers 3\\nuntil 1s\\nlatency 5ms\\ndisk 1ms\\n";
-    browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
-    browser.click("[data-nav=labs]")?;
-    watch_controls(browser, "speed")?;
-    open_lab(browser, "Performance")?;
+    analyze(
+        browser,
+        "servers 3\nuntil 1s\nlatency 5ms\ndisk 1ms\n",
+        "performance",
+        "performance",
+    )?;
+    watch_controls(browser, "performance")?;
     let expect_text = |text: &str| {
         let script = format!(
             "return document.querySelector('.sentence').innerText.replace(/\\s+/g, ' ').includes('{text}')"
         );
         browser.wait(text, &script).map(drop)
     };
-    expect_text("The median latency is")?;
+    expect_text("The median latency is 21")?;
+    let is_labelled = "const chart = document.querySelector('.chart').textContent; return chart.includes('Latency (ms)') && chart.includes('Client network') && document.querySelector('[data-part=reading]').innerText.startsWith('Half of the requests')";
+    browser.wait("the axes and the reading", is_labelled)?;
     let enter = |settings: &str| {
-        browser.run(&format!("const it = document.querySelector('#other-settings'); it.value = '{settings}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
+        browser.run(&format!("const it = document.querySelector('#overrides'); it.value = '{settings}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
     enter("latency 20ms,2ms")?;
     expect_text("for latency 2ms, the best of 2")?;
     enter("latncy 2ms")?;
     let error_shown =
-        "return document.querySelector('.asks [role=alert]')?.innerText.includes('latency')";
+        "return document.querySelector('.lab-form [role=alert]')?.innerText.includes('latency')";
     browser.wait("the validation error", error_shown)?;
     enter("latency 5ms,1ms")?;
     browser.click("[data-command=find-better]")?;
     expect_text("% better")?;
     check_controls_did_not_move(browser)?;
-    browser.click("[data-command=use-them]")?;
+    browser.click("[data-command=apply]")?;
     let used =
         "return location.hash.includes('tab=explore') && location.hash.includes('latency+1ms')";
     browser
@@ -202,9 +275,8 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-nav=labs]")?;
-    watch_controls(browser, "elections")?;
-    open_lab(browser, "Failover time")?;
+    analyze(browser, "servers 5\n", "failover", "failover")?;
+    watch_controls(browser, "failover")?;
     // Simulate 1,000 leader crashes in the default cluster, and later with a wider timeout
     // range.
     let median = "const it = /time is ([\\d.]+) (m?s)/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.breadcrumb > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
@@ -238,9 +310,10 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     curves(2)?;
     browser.click("[data-menu=save-chart] summary")?;
     browser.click("[data-command=copy-command]")?;
-    let command = "return document.querySelector('.again').innerText.endsWith('plan timeouts elections.raft')";
+    let command =
+        "return document.querySelector('.again').innerText.endsWith('plan timeouts failover.raft')";
     browser.wait("the equivalent CLI command", command)?;
-    browser.click("[data-command=use-these]")?;
+    browser.click("[data-command=apply]")?;
     wait_for_action(browser, "election-timeout 150ms..650ms")?;
     let notice = "return document.body.innerText.includes('now uses these timeouts')";
     browser
@@ -251,12 +324,9 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// The lab recommends timeouts for the user's cluster, or for a round-trip time that the user
 /// enters.
 fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let own =
-        "servers 3\\nlatency 5ms\\nloss 1%\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
-    browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
-    browser.click("[data-nav=labs]")?;
-    watch_controls(browser, "timeouts")?;
-    open_lab(browser, "Timeout tuning")?;
+    let own = "servers 3\nlatency 5ms\nloss 1%\nheartbeat 50ms\nelection-timeout 80ms..120ms\n";
+    analyze(browser, own, "failover", "timeout-tuning")?;
+    watch_controls(browser, "timeout-tuning")?;
     // Waits until the longest timeout exceeds `max_ms`, and returns the shortest.
     let shortest = |max_ms: u32| {
         let script = format!(
@@ -269,22 +339,19 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(&format!("const it = document.querySelector('#round-trip'); it.value = '{text}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
     enter("eighty")?;
-    let error_shown =
-        "return document.querySelector('.asks [role=alert]')?.innerText.includes('a time from')";
+    let error_shown = "return document.querySelector('.lab-form [role=alert]')?.innerText.includes('a time from')";
     browser.wait("the validation error", error_shown)?;
     enter("80 ms")?;
     let shortest = shortest(500)?;
     check_controls_did_not_move(browser)?;
-    browser.click("[data-command=use-these]")?;
+    browser.click("[data-command=apply]")?;
     let shortest = shortest.as_str().unwrap_or_default();
     wait_for_action(browser, &format!("election-timeout {shortest}ms.."))
 }
 
 /// The first rows of Figure 16 get a verdict while the others are still being measured.
 fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-nav=labs]")?;
-    open_lab(browser, "Failover time")?;
-    browser.click("[data-command=figure-16]")?;
+    open_lab(browser, "failover", "figure-16")?;
     let has_verdict = "return document.querySelectorAll('.published tbody tr').length === 13 && document.querySelector('.published abbr')?.title === 'as published'";
     browser.wait("a verdict", has_verdict)?;
     browser.wait(
@@ -298,8 +365,7 @@ fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// crashes.
 fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let median = "return /(\\d+) ms/.exec(document.querySelector('.headline')?.innerText)?.[1]";
-    browser.click("[data-nav=labs]")?;
-    open_lab(browser, "Failover time")?;
+    analyze(browser, "servers 5\n", "failover", "failover")?;
     browser.run("const it = document.querySelectorAll('.parameter input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
     let quick = "return document.querySelector('.breadcrumb > span').innerText.startsWith('1000 ') && document.querySelector('.parameter output').innerText === '50 ms' && /time is 1[12]\\d ms/.test(document.querySelector('.headline').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all trials to finish", quick)?;
@@ -317,29 +383,27 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     // Open the slowest failover, starting at the leader's crash.
     browser.run("document.querySelector('.mark:last-child').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))")?;
-    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.explore [data-key=server-1]') && raftworks.state().servers.some(it => !it.up) && !raftworks.state().playing")?;
+    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.lab-replay [data-key=server-1]') && raftworks.state().servers.some(it => !it.up) && !raftworks.state().playing")?;
     browser.wait(
-        "the URL to name the Explore tab",
-        "return location.hash.includes('tab=explore')",
+        "the URL to name the replay",
+        "return location.hash.includes('tab=lab-replay')",
     )?;
     browser.run("history.back()")?;
     browser.wait("the experiment to be restored from the history", quick)?;
     check_eq("the median failover time", browser.run(median)?, before)?;
     // An invalid setting in the URL shows a notice and leaves the lab usable.
-    browser.run("location.hash = 'v=2&scenario=leader-election&tab=elections&ask=disk+1min'")?;
-    browser.wait("the notice about the invalid setting", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
+    browser.run("location.hash = 'v=2&scenario=leader-election&tab=failover&timing=disk+1min'")?;
+    browser.wait("the notice about the invalid setting", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')")?;
+    wait_for_source(browser, "Custom cluster")
 }
 
 /// The bank account is overdrawn with CRDTs but not with Raft. Healing the partition early keeps it
 /// correct in both, and leaving the lab restores the user's cluster.
 fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    browser
-        .run("raftworks.pause(); raftworks.open('servers 3\\n'); raftworks.seekTime(2000000)")?;
-    browser.click("[data-nav=labs]")?;
-    open_lab(browser, "Raft vs. CRDTs")?;
+    analyze(browser, "servers 3\n", "crdt", "crdt")?;
     browser.wait(
         "the Raft and CRDT clusters",
-        "return document.querySelectorAll('.worlds .balance').length === 6",
+        "return document.querySelectorAll('.comparison .balance').length === 6",
     )?;
     let at = |ms: u32| browser.run(&format!("raftworks.pause(); raftworks.seekTime({ms}000)"));
     let ends = |with_raft: &str, without: &str| {
@@ -358,7 +422,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let shared = browser.run("return raftworks.link().split('#')[1]")?;
     let digest = browser.run("return raftworks.digest()")?;
     at(2_700)?;
-    browser.click("[data-command=mend]")?;
+    browser.click("[data-command=heal]")?;
     at(5_900)?;
     ends("20 €", "20 €")?;
     wait_for_caption(browser, "The partition healed in time.")?;
@@ -380,7 +444,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-nav=explore]")?;
     browser.wait("the user's cluster to be restored again", own)?;
     // The share link and the embed both show the comparison for the same run.
-    for page in ["index.html#tab=worlds&", "embed.html?autoplay=0#"] {
+    for page in ["index.html#tab=crdt&", "embed.html?autoplay=0#"] {
         browser.navigate("about:blank")?;
         browser.navigate(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
         browser.wait(
@@ -393,9 +457,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 }
 
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("raftworks.pause()")?;
-    browser.click("[data-nav=labs]")?;
-    open_lab(browser, "Security")?;
+    open_lab(browser, "security", "security")?;
     wait_for_caption(browser, "A replayed heartbeat.")?;
     let outcome = |expected: &str| {
         let chosen = format!(
@@ -411,20 +473,25 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let signed = "return document.querySelectorAll('.proof blockquote').length === 2";
     browser.wait("two signed messages", signed)?;
     let violation = "return document.body.innerText.includes('Election Safety is violated')";
-    // Run the attack on the user's cluster and on the built-in one. Both end up with two leaders.
-    for (play, until_us) in [("play-attack-here", 3_000_000), ("play-attack", 1_000_000)] {
-        browser
-            .run("raftworks.open('servers 5'); raftworks.pause(); raftworks.seekTime(2000000)")?;
-        browser.click("[data-nav=labs]")?;
-        open_lab(browser, "Security")?;
-        browser.click(&format!("[data-command={play}]"))?;
+    // Run the attack on the built-in cluster and on Explore's. Both end up with two leaders.
+    for (source, servers, until_us) in [("Example", 3, 1_000_000), ("Your cluster", 5, 3_000_000)] {
+        if servers == 5 {
+            browser.click("[data-command=use-my-cluster]")?;
+            wait_for_source(browser, source)?;
+            browser.click("[data-outcome=caught]")?;
+        }
+        outcome("caught")?;
+        browser.click("[data-command=play-attack]")?;
         browser.run(&format!(
             "raftworks.pause(); raftworks.seekTime({until_us})"
         ))?;
         browser.wait("two leaders", violation)?;
+        let count = browser.run("return raftworks.state().servers.length")?;
+        check_eq("the number of servers", count, json!(servers))?;
+        // The lab remembers the cluster and the selected attack.
+        browser.click("[data-command=lab-back]")?;
+        wait_for_source(browser, source)?;
+        outcome("caught")?;
     }
-    // The lab remembers the selected attack.
-    browser.click("[data-nav=labs]")?;
-    open_lab(browser, "Security")?;
-    outcome("caught")
+    Ok(())
 }

@@ -222,7 +222,7 @@ fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let digest = browser.run("return raftworks.digest()")?;
     browser.click("[data-nav=labs]")?;
     block(browser, &[])?;
-    wait_for(browser, ".sidebar.lab")?;
+    wait_for(browser, "[data-part=gallery]")?;
     browser.wait(
         "the message to disappear",
         "return !document.querySelector('.status-bar p')",

@@ -547,10 +547,10 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     expect_part("broken")?;
     // Meanwhile, web workers fuzz the user's own cluster.
     wait_for_text(browser, ".narration", "Reproduce in my cluster")?;
-    browser.click("[data-command=another-way]")?;
+    browser.click("[data-command=another-failure]")?;
     let found = "return document.body.innerText.includes('found by fuzzing your cluster')";
     browser.wait("a counterexample in the user's cluster", found)?;
-    browser.click("[data-command=put-back]")?;
+    browser.click("[data-command=enable-rule]")?;
     expect_part("with-the-rule")?;
     // With the rule disabled, there would be two leaders by this time.
     browser.run("raftworks.seekTime(40000)")?;
@@ -562,9 +562,20 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         has_violation,
         json!(false),
     )?;
-    browser.click("[data-command=take-again]")?;
+    browser.click("[data-command=disable-again]")?;
     expect_part("broken")?;
-    browser.click("[data-command=put-back]")?;
+    // The marked step is the one that the cluster view shows.
+    browser.click("[data-step]")?;
+    let is_marked = "return +document.querySelector('li:first-child > [data-step][aria-current]')?.dataset.step + 1 === raftworks.state().event";
+    browser.wait("the first step to be marked", is_marked)?;
+    // A second rule is disabled by clicking its text, and either one can be enabled again.
+    browser.click("[data-command=disable-another]")?;
+    browser.click("[data-rule=commit-majority] span")?;
+    wait_for_text(browser, ".modified", "2 rules")?;
+    expect_part("broken")?;
+    browser.click("[data-part=disabled-rules] [data-rule=commit-majority]")?;
+    wait_for_text(browser, "[data-part=broken]", "two leaders")?;
+    browser.click("[data-command=enable-rule]")?;
     browser.click("[data-command=all-rules]")?;
     expect_part("rules")?;
     run_command(browser, "who may lead")?;

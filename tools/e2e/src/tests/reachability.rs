@@ -101,7 +101,7 @@ const ROUTES: &[Route] = &[
     route("Learn", &["[data-nav=learn]"], &["/", ">learn raft"], "!!document.querySelector('.player.learn')").changing_layout(),
     route("Explore", &["[data-nav=explore]"], &["/", ">explore"], "!!document.querySelector('.player.explore')").on_first_visit().changing_layout(),
     route("Break it", &["[data-nav=break-it]"], &["/", ">break it"], "!!document.querySelector('[data-part=rules] [data-rule]')").changing_layout(),
-    route("Labs", &["[data-nav=labs]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .outages li')").changing_layout(),
+    route("Labs", &["[data-nav=labs]", "[data-lab=fault-tolerance]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .outages li')").changing_layout(),
     // Scenarios.
     route("the table of contents", &[TITLE, "[data-command^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
     route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),

@@ -57,6 +57,7 @@ const CRATES: &[(&str, Layers)] = &[
             &["crdt"],
             &["security"],
             &["worker"],
+            &["gallery"],
         ],
     ),
     (

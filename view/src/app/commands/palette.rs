@@ -18,7 +18,7 @@ use crate::{describe, i18n, scenarios, t};
 pub fn all_commands(
     run: &Run,
     selection: Selection,
-    labs: fn(&World) -> Vec<CommandItem>,
+    labs: fn() -> Vec<CommandItem>,
 ) -> Vec<CommandItem> {
     let mut items = localized_commands(run, selection, labs);
     if i18n::language() != i18n::Language::English {
@@ -35,7 +35,7 @@ pub fn all_commands(
 fn localized_commands(
     run: &Run,
     selection: Selection,
-    labs: fn(&World) -> Vec<CommandItem>,
+    labs: fn() -> Vec<CommandItem>,
 ) -> Vec<CommandItem> {
     let world = run.world();
     let mut items: Vec<CommandItem> = context_commands(world, selection);
@@ -58,15 +58,10 @@ fn localized_commands(
     }
     items.extend(cluster_commands(run));
     // The commands that open a lab follow the one that opens the Labs tab.
-    let opens_lab =
-        |item: &CommandItem| matches!(item.command, UiCommand::Ui(UiChange::SwitchTab(_)));
-    let (openers, others): (Vec<CommandItem>, Vec<CommandItem>) =
-        labs(world).into_iter().partition(opens_lab);
     let labs_tab = UiCommand::Ui(UiChange::SwitchTab(Tab::Labs));
     let index = items.iter().position(|item| item.command == labs_tab);
     let index = index.map_or(items.len(), |index| index + 1);
-    items.splice(index..index, openers);
-    items.extend(others);
+    items.splice(index..index, labs());
     items.extend(
         Rule::all()
             .into_iter()
@@ -181,7 +176,12 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
             category: CommandCategory::Action,
             command: UiCommand::Act(vec![action]),
         };
-        results.insert(0, item);
+        // A title such as "Timeout tuning" can happen to parse as an action.
+        let is_title = |first: &CommandItem| {
+            first.category == CommandCategory::View
+                && i18n::fold_case(&first.name).ends_with(&[": ", &needle].concat())
+        };
+        results.insert(usize::from(results.first().is_some_and(is_title)), item);
     }
     results
 }

@@ -9,7 +9,7 @@ fn palette_items(text: &str) -> Vec<CommandItem> {
     all_commands(
         &run_of(text, 1_000_000),
         selection::Selection::Nothing,
-        |_| Vec::new(),
+        Vec::new,
     )
 }
 

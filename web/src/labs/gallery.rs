@@ -1,0 +1,36 @@
+//! The first page of the Labs tab, with a card for each lab.
+
+use raftworks_labs::gallery::{LABS, Lab};
+use raftworks_view::app::state::UiChange;
+use yew::prelude::*;
+
+use super::LabNotice;
+use crate::components::{UiContext, use_language};
+
+/// Renders the gallery.
+pub(super) fn render(ui: &UiContext) -> Html {
+    html! { <Gallery ..ui.clone() /> }
+}
+
+#[component]
+fn Gallery(ui: &UiContext) -> Html {
+    use_language(&ui.player);
+    let card = |lab: &Lab| {
+        let ((title, summary), tab) = ((lab.texts)(), lab.sections[0].tab);
+        html! {
+            <li key={tab.key()}><button type="button" data-lab={tab.key()} onclick={ui.change_on_click(UiChange::SwitchTab(tab))}>
+                { Html::from_html_unchecked(lab.thumbnail.into()) }
+                <b>{ title }</b>
+                <span>{ summary }</span>
+            </button></li>
+        }
+    };
+    html! {
+        <section class="lab-gallery has-no-timeline" data-part="gallery">
+            <h1 class="headline">{ raftworks_labs::t!("labs-headline") }</h1>
+            <p class="more">{ raftworks_labs::t!("labs-introduction") }</p>
+            <LabNotice ..ui.clone() />
+            <ul>{ for LABS.iter().map(card) }</ul>
+        </section>
+    }
+}
