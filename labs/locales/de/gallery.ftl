@@ -3,13 +3,13 @@
 section-tolerance = Toleranz
     .also = Quorum Mehrheit Verfügbarkeit Ausfall Wartung Server herunterfahren wie viele dürfen ausfallen
     .example = fünf Server, einer ausgefallen
-section-placement = Leader-Platzierung
+section-placement = Platzierung
     .also = Latenz Region Rechenzentrum Standort Commit übertragen wo
     .example = der Leader steht in einer fernen Region
 section-plan = Mitgliedschaft
     .also = Voter aufnehmen entfernen Server Joint Consensus Konfiguration Änderung
     .example = drei Voter und zwei Reserveserver
-section-sizes = Quorumgrößen
+section-sizes = Quoren
     .also = Mehrheit Quorum Größe flexibel unsicher Hälfte
     .example = fünf Voter
 section-failover = Failover

@@ -163,6 +163,12 @@ fn play_counterexample(player: &Player, mut scenario: Scenario) {
         // End soon after the violation. The rest would only take up space on the timeline.
         scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
         scenario.expectations.clear();
+        if run.world().disabled_rules().len() > 1 {
+            // The run may fail in another way than the example that it is based on.
+            t!("break-it-disabled-rules").clone_into(&mut scenario.title);
+            scenario.description.clear();
+            scenario.translations.clear();
+        }
     }
     player.open_in_current_tab(scenario);
     player.set_speed(time_us as f64 / 1_000_000.0 / PLAYBACK_SECS);

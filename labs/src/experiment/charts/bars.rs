@@ -50,8 +50,8 @@ pub fn with_bars(
         let highlight = if index == 0 { " is-yours" } else { "" };
         let label = ellipsize(&bar.label, TICK_FONT, label_width);
         drawing.text("name", at, TICK_FONT, Anchor::Start, label);
-        let start = at.offset(label_width + 12.0, 0.0);
-        let length = (finite(bar) / longest * (width - label_width - 12.0 - VALUE_WIDTH)).max(2.0);
+        let start = at.offset(label_width + 20.0, 0.0);
+        let length = (finite(bar) / longest * (width - label_width - 20.0 - VALUE_WIDTH)).max(2.0);
         let (corner, end) = (start.offset(0.0, -13.0), start.offset(length + 8.0, 0.0));
         drawing.rectangle(&format!("column{highlight}"), corner, (length, 17.0), 4.0);
         drawing.text(
