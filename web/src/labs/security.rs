@@ -91,11 +91,11 @@ impl AttackRunner {
             let attack = case.threat.adapt_to(run, *time, case.protection).ok()?;
             open_replay(ui, (*attack.scenario).clone());
             ui.player.seek_time(time.0);
+            ui.player.set_playing(!prefers_reduced_motion());
         } else {
             open_replay(ui, captioned_scenario(case, result)?);
-            ui.player.next_caption();
+            ui.player.first_step();
         }
-        ui.player.set_playing(!prefers_reduced_motion());
         Some(())
     }
 }
