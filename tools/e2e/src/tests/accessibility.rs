@@ -24,7 +24,7 @@ const fn all_views_test(
 
 /// Views that are checked in every browser, because layout differs between engines: the tabs and
 /// the states that replace the caption.
-const MAIN_VIEWS: [&str; 15] = [
+const MAIN_VIEWS: [&str; 16] = [
     "first",
     "bet",
     "reveal",
