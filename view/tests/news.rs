@@ -106,7 +106,7 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
         "Server 3 won the election for term 2. | Servers 1 and 2 are partitioned from the rest. \
          Server 1 still considers itself the leader",
         "Your write x = 1 has been waiting since 1.500 s. | Your request was resent",
-        "Your request was resent and got another entry. | It is applied at most once.",
+        "Your request was resent and appended to the log again. | It is applied at most once.",
     ];
     assert_story(&play(&mut run, 2_900), &expected);
     let overwritten = "Entries 2 to 3 on servers 1 and 2 were overwritten. | The new entries came \
@@ -157,7 +157,10 @@ fn snapshot_is_reported_when_it_is_sent_and_installed() {
     );
     let installed =
         "Server 5 installed a snapshot from server 1. | It covers the log up to entry 2.";
-    let expected = ["Server 1 began to send a snapshot to server 5.", installed];
+    let expected = [
+        "Server 1 started sending a snapshot to server 5.",
+        installed,
+    ];
     assert_story(&play(&mut run, 2_000), &expected);
 }
 
@@ -167,7 +170,7 @@ fn each_stage_of_adding_a_server_is_reported() {
         "Server 6 started with an empty log. | ",
         "Server 6 was added as a learner. | ",
         "Server 6 caught up with the leader. | ",
-        "Server 6 became a voter. | That made the quorum four of six voters.",
+        "Server 6 became a voter. | The quorum became four of six voters.",
     ];
     assert_story(
         &play(&mut cluster("at 1010ms add server"), 1_000),

@@ -84,7 +84,7 @@ const CASES: &[Case] = &[
         1000,
         "Server 2 leads a healthy cluster.",
         "An entry is committed once two of three voters have stored it. The cluster tolerates \
-         one more failure. Server 4 is a learner, and does not vote.",
+         one more failure. Server 4 is a learner and does not vote.",
         None,
     ),
     (
@@ -99,7 +99,7 @@ const CASES: &[Case] = &[
         "servers 5; members 1 2 3 4 5 quorums 4 2",
         1000,
         "Server 2 leads a healthy cluster.",
-        "An election takes four of five voters, and a commit takes two. The cluster tolerates \
+        "An election requires four of five voters, and a commit requires two. The cluster tolerates \
          one more failure.",
         None,
     ),
@@ -144,7 +144,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s crash leader",
         1001,
         "Server 2 is down. An election will follow.",
-        "The followers still regard server 2 as the leader, until an election timeout expires.",
+        "The followers still regard server 2 as the leader until an election timeout expires.",
         Some("Restart server 2"),
     ),
     (
@@ -158,7 +158,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s pause leader",
         1001,
         "Server 2 is paused. An election will follow.",
-        "The followers still regard server 2 as the leader, until an election timeout expires.",
+        "The followers still regard server 2 as the leader until an election timeout expires.",
         Some("Resume server 2"),
     ),
     // Servers with outdated logs cannot win an election.
@@ -221,7 +221,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s cut leader -> 1",
         1001,
         "Server 2 cannot reach server 1. Server 2 is the leader.",
-        "Elections by server 1 may depose it and interrupt writes.",
+        "Elections started by server 1 may depose it and interrupt writes.",
         Some("Heal the network"),
     ),
     (
@@ -267,7 +267,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s cut 2 -> 3; at 1s cut 3 -> 2",
         1001,
         "Servers 2 and 3 cannot reach each other. Server 2 is the leader.",
-        "Elections by server 3 may depose it and interrupt writes.",
+        "Elections started by server 3 may depose it and interrupt writes.",
         Some("Heal the network"),
     ),
     // Disk faults.
@@ -306,7 +306,7 @@ const CASES: &[Case] = &[
         1001,
         "Server 4 is down. Server 2 is the leader, and writes continue.",
         "The cluster tolerates one more failure. \
-         Server 4 is a learner, and does not vote.",
+         Server 4 is a learner and does not vote.",
         Some("Restart server 4"),
     ),
     (
@@ -321,7 +321,7 @@ const CASES: &[Case] = &[
         1500,
         "The cluster is in joint consensus.",
         "Server 2 is the leader, and writes continue. Every decision needs a quorum of servers \
-         1, 2 and 3, and a quorum of servers 3, 4 and 5.",
+         1, 2 and 3 and a quorum of servers 3, 4 and 5.",
         Some("Leave joint consensus"),
     ),
     (
@@ -329,7 +329,7 @@ const CASES: &[Case] = &[
          at 1500ms crash 4; at 1500ms crash 5",
         1501,
         "Two of five voters are down. New writes cannot commit.",
-        "Every decision needs a quorum of servers 1, 2 and 3, and a quorum of servers 3, 4 and \
+        "Every decision needs a quorum of servers 1, 2 and 3 and a quorum of servers 3, 4 and \
          5.",
         Some("Restart servers 4 and 5"),
     ),
@@ -346,16 +346,14 @@ const CASES: &[Case] = &[
         "servers 5; at 1s partition 2 | rest",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "Server 2 accepted the request, but is not the current leader. Without a response, your \
-         client retries at 1.900 s.",
+        "Server 2 accepted the request, but is not the current leader. If no response arrives, your client will retry at 1.900 s.",
         Some("Send it to the current leader"),
     ),
     (
         "servers 5; at 1s crash 2",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "The request went to server 2, which is not running. Without a response, your client \
-         retries at 1.900 s.",
+        "The request went to server 2, which is not running. If no response arrives, your client will retry at 1.900 s.",
         Some("Send it to the current leader"),
     ),
     (

@@ -118,7 +118,7 @@ status-leads = Server { $leader } is the leader.
 status-quorum-remains = A quorum remains.
 status-transferring = Writes wait while server { $leader } transfers leadership to server { $target }.
 status-no-leader = There is no leader.
-status-unnoticed = The followers still regard server { $leader } as the leader, until an election timeout expires.
+status-unnoticed = The followers still regard server { $leader } as the leader until an election timeout expires.
 status-stale-leader =
     { $count ->
         [one] { $servers } still considers itself the leader, but cannot commit new writes.
@@ -138,13 +138,13 @@ status-still-follow =
     }
 status-steps-down = CheckQuorum will make it step down.
 status-election-follows = An election will follow.
-status-rivals = { $servers } are candidates in the same term, and may split the vote.
+status-rivals = { $servers } are candidates in the same term and may split the vote.
 status-logs-behind =
     { $count ->
         [one] { $servers } cannot win yet, because its log is behind.
        *[other] { $servers } cannot win yet, because their logs are behind.
     }
-status-may-disrupt = Elections by { $servers } may depose it and interrupt writes.
+status-may-disrupt = Elections started by { $servers } may depose it and interrupt writes.
 
 ## Status: writes
 
@@ -160,10 +160,10 @@ status-cause-unknown = The cause is unknown.
 ## Status: quorums and members
 
 status-commit-quorum = An entry is committed once { $commit } of { $total } voters have stored it.
-status-quorums = An election takes { $elect } of { $total } voters, and a commit takes { $commit }.
+status-quorums = An election requires { $elect } of { $total } voters, and a commit requires { $commit }.
 status-votes-needed = A candidate needs { $needed } of { $total } votes.
 status-joint = The cluster is in joint consensus.
-status-joint-quorums = Every decision needs a quorum of { $old }, and a quorum of { $new }.
+status-joint-quorums = Every decision needs a quorum of { $old } and a quorum of { $new }.
 status-tolerates =
     { $count ->
         [0] Any further failure may stop writes.
@@ -173,8 +173,8 @@ status-tolerates =
 status-no-successor = If the leader fails, no other server can replace it.
 status-learners =
     { $count ->
-        [one] { $servers } is a learner, and does not vote.
-       *[other] { $servers } are learners, and do not vote.
+        [one] { $servers } is a learner and does not vote.
+       *[other] { $servers } are learners and do not vote.
     }
 status-witnesses =
     { $count ->
@@ -197,7 +197,7 @@ status-in-flight = The request or its response is in flight.
 status-at-stopped-server = The request went to server { $server }, which is not running.
 status-leases-disabled = It is a lease read, and leases are disabled.
 status-no-result = The last attempt was refused or lost.
-status-retries-at = Without a response, your client retries at { $time }.
+status-retries-at = If no response arrives, your client will retry at { $time }.
 
 ## Status: suggested repairs
 
@@ -256,15 +256,15 @@ news-pre-vote-details = Server { $server } timed out but stayed in term { $term 
 news-overwritten-entry = Entry { $first } on { $servers } was overwritten.
 news-overwritten-entries = Entries { $first } to { $last } on { $servers } were overwritten.
 news-overwritten-details = The new entries came from server { $leader }.
-news-snapshot-started = Server { $leader } began to send a snapshot to server { $follower }.
+news-snapshot-started = Server { $leader } started sending a snapshot to server { $follower }.
 news-snapshot-installed = Server { $follower } installed a snapshot from server { $leader }.
 news-snapshot-details = It covers the log up to entry { $last }.
 news-dropped = { $message } was dropped.
 news-dropped-entry = It carried entry { $index }.
 news-entry-resent = The leader sent entry { $index } again, and this time it arrived.
-news-client-retried = The client has retried since.
-news-later-message = A later one has arrived.
-news-appended-again = Your request was resent and got another entry.
+news-client-retried = The client has since retried.
+news-later-message = A later message has since arrived.
+news-appended-again = Your request was resent and appended to the log again.
 news-applied-once = It is applied at most once.
 news-appended-again-details = It was entry { $first } on server { $first_leader }, and became entry { $index } on server { $leader }.
 news-started = Server { $server } started with an empty log.
@@ -274,7 +274,7 @@ news-learner-details = A learner receives the log, but does not vote.
 news-caught-up = Server { $server } caught up with the leader.
 news-caught-up-details = A learner is promoted only after it has caught up.
 news-voter = Server { $server } became a voter.
-news-voter-details = That made the quorum { $quorum } of { $voters } voters.
+news-voter-details = The quorum became { $quorum } of { $voters } voters.
 news-refused = The leader refused to add server { $server }.
 
 ## Report on the last action
@@ -395,7 +395,7 @@ why-needs-any = To make progress, the cluster needs any { $enough } of { $server
 why-elect = Server { $server } needs { $needed } votes to win. It can count on { $have }, but not on { $missing }.
     .paper = a candidate needs a majority
     .section = §5.2
-why-commit = Entry { $index } must be stored on { $needed } servers to commit. It is stored on { $have }, but not yet known to be stored on { $missing }.
+why-commit = Entry { $index } must be stored on { $needed } servers to commit. It is stored on { $have }, but not yet confirmed by { $missing }.
     .paper = replicated on a majority
     .section = §5.3
 why-lead = Server { $server } is the leader, but needs { $needed } servers to commit. It can rely on { $have }, but not on { $missing }.

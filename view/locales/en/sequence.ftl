@@ -24,7 +24,7 @@ sequence-folded = { $count ->
    *[other] { $count } heartbeats
 }
 sequence-unfold = Heartbeats
-sequence-unfold-title = Unfold the heartbeats that changed nothing
+sequence-unfold-title = Expand heartbeats that had no effect
 sequence-cut = cut
 sequence-healed = restored
 sequence-votes = Votes

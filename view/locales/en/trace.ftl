@@ -1,7 +1,7 @@
 ## Traces
 
 trace-title = Traces
-trace-hint = A trace records a run as one line of JSON per step. Traces from the playground or from raftworks trace are replayed and compared line by line. Traces from etcd/raft or another implementation are displayed and checked for every property that their data covers.
+trace-hint = A trace records a run as one line of JSON per step. Traces from the playground or from raftworks trace are replayed and compared line by line. Traces from etcd/raft or another implementation are displayed and checked against every property for which they contain enough data.
 trace-choose = Choose file…
 trace-drop = or drop one here.
 trace-paste = Or paste a trace
@@ -81,7 +81,7 @@ trace-in-term = is in term { $term }
 trace-voted = has voted for { $candidate }
 trace-no-vote = has not voted
 trace-snapshot = has a snapshot up to entry { $index } of term { $term }
-trace-log = has entries with terms { $terms } from index { $from }
+trace-log = has entries with terms { $terms } starting at index { $from }
 trace-log-ends = has last log index { $last }
 trace-has = has entry { $index } of term { $term }
 trace-committed = has commit index { $commit }

@@ -89,7 +89,10 @@ mod tests {
         assert_eq!(badge(5_000), None);
         assert_eq!(badge(15_000).as_deref(), Some("Raft without a rule"));
         let after = badge(25_000);
-        assert_eq!(after.as_deref(), Some("Raft, for a while without a rule"));
+        assert_eq!(
+            after.as_deref(),
+            Some("Raft with a rule previously disabled")
+        );
     }
 
     #[test]
@@ -101,6 +104,9 @@ mod tests {
         let two = modified_label(&all[..2], &all[..2]);
         assert_eq!(two.as_deref(), Some("Raft without 2 rules"));
         let before = modified_label(&[], &all[..2]);
-        assert_eq!(before.as_deref(), Some("Raft, for a while without 2 rules"));
+        assert_eq!(
+            before.as_deref(),
+            Some("Raft with 2 rules previously disabled")
+        );
     }
 }

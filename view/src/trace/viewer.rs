@@ -296,7 +296,7 @@ mod tests {
         let summary = |index| trace_state(&trace, index, None, 4).summary;
         assert_eq!(
             summary(0),
-            "starts, is a follower, is in term 1, has entries with terms 1 1 from index 1, has commit index 1"
+            "starts, is a follower, is in term 1, has entries with terms 1 1 starting at index 1, has commit index 1"
         );
         assert_eq!(
             in_german(|| summary(1)),
