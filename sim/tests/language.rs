@@ -275,7 +275,7 @@ fn translations_attach_to_the_preceding_line() {
     assert!(wrong("in de").starts_with("line 4, column 6: expected quoted text"));
     assert!(wrong("in de \"C\" \"D\"").contains("column 11: expected the end of the line"));
     assert!(wrong("in German \"C\"").contains("a language code"));
-    assert!(wrong("in de \"C\"\nin de \"D\"").contains("one translation of each text"));
+    assert!(wrong("in de \"C\"\nin de \"D\"").contains("at most one translation per language"));
     let nothing = error("servers 3\nin de \"A\"\n");
     assert!(nothing.contains("a preceding line with text to translate"));
 }

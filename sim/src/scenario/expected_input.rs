@@ -67,10 +67,10 @@ syntax_elements! {
     PositiveTime: "a time greater than zero",
     HeartbeatTime: "a time greater than zero, such as 50ms",
     ShortHeartbeat: "a time shorter than the election timeout, such as 50ms",
-    LongTimeout: "a range longer than the heartbeat interval, such as 150ms..300ms",
+    LongTimeout: "a range of timeouts longer than the heartbeat interval, such as 150ms..300ms",
     Time: "a time such as 150ms, at most 3600s",
     TimeRange: "a time such as 10ms, or a range such as 8ms..12ms",
-    PositiveTimeRange: "a range greater than zero, such as 23ms..46ms",
+    PositiveTimeRange: "a range of times greater than zero, such as 23ms..46ms",
     LaterTime: "a time after the first one",
     Percentage: "a percentage such as 2% or 0.5%",
     Rate: "a rate such as 120% or 99.5%, at most 1000%",
@@ -80,7 +80,7 @@ syntax_elements! {
     TermNumber: "a term",
     Index: "an index",
     EntryIndex: "the index of an entry",
-    FirstLostEntry: "the first entry that is lost",
+    FirstLostEntry: "the index of the first lost entry",
     EntryCount: "a number of entries",
     Priority: "a priority",
     Maximum: "a maximum of at least 1",
@@ -124,7 +124,7 @@ syntax_elements! {
     // Translations.
     PrecedingText: "a preceding line with text to translate",
     LanguageCode: "a language code, such as de",
-    UniqueTranslation: "one translation of each text",
+    UniqueTranslation: "at most one translation per language",
 }
 
 /// Defines [`InputLimit`] from its variants and the English text before and after the bound.
@@ -154,7 +154,7 @@ limits! {
     TextChars: "quoted text of at most ", " characters",
     Key: "a key of at most ", " bytes",
     Value: "a value of at most ", " bytes",
-    ExpectedValue: "the expected value, or nothing, of at most ", " bytes",
+    ExpectedValue: "\u{201c}nothing\u{201d} or a value of at most ", " bytes",
     Servers: "a number from 1 to ", "",
     Server: "a server from 1 to ", "",
     Client: "a client from 0 (your own) to ", "",

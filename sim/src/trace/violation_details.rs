@@ -276,8 +276,8 @@ impl fmt::Display for ViolationEvidence {
                 elsewhere,
             } => write!(
                 f,
-                "server {server} has entry {index} of term {term} after an entry {} of term \
-                 {before}, and another server after one of term {elsewhere}",
+                "server {server} has entry {index} of term {term} preceded by entry {} of term \
+                 {before}, but on another server the preceding entry has term {elsewhere}",
                 index.saturating_sub(1)
             ),
             ViolationEvidence::LeaderMissingEntry {

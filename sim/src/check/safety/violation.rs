@@ -552,7 +552,7 @@ fn fmt_election(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Re
             server,
             term,
             before,
-        } => write!(f, "server {server} moved to term {term} from term {before}"),
+        } => write!(f, "server {server} moved from term {before} to term {term}"),
         ViolationDetail::TermNotDurable {
             server,
             term,
@@ -634,8 +634,8 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
             last,
         } => write!(
             f,
-            "server {server} has applied up to {applied}, committed up to {commit}, and its \
-             log ends at {last}"
+            "server {server} has lastApplied {applied}, commitIndex {commit} and last log \
+             index {last}"
         ),
         ViolationDetail::IndexDecreased { server, from, to } => write!(
             f,

@@ -34,37 +34,37 @@ macro_rules! promises {
 
 promises! {
     ElectionRules {
-        Term: "did not move to the term that its input requires",
+        Term: "has the wrong term after processing an input",
         Role: "has the wrong role or follows the wrong leader",
         Vote: "granted a vote or pre-vote that it should have refused, or vice versa",
         Campaign: "started an election without cause, or did not start one that was due",
-        VoteRequest: "misstated its log, term or reason in a vote request",
+        VoteRequest: "sent a vote request with the wrong log position, term or reason",
         Eligibility: "misjudged whether it is eligible to be leader",
-        Transfer: "broke a rule of leadership transfer",
+        Transfer: "violated the leadership transfer protocol",
     }
     ReplicationRules {
-        Log: "has a log that is inconsistent with its input",
-        FollowerCommit: "has a commit index other than the one that the leader's request verified",
-        LeaderCommit: "has a commit index other than the one that a quorum acknowledged",
-        MatchIndex: "has a match index that differs from the acknowledgements it received",
+        Log: "has the wrong log after processing an input",
+        FollowerCommit: "has a commit index that does not match the leader's request",
+        LeaderCommit: "has a commit index that does not match what a quorum acknowledged",
+        MatchIndex: "has a matchIndex that is inconsistent with the acknowledgements it received",
         Response: "sent a response that matches no request, or left a request unanswered",
         Regression: "misjudged whether a follower has lost data",
         SnapshotProgress: "tracked a follower's snapshot progress incorrectly",
-        Witness: "sent a witness too much, or withheld commands from another server",
-        Membership: "broke a rule of membership changes",
+        Witness: "sent unnecessary data to a witness, or withheld commands from a non-witness",
+        Membership: "violated the membership change protocol",
     }
     ReadRules {
         ReadQuorum: "allowed a read without a valid lease or a confirmation of leadership",
-        ReadIndex: "allowed a read at too low an index",
+        ReadIndex: "allowed a read with a read index that is too low",
         ReadOutcome: "reused a read ID, or finished a read twice",
         LeaseLength: "claims a longer lease than a quorum granted",
         LeaseTransfer: "claims a lease despite a leadership transfer",
         LeaseExclusive: "was elected while an earlier leader's lease was valid",
     }
     StorageRules {
-        Write: "changed its term, vote, log or snapshot without writing the change",
+        Write: "changed its term, vote, log or snapshot without writing the change to disk",
         Durable: "tracked the durable part of its log incorrectly",
-        Recovery: "started with a state that differs from its disk",
+        Recovery: "started with a state that differs from the state on its disk",
         Chunk: "stored a received snapshot incorrectly",
         SnapshotDurable: "sent or acknowledged part of a snapshot before it was durable",
         Compaction: "compacted the wrong part of its log",
