@@ -110,6 +110,7 @@ mod tests {
             ("partition 1 2 | rest", "Partition"),
             ("remove 4", "Remove: server 4"),
             ("add server", "Add server"),
+            ("settle", "Stop all faults on a quorum of servers"),
         ] {
             let actions = actions.split("; ").map(|it| parse_action(it).unwrap());
             assert_eq!(HistoryStep::Actions(actions.collect()).label(), label);

@@ -49,10 +49,7 @@ pub fn action_label(action: &Action) -> String {
         Action::Heal => command_name!("command-reconnect"),
         Action::Write { key, value, .. } => return describe::write_label(key, value),
         Action::Read { key, .. } => return describe::read_label(key),
-        Action::Fault(_) | Action::SetLink { .. } => {
-            return describe::action_title(std::slice::from_ref(action));
-        }
-        other => return describe::capitalize(&other.to_string()),
+        _ => return describe::action_title(std::slice::from_ref(action)),
     };
     label.name.to_owned()
 }

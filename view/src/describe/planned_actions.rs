@@ -54,7 +54,7 @@ pub fn action_title(actions: &[Action]) -> String {
 
 /// Shortens the sentence about an action to the part before its effect, without a final period.
 pub fn without_effect(sentence: &str) -> &str {
-    let action = sentence.split(':').next().unwrap_or_default();
+    let action = sentence.split([':', ';']).next().unwrap_or_default();
     action.trim_end_matches('.')
 }
 
