@@ -258,6 +258,11 @@ impl EventIndex {
         &self.metrics
     }
 
+    /// Returns the number of lanes that belong to servers. The remaining lanes belong to clients.
+    pub fn server_lanes(&self) -> usize {
+        self.latest.len()
+    }
+
     /// Returns the number of events at or before `time`.
     pub fn moment_at(&self, time: Time) -> u64 {
         self.summaries

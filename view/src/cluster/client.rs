@@ -89,7 +89,7 @@ fn draw_client(
         class,
         accessible_name: name,
         selection: Selection::Client(id),
-        hover_target: HoverTarget::lane(world.hosts().len() + id as usize).to_string(),
+        hover_target: HoverTarget::client(id as usize).to_string(),
         markup: drawing.into_markup(),
         motion: Motion::Static,
     }

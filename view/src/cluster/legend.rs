@@ -306,7 +306,7 @@ fn marker(kind: MessageKind, symbol: Symbol) -> MessageMarker {
         term: TERM,
         number: 0,
     };
-    MessageMarker::new(id, symbol, HoverTarget::lane(0))
+    MessageMarker::new(id, symbol, HoverTarget::server(0))
 }
 
 /// Returns a crop that shows a message and its trail.
@@ -366,7 +366,7 @@ fn message_states(layout: &ClusterLayout) -> Vec<LegendEntry> {
         endpoints: (Address::Server(LEFT), Address::Server(RIGHT)),
         count: 40,
         term: TERM,
-        hover_target: HoverTarget::lane(0),
+        hover_target: HoverTarget::server(0),
     };
     let parts = [
         (

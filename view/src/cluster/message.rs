@@ -237,7 +237,7 @@ pub(super) fn messages(
         ..MessageMarker::new(
             in_flight.id,
             symbol(&in_flight.packet, layout.shows_commands),
-            HoverTarget::from_message(in_flight, world.hosts().len()),
+            HoverTarget::from_message(in_flight),
         )
     };
     messages.map(view).collect()

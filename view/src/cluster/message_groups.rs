@@ -65,10 +65,7 @@ pub(super) fn message_groups(world: &World) -> Vec<MessageGroup> {
             endpoints,
             count: messages.len(),
             term: latest.term,
-            hover_target: HoverTarget::from_selection(
-                Selection::Message(latest),
-                world.hosts().len(),
-            )?,
+            hover_target: HoverTarget::from_selection(Selection::Message(latest))?,
         })
     };
     by_direction(world).filter_map(group).collect()

@@ -172,7 +172,7 @@ pub(super) fn servers(
                 log,
             ),
             selection: selection::Selection::Server(id),
-            hover_target: HoverTarget::lane(lane_of(id)).to_string(),
+            hover_target: HoverTarget::server(lane_of(id)).to_string(),
             markup: drawer.draw(),
             motion: Motion::ElectionTimer(id),
         }

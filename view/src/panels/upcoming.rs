@@ -150,13 +150,12 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
             row
         }
     };
-    let servers = run.world().hosts().len();
     row.hover_target = match &upcoming.kind {
         UpcomingKind::Message(id) => {
             let in_flight = run.world().in_flight_message(*id);
-            in_flight.map(|in_flight| HoverTarget::from_message(in_flight, servers))
+            in_flight.map(HoverTarget::from_message)
         }
-        _ => HoverTarget::from_selection(row.selection, servers),
+        _ => HoverTarget::from_selection(row.selection),
     };
     row.in_us = upcoming.at.map(|at| at.0.saturating_sub(now_us));
     row.time = upcoming.at.map(|at| i18n::time(at.0)).unwrap_or_default();

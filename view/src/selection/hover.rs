@@ -22,33 +22,55 @@ pub fn lane_of_address(address: Address, servers: usize) -> usize {
     }
 }
 
-/// The lanes and log entries that a UI element represents.
+/// The bit of the first client in a [`HoverTarget`]. It is fixed, because views disagree on the
+/// number of servers after a rewind to before a server was added.
+const FIRST_CLIENT_BIT: usize = 64;
+
+/// The servers, clients and log entries that a UI element represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct HoverTarget {
-    /// Bit set of lanes: servers first, then clients.
-    lanes: u64,
+    /// Bit set of the first 64 servers, then the clients.
+    lanes: u128,
     /// Inclusive range of log indexes, if the element shows entries.
     entries: Option<(u64, u64)>,
 }
 
 impl HoverTarget {
-    /// Creates a target for one server or client. Lanes from 64 up yield an empty target.
-    pub fn lane(lane: usize) -> HoverTarget {
-        let bit = u32::try_from(lane)
-            .ok()
-            .and_then(|lane| 1_u64.checked_shl(lane));
+    /// Creates a target for the server with a zero-based lane. Lanes from 64 up yield an empty
+    /// target.
+    pub fn server(lane: usize) -> HoverTarget {
+        HoverTarget::bit(Some(lane).filter(|&lane| lane < FIRST_CLIENT_BIT))
+    }
+
+    /// Creates a target for a client.
+    pub fn client(id: usize) -> HoverTarget {
+        HoverTarget::bit(id.checked_add(FIRST_CLIENT_BIT))
+    }
+
+    /// Creates a target for a lane of a view in which the first `servers` lanes belong to servers.
+    pub fn lane(lane: usize, servers: usize) -> HoverTarget {
+        match lane.checked_sub(servers) {
+            None => HoverTarget::server(lane),
+            Some(client) => HoverTarget::client(client),
+        }
+    }
+
+    fn bit(bit: Option<usize>) -> HoverTarget {
+        let lanes = bit.and_then(|bit| 1_u128.checked_shl(u32::try_from(bit).ok()?));
         HoverTarget {
-            lanes: bit.unwrap_or(0),
+            lanes: lanes.unwrap_or(0),
             entries: None,
         }
     }
 
-    /// Creates a target for a link or message between two lanes.
+    /// Creates a target for the link between the servers with two zero-based lanes.
     pub fn between(a: usize, b: usize) -> HoverTarget {
-        HoverTarget {
-            lanes: HoverTarget::lane(a).lanes | HoverTarget::lane(b).lanes,
-            entries: None,
-        }
+        HoverTarget::server(a).and(HoverTarget::server(b))
+    }
+
+    fn and(mut self, other: HoverTarget) -> HoverTarget {
+        self.lanes |= other.lanes;
+        self
     }
 
     /// Creates a target for a log index on all servers.
@@ -70,21 +92,24 @@ impl HoverTarget {
 
     /// Creates a target for `selection`, or returns `None` if nothing or the whole cluster is
     /// selected.
-    pub fn from_selection(selection: Selection, servers: usize) -> Option<HoverTarget> {
-        let lane = |address| lane_of_address(address, servers);
+    pub fn from_selection(selection: Selection) -> Option<HoverTarget> {
+        let end = |address| match address {
+            Address::Server(id) => HoverTarget::server(lane_of(id)),
+            Address::Client(id) => HoverTarget::client(id.0 as usize),
+        };
         match selection {
-            Selection::Server(id) => Some(HoverTarget::lane(lane_of(id))),
-            Selection::Client(id) => Some(HoverTarget::lane(servers + id as usize)),
+            Selection::Server(id) => Some(HoverTarget::server(lane_of(id))),
+            Selection::Client(id) => Some(HoverTarget::client(id as usize)),
             Selection::Link(a, b) => Some(HoverTarget::between(lane_of(a), lane_of(b))),
-            Selection::Message(id) => Some(HoverTarget::between(lane(id.from), lane(id.to))),
+            Selection::Message(id) => Some(end(id.from).and(end(id.to))),
             Selection::Cluster | Selection::Nothing => None,
         }
     }
 
     /// Creates a target for an in-flight message and the entries that it carries.
-    pub fn from_message(in_flight: &InFlightMessage, servers: usize) -> HoverTarget {
+    pub fn from_message(in_flight: &InFlightMessage) -> HoverTarget {
         let message = Selection::Message(in_flight.id);
-        let ends = HoverTarget::from_selection(message, servers).unwrap_or_default();
+        let ends = HoverTarget::from_selection(message).unwrap_or_default();
         let Packet::Raft(message) = &in_flight.packet else {
             return ends;
         };
@@ -98,17 +123,17 @@ impl HoverTarget {
     }
 
     /// Creates a target for the lanes that an event involves and the entries that its message
-    /// carried.
-    pub fn from_event(summary: &EventSummary) -> HoverTarget {
+    /// carried. `servers` is the number of server lanes in the event index.
+    pub fn from_event(summary: &EventSummary, servers: usize) -> HoverTarget {
         let mut target = HoverTarget {
-            lanes: u64::from(summary.target_mask()),
+            lanes: u128::from(summary.target_mask()),
             entries: None,
         };
         for lane in [summary.lane(), summary.sender_lane()]
             .into_iter()
             .flatten()
         {
-            target.lanes |= HoverTarget::lane(lane).lanes;
+            target = target.and(HoverTarget::lane(lane, servers));
         }
         let carried = u64::from(summary.count());
         if summary.message() == Some(MessageKind::AppendEntries)
@@ -162,8 +187,9 @@ impl FromStr for HoverTarget {
     type Err = ();
 
     fn from_str(text: &str) -> Result<HoverTarget, ()> {
-        let mut numbers = text.split(' ').map(|word| word.parse().map_err(drop));
-        let lanes = numbers.next().ok_or(())??;
+        let mut words = text.split(' ');
+        let lanes = words.next().ok_or(())?.parse().map_err(drop)?;
+        let mut numbers = words.map(|word| word.parse().map_err(drop));
         let first = numbers.next().transpose()?;
         let last = numbers.next().transpose()?;
         Ok(HoverTarget {
@@ -186,12 +212,12 @@ mod tests {
 
     #[test]
     fn server_highlights_itself_and_its_messages() {
-        let server = HoverTarget::lane(2);
+        let server = HoverTarget::server(2);
         let message = HoverTarget::between(0, 2);
         let others = [server, message, message.with_entries(6, 8)];
         assert_eq!(highlighted(server, &others), [true; 3]);
         let unrelated = [
-            HoverTarget::lane(0),
+            HoverTarget::server(0),
             HoverTarget::between(0, 1),
             HoverTarget::index(6),
             server.with_entries(6, 6),
@@ -203,15 +229,15 @@ mod tests {
     fn message_highlights_its_endpoints_and_entries() {
         let message = HoverTarget::between(0, 2).with_entries(6, 8);
         let related = [
-            HoverTarget::lane(0),
-            HoverTarget::lane(2),
-            HoverTarget::lane(2).with_entries(7, 7),
+            HoverTarget::server(0),
+            HoverTarget::server(2),
+            HoverTarget::server(2).with_entries(7, 7),
             HoverTarget::index(8),
         ];
         assert_eq!(highlighted(message, &related), [true; 4]);
         let unrelated = [
-            HoverTarget::lane(1),
-            HoverTarget::lane(2).with_entries(9, 9),
+            HoverTarget::server(1),
+            HoverTarget::server(2).with_entries(9, 9),
             HoverTarget::between(0, 2),
             HoverTarget::between(0, 1).with_entries(6, 8),
         ];
@@ -222,40 +248,49 @@ mod tests {
     fn heartbeat_highlights_its_endpoints_but_no_entry() {
         let heartbeat = HoverTarget::between(0, 2);
         let others = [
-            HoverTarget::lane(0),
-            HoverTarget::lane(2).with_entries(7, 7),
+            HoverTarget::server(0),
+            HoverTarget::server(2).with_entries(7, 7),
         ];
         assert_eq!(highlighted(heartbeat, &others), [true, false]);
     }
 
     #[test]
     fn entry_highlights_its_server_index_and_messages() {
-        let entry = HoverTarget::lane(2).with_entries(7, 7);
+        let entry = HoverTarget::server(2).with_entries(7, 7);
         let related = [
-            HoverTarget::lane(2),
+            HoverTarget::server(2),
             HoverTarget::index(7),
             HoverTarget::between(0, 2).with_entries(6, 8),
         ];
         assert_eq!(highlighted(entry, &related), [true; 3]);
         let unrelated = [
             HoverTarget::between(0, 2),
-            HoverTarget::lane(1).with_entries(7, 7),
-            HoverTarget::lane(1),
+            HoverTarget::server(1).with_entries(7, 7),
+            HoverTarget::server(1),
         ];
         assert_eq!(highlighted(entry, &unrelated), [false; 3]);
         // An index highlights the entry at that index on every server.
         let column = [
-            HoverTarget::lane(1).with_entries(7, 7),
-            HoverTarget::lane(1),
+            HoverTarget::server(1).with_entries(7, 7),
+            HoverTarget::server(1),
         ];
         assert_eq!(highlighted(HoverTarget::index(7), &column), [true, false]);
     }
 
     #[test]
+    fn client_has_the_same_target_for_any_number_of_servers() {
+        let client = HoverTarget::client(0);
+        assert_eq!(HoverTarget::lane(5, 5), client);
+        assert_eq!(HoverTarget::lane(6, 6), client);
+        assert!(!client.highlights(HoverTarget::lane(5, 6)));
+    }
+
+    #[test]
     fn attribute_round_trips() {
         for target in [
-            HoverTarget::lane(4),
+            HoverTarget::server(4),
             HoverTarget::between(0, 33).with_entries(6, 8),
+            HoverTarget::client(31),
             HoverTarget::index(120),
         ] {
             assert_eq!(target.to_string().parse(), Ok(target));

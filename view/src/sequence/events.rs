@@ -36,7 +36,7 @@ pub(super) fn draw(
         }
         match plot.geometry(number, summary) {
             Some(EventGeometry::Arrow { from, to }) => {
-                let is_highlighted = is_highlighted(number, summary, highlight);
+                let is_highlighted = is_highlighted(plot, number, summary, highlight);
                 let is_chosen = is_highlighted && highlight.external_hover.is_none();
                 if plot.is_folded(summary) && !is_chosen {
                     if number < now.moment && to.0 <= plot.width {
@@ -75,7 +75,12 @@ pub(super) fn draw(
     folds.draw(list, plot, &mut placer);
 }
 
-fn is_highlighted(number: u64, summary: &EventSummary, highlight: Highlight) -> bool {
+fn is_highlighted(
+    plot: &Plot<'_>,
+    number: u64,
+    summary: &EventSummary,
+    highlight: Highlight,
+) -> bool {
     let between = highlight.link.is_some_and(|(a, b)| {
         let ends = (summary.lane(), summary.sender_lane());
         ends == (Some(a), Some(b)) || ends == (Some(b), Some(a))
@@ -90,7 +95,12 @@ fn is_highlighted(number: u64, summary: &EventSummary, highlight: Highlight) -> 
     between
         || message
         || highlight.hover == Some(number)
-        || hovered.is_some_and(|it| it.highlights(HoverTarget::from_event(summary)))
+        || hovered.is_some_and(|it| {
+            it.highlights(HoverTarget::from_event(
+                summary,
+                plot.event_index.server_lanes(),
+            ))
+        })
 }
 
 /// Draws a message arrow. Replies and heartbeats are fainter than requests; lost messages are

@@ -278,7 +278,7 @@ fn draw_row(
     cursor: Option<CellPosition>,
 ) -> Html {
     let selection = Selection::Server(row.id);
-    let target = HoverTarget::lane(lane_of(row.id));
+    let target = HoverTarget::server(lane_of(row.id));
     let onclick = props.select.reform(move |_: MouseEvent| selection);
     let class = classes!(
         (!row.up).then_some("down"),

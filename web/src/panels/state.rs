@@ -71,7 +71,7 @@ fn server_header(props: &SelectablePanelProps, server: &ServerHeading) -> Html {
         is_selected.then_some("selected")
     );
     html! {
-        <th scope="row" data-of={HoverTarget::lane(lane_of(server.id)).to_string()} {class}>
+        <th scope="row" data-of={HoverTarget::server(lane_of(server.id)).to_string()} {class}>
             <button type="button" class="bare" aria-pressed={is_selected.to_string()} {onclick}>
                 <b>{ format!("S{}", server.id) }</b>{ " " }<small>{ server.role }</small>
             </button>

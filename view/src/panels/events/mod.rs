@@ -139,7 +139,7 @@ pub fn events(
             text: captions.by_event.get(&number).cloned().unwrap_or_default(),
             is_future: number >= run.moment(),
             is_current: number + 1 == run.moment(),
-            hover_target: HoverTarget::from_event(summary),
+            hover_target: HoverTarget::from_event(summary, servers),
             selection: summary.lane().map_or(Selection::Nothing, |lane| {
                 Selection::from_lane(lane, servers)
             }),

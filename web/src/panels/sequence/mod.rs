@@ -246,7 +246,7 @@ impl SequenceDiagram {
         let pressed = ctx.props().selection == selection;
         let onclick = ctx.props().select.reform(move |_: MouseEvent| selection);
         html! {
-            <button type="button" key={lane} class="bare" data-lane={lane.to_string()} data-of={HoverTarget::lane(lane).to_string()}
+            <button type="button" key={lane} class="bare" data-lane={lane.to_string()} data-of={HoverTarget::lane(lane, servers).to_string()}
                 aria-pressed={pressed.to_string()} {onclick}><b>{ describe::lane(lane, servers) }</b></button>
         }
     }
@@ -308,8 +308,7 @@ impl SequenceDiagram {
             let summary = |run: &Run| run.event_index()?.summaries().get(number as usize).copied();
             player
                 .with(|run, _| summary(run))
-                .as_ref()
-                .map(HoverTarget::from_event)
+                .map(|summary| HoverTarget::from_event(&summary, self.lanes.0))
         }));
         self.hovered = hit.and_then(|number| {
             player.with(|run, _| {
