@@ -255,7 +255,7 @@ pub(super) const NOTHING: &str = "nothing";
 pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "name"];
 
 /// Caption topics.
-pub(super) const TOPICS: [(&str, CaptionTopic); 9] = [
+pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
     ("writes", CaptionTopic::Writes),
     ("messages", CaptionTopic::Messages),
     ("timers", CaptionTopic::ElectionTimer),
@@ -265,6 +265,7 @@ pub(super) const TOPICS: [(&str, CaptionTopic); 9] = [
     ("values", CaptionTopic::Values),
     ("links", CaptionTopic::Links),
     ("members", CaptionTopic::Members),
+    ("progress", CaptionTopic::Progress),
 ];
 
 /// Keywords that start a line.

@@ -161,6 +161,8 @@ pub enum CaptionTopic {
     Links,
     /// Cluster membership and voting rights.
     Members,
+    /// The leader's `nextIndex` and `matchIndex` for each follower.
+    Progress,
 }
 
 /// A pattern that matches events, optionally restricted to certain servers or to one client.

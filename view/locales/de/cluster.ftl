@@ -61,30 +61,30 @@ label-violated = { " " }ist verletzt
 
 ## Labels in the cluster view; keep them to a word or two
 
-picture-term = Term { $term }
-picture-leader = Leader
-picture-follower = Follower
-picture-candidate = Kandidat
-picture-pre-candidate = Vorkandidat
-picture-transferring = übergibt
-picture-crashed = abgestürzt
-picture-paused = pausiert
-picture-forgot = Einträge verloren
-picture-learner = Learner
-picture-witness = Witness
-picture-outside = kein Mitglied
-picture-votes-for = stimmt für S{ $candidate }
-picture-value-is = { $key } = { $value }
-picture-no-value = kein { $key }
-picture-in-flight = Schreibzugriff
-picture-you = du
-picture-a-client = ein Client
-picture-client = Client { $client }
-picture-writes = { $key } = { $value } schreiben
-picture-reads = { $key } lesen
-picture-read-result = gelesen: { $key } = { $value }
-picture-read-unset = { $key } nicht gefunden
-picture-done = { $key } geschrieben
+drawing-term = Term { $term }
+drawing-leader = Leader
+drawing-follower = Follower
+drawing-candidate = Kandidat
+drawing-pre-candidate = Vorkandidat
+drawing-transferring = übergibt
+drawing-crashed = abgestürzt
+drawing-paused = pausiert
+drawing-forgot = Einträge verloren
+drawing-learner = Learner
+drawing-witness = Witness
+drawing-outside = kein Mitglied
+drawing-votes-for = stimmt für S{ $candidate }
+drawing-value-is = { $key } = { $value }
+drawing-no-value = kein { $key }
+drawing-in-flight = Schreibzugriff
+drawing-you = du
+drawing-a-client = ein Client
+drawing-client = Client { $client }
+drawing-writes = { $key } = { $value } schreiben
+drawing-reads = { $key } lesen
+drawing-read-result = gelesen: { $key } = { $value }
+drawing-read-unset = { $key } nicht gefunden
+drawing-done = { $key } geschrieben
 
 ## Accessible names in the cluster view and the logs
 

@@ -61,30 +61,30 @@ label-violated = { " " }is violated
 
 ## Labels in the cluster view; keep them to a word or two
 
-picture-term = term { $term }
-picture-leader = leader
-picture-follower = follower
-picture-candidate = candidate
-picture-pre-candidate = pre-candidate
-picture-transferring = transferring
-picture-crashed = crashed
-picture-paused = paused
-picture-forgot = lost entries
-picture-learner = learner
-picture-witness = witness
-picture-outside = non-member
-picture-votes-for = votes for S{ $candidate }
-picture-value-is = { $key } = { $value }
-picture-no-value = no { $key }
-picture-in-flight = write in flight
-picture-you = you
-picture-a-client = a client
-picture-client = client { $client }
-picture-writes = write { $key } = { $value }
-picture-reads = read { $key }
-picture-read-result = got { $key } = { $value }
-picture-read-unset = { $key } not found
-picture-done = wrote { $key }
+drawing-term = term { $term }
+drawing-leader = leader
+drawing-follower = follower
+drawing-candidate = candidate
+drawing-pre-candidate = pre-candidate
+drawing-transferring = transferring
+drawing-crashed = crashed
+drawing-paused = paused
+drawing-forgot = lost entries
+drawing-learner = learner
+drawing-witness = witness
+drawing-outside = non-member
+drawing-votes-for = votes for S{ $candidate }
+drawing-value-is = { $key } = { $value }
+drawing-no-value = no { $key }
+drawing-in-flight = write in flight
+drawing-you = you
+drawing-a-client = a client
+drawing-client = client { $client }
+drawing-writes = write { $key } = { $value }
+drawing-reads = read { $key }
+drawing-read-result = got { $key } = { $value }
+drawing-read-unset = { $key } not found
+drawing-done = wrote { $key }
 
 ## Accessible names in the cluster view and the logs
 

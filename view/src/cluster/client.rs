@@ -38,9 +38,9 @@ fn draw_client(
     let is_user = id == 0;
     let only_one = world.clients().len() <= 2;
     let title = match (is_user, only_one) {
-        (true, _) => t!("picture-you").to_owned(),
-        (false, true) => t!("picture-a-client").to_owned(),
-        (false, false) => t!("picture-client", client = id),
+        (true, _) => t!("drawing-you").to_owned(),
+        (false, true) => t!("drawing-a-client").to_owned(),
+        (false, false) => t!("drawing-client", client = id),
     };
     let status = status_text(client);
     let mut drawing = Drawing::default();
@@ -103,24 +103,24 @@ fn status_text(client: &Client) -> String {
             Invocation::Command(command) => match command.kind() {
                 CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
                     t!(
-                        "picture-writes",
+                        "drawing-writes",
                         key = short(command.key()),
                         value = short(value)
                     )
                 }
-                CommandKind::Get => t!("picture-reads", key = short(command.key())),
+                CommandKind::Get => t!("drawing-reads", key = short(command.key())),
             },
-            Invocation::Read { key, .. } => t!("picture-reads", key = short(key)),
+            Invocation::Read { key, .. } => t!("drawing-reads", key = short(key)),
         },
         (None, Some((invocation, ResponseBody::Value { value, .. }))) => match value {
             Some(value) => t!(
-                "picture-read-result",
+                "drawing-read-result",
                 key = short(invocation.key()),
                 value = short(value)
             ),
-            None => t!("picture-read-unset", key = short(invocation.key())),
+            None => t!("drawing-read-unset", key = short(invocation.key())),
         },
-        (None, Some((invocation, _))) => t!("picture-done", key = short(invocation.key())),
+        (None, Some((invocation, _))) => t!("drawing-done", key = short(invocation.key())),
         (None, None) => String::new(),
     }
 }

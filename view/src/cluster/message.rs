@@ -127,7 +127,7 @@ impl MessageMarker {
                 x,
                 y: -size - 9.0 * k,
             };
-            let note = t!("picture-in-flight");
+            let note = t!("drawing-in-flight");
             drawing.text("note", note_at, (14.0 * k).max(13.0), anchor, note);
         }
         SvgPart {

@@ -63,6 +63,7 @@ pub fn topic_class(topic: CaptionTopic) -> &'static str {
         CaptionTopic::Values => "about-values",
         CaptionTopic::Links => "about-links",
         CaptionTopic::Members => "about-members",
+        CaptionTopic::Progress => "about-progress",
     }
 }
 

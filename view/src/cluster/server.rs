@@ -139,7 +139,7 @@ impl ServerShape {
             name,
         );
         let below = at.offset(0.0, 8.0 * k + term_size * 0.82);
-        let term = t!("picture-term", term = self.term);
+        let term = t!("drawing-term", term = self.term);
         drawing.text("term", below, term_size, Anchor::Middle, term);
     }
 }
@@ -301,30 +301,30 @@ impl ServerDrawer<'_> {
             return labels.map_or(String::new(), |(_, labels)| labels.clone());
         }
         if !self.is_up() {
-            return t!("picture-crashed").to_owned();
+            return t!("drawing-crashed").to_owned();
         }
         if host.is_paused() {
-            return t!("picture-paused").to_owned();
+            return t!("drawing-paused").to_owned();
         }
         if is_regressed(self.world, host.id()) {
-            return t!("picture-forgot").to_owned();
+            return t!("drawing-forgot").to_owned();
         }
         let membership = effective_configuration(self.world)
             .map_or(MemberRole::Voter, |it| member_role(it, host.id()));
         match (node.role(), node.voted_for(), membership) {
             (Role::Leader, ..) if node.transfer_target().is_some() => {
-                t!("picture-transferring").to_owned()
+                t!("drawing-transferring").to_owned()
             }
-            (Role::Leader, ..) => t!("picture-leader").to_owned(),
-            (Role::Candidate, ..) => t!("picture-candidate").to_owned(),
-            (Role::PreCandidate, ..) => t!("picture-pre-candidate").to_owned(),
-            (_, _, MemberRole::Learner) => t!("picture-learner").to_owned(),
-            (_, _, MemberRole::NonMember) => t!("picture-outside").to_owned(),
-            (_, _, MemberRole::Witness) => t!("picture-witness").to_owned(),
+            (Role::Leader, ..) => t!("drawing-leader").to_owned(),
+            (Role::Candidate, ..) => t!("drawing-candidate").to_owned(),
+            (Role::PreCandidate, ..) => t!("drawing-pre-candidate").to_owned(),
+            (_, _, MemberRole::Learner) => t!("drawing-learner").to_owned(),
+            (_, _, MemberRole::NonMember) => t!("drawing-outside").to_owned(),
+            (_, _, MemberRole::Witness) => t!("drawing-witness").to_owned(),
             (_, Some(candidate), _) if node.leader().is_none() && candidate != host.id() => {
-                t!("picture-votes-for", candidate)
+                t!("drawing-votes-for", candidate)
             }
-            _ => t!("picture-follower").to_owned(),
+            _ => t!("drawing-follower").to_owned(),
         }
     }
 
@@ -380,7 +380,7 @@ impl ServerDrawer<'_> {
         }
     }
 
-    /// Draws the role, or the values if the caption is about them.
+    /// Draws the role, or the values or replication progress if the caption is about them.
     fn draw_text(&self, drawing: &mut Drawing, label: LabelPosition, size: f64) {
         let LabelPosition {
             text: at, anchor, ..
@@ -392,6 +392,14 @@ impl ServerDrawer<'_> {
             let values = values.unwrap_or_else(|| self.value_label());
             return drawing.text("value", at, size, anchor, values);
         }
+        if self.options.topic == Some(CaptionTopic::Progress)
+            && let Some(leader) = self.world.leader().and_then(|id| self.world.host(id))
+            && let Some(progress) = leader.node().follower(self.host.id())
+            && !in_lab
+        {
+            let (next, matched) = (progress.next_index.0, progress.match_index.0);
+            return self.draw_progress(drawing, label, size, (next, matched));
+        }
         let class = if self.violation_label().is_some() {
             "role is-wrong"
         } else if (in_lab && is_up) || self.is_leader() || self.is_candidate() {
@@ -401,7 +409,7 @@ impl ServerDrawer<'_> {
         };
         let role = self.role_label();
         // Labels above and below are short of space, so they omit the most common role.
-        if role.is_empty() || (anchor == Anchor::Middle && role == t!("picture-follower")) {
+        if role.is_empty() || (anchor == Anchor::Middle && role == t!("drawing-follower")) {
             return;
         }
         let available_width = match anchor {
@@ -421,6 +429,27 @@ impl ServerDrawer<'_> {
             anchor,
             split.map_or(&*role, |(_, rest)| rest),
         );
+    }
+
+    /// Draws the leader's `nextIndex` and `matchIndex` for this server. Above and below a server,
+    /// they share one abbreviated line.
+    fn draw_progress(
+        &self,
+        drawing: &mut Drawing,
+        label: LabelPosition,
+        size: f64,
+        (next, matched): (u64, u64),
+    ) {
+        let (mut at, anchor) = (label.text, label.anchor);
+        if anchor == Anchor::Middle {
+            let text = format!("next {next}, match {matched}");
+            let margin = text_width(&text, size) / 2.0;
+            at.x = at.x.min(self.layout.viewport.width - margin).max(margin);
+            return drawing.text("value", at, size, anchor, text);
+        }
+        let above = at.offset(0.0, -1.15 * size);
+        drawing.text("value", above, size, anchor, format!("nextIndex {next}"));
+        drawing.text("value", at, size, anchor, format!("matchIndex {matched}"));
     }
 
     /// Draws the tail of the log and its indexes, which are the same for every server.
@@ -460,8 +489,8 @@ impl ServerDrawer<'_> {
             return String::new();
         };
         match store.get(key) {
-            Some(value) => t!("picture-value-is", key, value = markup::shorten(value, 12)),
-            None => t!("picture-no-value", key),
+            Some(value) => t!("drawing-value-is", key, value = markup::shorten(value, 12)),
+            None => t!("drawing-no-value", key),
         }
     }
 }

@@ -196,6 +196,18 @@ fn caption_about_values_shows_each_state_machine() {
 }
 
 #[test]
+fn caption_about_progress_shows_next_and_match_index_of_each_follower() {
+    let options = DrawOptions {
+        topic: Some(CaptionTopic::Progress),
+        ..DrawOptions::default()
+    };
+    let parts = draw_scenario(WRITES, 400_000, &options);
+    let count = |text| parts.iter().filter(|it| it.markup.contains(text)).count();
+    assert_eq!([count(">nextIndex 4<"), count(">matchIndex 3<")], [2, 2]);
+    assert_eq!(count(">leader<"), 1);
+}
+
+#[test]
 fn scenario_can_show_commands_in_cells_and_messages() {
     let count = |subject, text: &str, at| {
         record_subject(subject, text, (at, at))

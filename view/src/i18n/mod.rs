@@ -9,7 +9,7 @@
 //! use raftworks_view::t;
 //!
 //! assert_eq!(t!("player-play"), "Play");
-//! let german = with_language(Language::German, || t!("picture-term", term = 3));
+//! let german = with_language(Language::German, || t!("drawing-term", term = 3));
 //! assert_eq!(german, "Term 3");
 //! ```
 //!
@@ -46,7 +46,7 @@ include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 /// ```
 ///
 /// ```compile_fail,E0080
-/// raftworks_view::t!("picture-term");
+/// raftworks_view::t!("drawing-term");
 /// ```
 #[macro_export]
 macro_rules! t {

@@ -48,7 +48,7 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
         let to = next
             .map_or(f64::MAX, |it| it.start)
             .min(band.x + band.width);
-        let label = t!("picture-term", term = band.term);
+        let label = t!("drawing-term", term = band.term);
         if px(to - from) > label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
             let class = ["band-n ", &band.term_class].concat();
             let (at, _) = bar(px(from), 0.0);

@@ -89,7 +89,7 @@ fn speed_menu(
     let summary = if playing {
         playback_rate::rate_label(rate)
     } else {
-        t!("picture-paused").to_owned()
+        t!("drawing-paused").to_owned()
     };
     html! {
         <details class="menu pace up" data-menu="pace">
