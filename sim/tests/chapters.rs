@@ -117,7 +117,7 @@ fn every_chapter_has_the_required_elements() {
         );
         assert!(invitations > 0, "{name} lets the reader do nothing");
         let last = chapter.steps.last().map(|step| &step.directive);
-        assert!(matches!(last, Some(Directive::Remember(_))), "{name}");
+        assert!(matches!(last, Some(Directive::Takeaway(_))), "{name}");
     }
 }
 

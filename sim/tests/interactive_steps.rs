@@ -91,7 +91,7 @@ fn captions_carry_their_topic_bet_and_winners() {
     let leader: Vec<_> = run.world().leader().into_iter().collect();
     let winners: Vec<_> = captions.iter().map(|caption| &*caption.winners).collect();
     assert_eq!(winners, [&[], &*leader, &[], &[]]);
-    assert!(captions[2].question.is_some() && captions[3].remember && !captions[2].remember);
+    assert!(captions[2].question.is_some() && captions[3].is_takeaway && !captions[2].is_takeaway);
 }
 
 #[test]

@@ -265,7 +265,7 @@ fn evaluate(condition: &Condition, world: &World) -> bool {
                 && configuration.voters() == voters
         }),
         Condition::Joint => leader_host(world).is_some_and(|h| h.node().configuration().is_joint()),
-        Condition::Answer { key, value } => {
+        Condition::Response { key, value } => {
             let last = world.clients().first().and_then(Client::last_completed);
             last.is_some_and(|(invocation, response)| match response {
                 ResponseBody::Value {
@@ -372,7 +372,7 @@ fn actual_state(condition: &Condition, world: &World, count: u32) -> ActualState
             ActualState::Leaderless(states(&voters_of))
         }
         Condition::Voters(_) | Condition::Joint => per_server(&voters_of),
-        Condition::Answer { .. } => {
+        Condition::Response { .. } => {
             let last = world.clients().first().and_then(Client::last_completed);
             match last {
                 None => ActualState::Read(None),

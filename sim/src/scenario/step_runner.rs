@@ -34,7 +34,7 @@ pub struct Caption {
     /// The correct answers to `decided_bet`.
     pub winners: Vec<ServerId>,
     /// Whether this caption states a key takeaway.
-    pub remember: bool,
+    pub is_takeaway: bool,
     /// The caption's position among those shown so far, starting at 1.
     pub number: u32,
     /// The time at which the caption appeared.
@@ -189,8 +189,8 @@ impl World {
                     caption.question = Some(question);
                 });
             }
-            Some(Directive::Remember(text)) => {
-                self.show_caption(text, |caption| caption.remember = true);
+            Some(Directive::Takeaway(text)) => {
+                self.show_caption(text, |caption| caption.is_takeaway = true);
             }
             Some(Directive::Name { .. }) | None => {}
         }
@@ -230,7 +230,7 @@ impl World {
             bet_choices: Vec::new(),
             decided_bet,
             winners,
-            remember: false,
+            is_takeaway: false,
             number: self.caption_count,
             time: self.now,
         };

@@ -104,7 +104,7 @@ pub enum Directive {
     /// Asks the user a multiple-choice question.
     Ask(Arc<QuizQuestion>),
     /// Shows the lesson's one-sentence takeaway.
-    Remember(Arc<str>),
+    Takeaway(Arc<str>),
     /// Binds a name to a set of servers, for use in later steps.
     Name {
         /// The servers to name.
@@ -336,7 +336,7 @@ pub enum Condition {
     /// The leader's configuration is joint.
     Joint,
     /// The user's last completed request was a read of `key` that returned `value`.
-    Answer {
+    Response {
         /// The key that was read.
         key: String,
         /// The expected value.

@@ -27,7 +27,7 @@ impl Directive {
                 let explanation = bet.as_ref().and_then(|bet| bet.explanation.as_deref());
                 [&**text].into_iter().chain(explanation).collect()
             }
-            Directive::Remember(text) => vec![text],
+            Directive::Takeaway(text) => vec![text],
             Directive::Ask(question) => {
                 let choices = question.choices.iter().map(String::as_str);
                 let mut texts = vec![&*question.text];

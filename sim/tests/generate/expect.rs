@@ -66,7 +66,7 @@ fn state_expectation() -> impl Strategy<Value = Expectation> {
         (0..99_u64).prop_map(|term| Condition::Term(Term(term))),
         prop::collection::vec((1..9_u64).prop_map(ServerId), 1..4).prop_map(Condition::Voters),
         Just(Condition::Joint),
-        ("[a-z ]{0,9}", "[a-z ]{0,9}").prop_map(|(key, value)| Condition::Answer { key, value }),
+        ("[a-z ]{0,9}", "[a-z ]{0,9}").prop_map(|(key, value)| Condition::Response { key, value }),
     ];
     let timing = (0..4, time(), time()).prop_map(|(kind, a, b)| match kind {
         0 => TimeConstraint::By(a),

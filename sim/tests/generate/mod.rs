@@ -349,7 +349,7 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
         action().prop_map(Directive::Act),
         action().prop_map(Directive::Invite),
         caption(),
-        "(?s).{0,40}".prop_map(|text| Directive::Remember(text.into())),
+        "(?s).{0,40}".prop_map(|text| Directive::Takeaway(text.into())),
         question().prop_map(|question| Directive::Ask(Arc::new(question))),
         (selector(), "[a-z][a-z0-9-]{3,8}x")
             .prop_map(|(target, name)| Directive::Name { target, name }),

@@ -33,7 +33,7 @@ pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::A
             let when = line.strip_suffix(&suffix).unwrap_or_default().trim();
             t!("planned-scenario-when", trigger = when, description)
         }
-        Directive::Say { text, .. } | Directive::Remember(text) => {
+        Directive::Say { text, .. } | Directive::Takeaway(text) => {
             t!("planned-scenario-says", text = localize(text))
         }
         Directive::Ask(question) => t!("planned-scenario-asks", text = localize(&question.text)),

@@ -115,7 +115,7 @@ pub fn narration(
         Some(caption)
             if prefers_scenario
                 || is_new_caption
-                || (!is_stepping && !caption.remember && is_undisturbed) =>
+                || (!is_stepping && !caption.is_takeaway && is_undisturbed) =>
         {
             narration.source = CaptionSource::Scenario;
             (narration.headline, narration.details) = split_caption(world, &caption.text);

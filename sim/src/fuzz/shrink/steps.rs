@@ -41,7 +41,7 @@ pub(super) fn remove_text(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
 fn is_text_only(directive: &Directive) -> bool {
     matches!(
         directive,
-        Directive::Say { .. } | Directive::Ask(_) | Directive::Remember(_)
+        Directive::Say { .. } | Directive::Ask(_) | Directive::Takeaway(_)
     )
 }
 

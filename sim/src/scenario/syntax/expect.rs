@@ -166,7 +166,7 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
             let key = value_text(line, InputLimit::Key)?;
             line.require_symbol("=")?;
             let value = value_text(line, InputLimit::Value)?;
-            Condition::Answer { key, value }
+            Condition::Response { key, value }
         }
         "joint" => Condition::Joint,
         "term" => Condition::Term(Term(number(line, SyntaxElement::TermNumber)?)),
@@ -233,7 +233,7 @@ impl Display for Condition {
                 voters.iter().try_for_each(|id| write!(f, " {id}"))
             }
             Condition::Joint => f.write_str("joint"),
-            Condition::Answer { key, value } => {
+            Condition::Response { key, value } => {
                 write!(f, "response {}={}", MaybeQuoted(key), MaybeQuoted(value))
             }
             Condition::Violated { property, also } => {

@@ -111,7 +111,7 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
         }
         Some("takeaway") => {
             line.skip();
-            Ok(Directive::Remember(Arc::from(quoted_text(line)?)))
+            Ok(Directive::Takeaway(Arc::from(quoted_text(line)?)))
         }
         Some("invite") => {
             line.skip();
@@ -277,7 +277,7 @@ impl Display for ScenarioStep {
                 bet.iter().try_for_each(|bet| write!(f, " {bet}"))
             }
             Directive::Ask(question) => question.fmt(f),
-            Directive::Remember(text) => write!(f, "takeaway {}", Quoted(text)),
+            Directive::Takeaway(text) => write!(f, "takeaway {}", Quoted(text)),
             Directive::Name { target, name } => write!(f, "name {target} as {name}"),
         }
     }
