@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{CaptionTopic, Directive};
-use raftworks_sim::{Caption, EventKind, Host, Index, Run, Scenario};
+use raftworks_sim::{Caption, EventKind, Host, Index, Run, Scenario, World};
 
 const LANGUAGE: &str = "de";
 /// Maximum length of a caption's first sentence, which is shown as a headline.
@@ -158,6 +158,18 @@ fn server_state(host: &Host) -> String {
     format!("{role} t{} [{terms}] c{}", node.term(), host.committed())
 }
 
+/// Describes the leader's `nextIndex` and `matchIndex` for each follower.
+fn progress(world: &World) -> String {
+    let leader = world.leader().and_then(|id| world.host(id));
+    let leader = leader.expect("a leader").node();
+    let followers = world.hosts().iter().filter_map(|host| {
+        let progress = leader.follower(host.id())?;
+        let (next, matched) = (progress.next_index, progress.match_index);
+        Some(format!("S{} next {next} match {matched}", host.id()))
+    });
+    followers.collect::<Vec<_>>().join(" | ")
+}
+
 /// Each caption describes the state on screen, which no test can check. So `chapters.txt` records
 /// that state for review: if it changes, read the caption again. Regenerate the file with
 /// `RAFTWORKS_BLESS=1 cargo test -p raftworks-sim chapters::`.
@@ -179,6 +191,9 @@ fn captions_appear_in_the_recorded_states() {
                 headline(&caption.text),
                 servers.join(" | ")
             ));
+            if caption.about == Some(CaptionTopic::Progress) {
+                lines.push(format!("    {}", progress(world)));
+            }
         }
     }
     let actual = lines.join("\n") + "\n";
