@@ -1,6 +1,5 @@
 ## Failover time lab
 
-elections-title = Failover-Zeit
 elections-runs = { $runs } Läufe
 elections-median = Die Failover-Zeit beträgt im Median { $median }.
 elections-mostly-incomplete = Die meisten Läufe schließen kein Failover ab.

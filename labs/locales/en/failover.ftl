@@ -1,6 +1,5 @@
 ## Failover time lab
 
-elections-title = Failover time
 elections-runs = { $runs } runs
 elections-median = The median failover time is { $median }.
 elections-mostly-incomplete = Most runs do not complete a failover.
