@@ -243,7 +243,7 @@ impl ServerDrawer<'_> {
         ServerShape {
             id,
             term: node.term(),
-            role: self.is_up().then_some(node.role()),
+            role: self.is_up().then_some(self.role()),
             membership: effective_configuration(self.world)
                 .map_or(MemberRole::Voter, |it| member_role(it, id)),
             is_paused: self.host.is_paused(),
@@ -278,15 +278,21 @@ impl ServerDrawer<'_> {
         overlay.map_or(self.host.is_up(), |it| !it.down.contains(&self.host.id()))
     }
 
+    /// Returns the server's role, taking the what-if overlay into account.
+    fn role(&self) -> Role {
+        match self.options.what_if.and_then(|it| it.leaders.as_ref()) {
+            Some(leaders) if leaders.contains(&self.host.id()) => Role::Leader,
+            Some(_) => Role::Follower,
+            None => self.host.node().role(),
+        }
+    }
+
     fn is_leader(&self) -> bool {
-        let leaders = self.options.what_if.and_then(|it| it.leaders.as_ref());
-        let is_leader = self.host.node().role() == Role::Leader;
-        self.is_up() && leaders.map_or(is_leader, |it| it.contains(&self.host.id()))
+        self.is_up() && self.role() == Role::Leader
     }
 
     fn is_candidate(&self) -> bool {
-        let role = self.host.node().role();
-        self.is_up() && matches!(role, Role::Candidate | Role::PreCandidate)
+        self.is_up() && matches!(self.role(), Role::Candidate | Role::PreCandidate)
     }
 
     /// Returns a short label for the server's role or status.
