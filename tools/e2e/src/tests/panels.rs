@@ -574,7 +574,7 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, ".modified", "2 rules")?;
     expect_part("broken")?;
     browser.click("[data-part=disabled-rules] [data-rule=commit-majority]")?;
-    wait_for_text(browser, "[data-part=broken]", "two leaders")?;
+    wait_for_text(browser, "[data-part=broken]", "Two leaders")?;
     browser.click("[data-command=enable-rule]")?;
     browser.click("[data-command=all-rules]")?;
     expect_part("rules")?;
