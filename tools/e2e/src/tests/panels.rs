@@ -578,10 +578,10 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-command=enable-rule]")?;
     browser.click("[data-command=all-rules]")?;
     expect_part("rules")?;
-    run_command(browser, "who may lead")?;
+    run_command(browser, "the election restriction")?;
     expect_part("where")?;
     browser.click("[data-nav=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     browser.click("[data-command=back-to-the-course]")?;
-    wait_for_text(browser, ".learn .breadcrumb", "Who may lead")
+    wait_for_text(browser, ".learn .breadcrumb", "The election restriction")
 }
