@@ -28,7 +28,7 @@ fn lost_replies_are_an_outage() {
         "Every message from servers 2 and 3 to server 1 is lost.",
         "Nothing has been committed for about 5 s.",
         "writes unavailable for 5000 ms; still unavailable at the end",
-        "Stop the message loss",
+        "Stop dropping messages",
     ];
     assert_says(&output, &phrases);
 }
@@ -106,7 +106,7 @@ fn each_kind_of_stall_names_its_cause() {
         ),
         (
             "at 1s crash 2; at 1s transfer 2",
-            "Writes wait while server 1 transfers leadership to server 2.",
+            "Writes are blocked while server 1 transfers leadership to server 2.",
         ),
     ] {
         let cluster = "servers 3; until 4s; client pause 50ms; at 10ms timeout 1";

@@ -168,7 +168,7 @@ fn bench_draws_charts() {
     };
     let latency = ["--sweep", "latency 1ms,5ms,20ms"];
     let (_, one) = bench(&[], "one.svg");
-    assert!(one.contains("class=\"share\"") && one.contains("<desc>raftworks bench"));
+    assert!(one.contains("class=\"curve") && one.contains("<desc>raftworks bench"));
     let (table, sweep) = bench(&latency, "sweep.svg");
     assert!(table.contains("latency 5ms") && sweep.contains("by latency"));
     let both = [&latency[..], &["--sweep", "loss 0%,5%", "--csv"]].concat();

@@ -58,7 +58,7 @@ fn errors_give_position_expected_input_and_suggestion() {
         ),
         (
             "at 1s ask \"?\" right \"a\" right \"b\" because \"c\"",
-            "line 1, column 25: expected wrong and a choice, found \u{201c}right\u{201d}",
+            "line 1, column 25: expected \u{201c}wrong\u{201d} followed by a choice, found \u{201c}right\u{201d}",
         ),
         (
             "at 1s ask \"?\" wrong \"a\" wrong \"b\" because \"c\"",

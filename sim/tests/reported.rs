@@ -67,7 +67,7 @@ fn failure_details_explain_the_mismatch() {
     let cases = [
         (
             include_str!("reported/answer-after-a-write.raft"),
-            "at 2s: the last response was to a write, x=1, not to a read",
+            "at 2s: the last response was for a write (x=1), not a read",
         ),
         (
             include_str!("reported/voters-without-a-leader.raft"),

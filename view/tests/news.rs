@@ -91,7 +91,7 @@ fn dropped_entry_is_reported_with_its_retry() {
     let dropped = "AppendEntries from server 1 to server 3 was dropped. | ";
     let expected = [
         &*format!("{dropped}It carried entry 2."),
-        &*format!("{dropped}The leader sent entry 2 again, and this time it arrived."),
+        &*format!("{dropped}The leader resent entry 2, and it was delivered."),
     ];
     assert_story(&play(&mut run, 2_000), &expected);
 }
@@ -170,7 +170,7 @@ fn each_stage_of_adding_a_server_is_reported() {
         "Server 6 started with an empty log. | ",
         "Server 6 was added as a learner. | ",
         "Server 6 caught up with the leader. | ",
-        "Server 6 became a voter. | The quorum became four of six voters.",
+        "Server 6 became a voter. | The quorum size changed to four of six voters.",
     ];
     assert_story(
         &play(&mut cluster("at 1010ms add server"), 1_000),

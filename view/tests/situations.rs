@@ -122,7 +122,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s crash 1; at 1s crash 3; at 1s crash 4",
         1001,
         "Three of five voters are down. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, and only two are available to it.",
+        "Server 2 needs three of five voters to commit, but only two are available.",
         Some("Restart servers 1, 3 and 4"),
     ),
     (
@@ -199,7 +199,7 @@ const CASES: &[Case] = &[
         1800,
         "The network is split into three partitions. New writes cannot commit.",
         "Nothing has been committed for about 800 ms. Server 2 needs three of five voters to \
-         commit, and only two are available to it.",
+         commit, but only two are available.",
         Some("Heal the network"),
     ),
     (
@@ -241,8 +241,8 @@ const CASES: &[Case] = &[
     (
         "servers 5; at 1s clog all -> all",
         1001,
-        "Messages between all members are held back. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, and only one is available to it.",
+        "Messages between all members are being held. New writes cannot commit.",
+        "Server 2 needs three of five voters to commit, but only one is available.",
         Some("Release the messages"),
     ),
     // Server 4 is the only server that the others can reach.
@@ -274,7 +274,7 @@ const CASES: &[Case] = &[
     (
         "servers 5; at 1s disk leader stuck",
         1001,
-        "Server 2 has a stuck disk. Writes commit, but get no response.",
+        "Server 2 has a stuck disk. Writes commit, but clients receive no response.",
         "",
         Some("Repair the disk of server 2"),
     ),
@@ -289,7 +289,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s disk all stuck",
         1001,
         "Five servers have stuck disks. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, and none are available. Servers 1, 3, 4 \
+        "Server 2 needs three of five voters to commit, but none are available. Servers 1, 3, 4 \
          and 5 still follow it.",
         Some("Repair the disks of five servers"),
     ),
@@ -337,7 +337,7 @@ const CASES: &[Case] = &[
     (
         "servers 5; rule one-vote off",
         1000,
-        "A rule of Raft is disabled. Server 2 is the leader.",
+        "A Raft rule is disabled. Server 2 is the leader.",
         "This rule is not enforced: “A server votes for at most one candidate per term.”",
         Some("Enable the rule"),
     ),
@@ -347,20 +347,20 @@ const CASES: &[Case] = &[
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
         "Server 2 accepted the request, but is not the current leader. If no response arrives, your client will retry at 1.900 s.",
-        Some("Send it to the current leader"),
+        Some("Resend to the current leader"),
     ),
     (
         "servers 5; at 1s crash 2",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "The request went to server 2, which is not running. If no response arrives, your client will retry at 1.900 s.",
-        Some("Send it to the current leader"),
+        "The request was sent to server 2, which is not running. If no response arrives, your client will retry at 1.900 s.",
+        Some("Resend to the current leader"),
     ),
     (
         "servers 5; at 1s crash followers",
         1520,
         "Four of five voters are down. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, and only one is available to it. Your \
+        "Server 2 needs three of five voters to commit, but only one is available. Your \
          write x = 9 has been waiting since 1.500 s.",
         Some("Restart servers 1, 3, 4 and 5"),
     ),
@@ -369,7 +369,7 @@ const CASES: &[Case] = &[
         1700,
         "Four of five voters are down. New writes cannot commit.",
         "Nothing has been committed for about 700 ms. Server 2 needs three of five voters to \
-         commit, and only one is available to it.",
+         commit, but only one is available.",
         Some("Restart servers 1, 3, 4 and 5"),
     ),
 ];

@@ -22,8 +22,8 @@ quorum-log-behind =
     }
 quorum-too-few-votes =
     { $count ->
-        [one] { $servers } cannot win an election: it reaches too few working voters.
-       *[other] { $servers } cannot win an election: they reach too few working voters.
+        [one] { $servers } cannot win an election: it cannot reach enough running voters.
+       *[other] { $servers } cannot win an election: they cannot reach enough running voters.
     }
 quorum-may-not-lead =
     { $count ->
@@ -42,22 +42,22 @@ quorum-percent = each server down { $percent }%
 quorum-of-servers = { $servers } servers
 quorum-reset = Reset
 quorum-members = More membership options
-quorum-leaders-equal = All suitable leaders are about equally fast.
+quorum-leaders-equal = All eligible leaders have similar latency.
 quorum-no-suitable-leader = No server can both become leader and reach a commit quorum.
-quorum-only-suitable-leader = { $server } is the only suitable leader.
+quorum-only-suitable-leader = { $server } is the only eligible leader.
 quorum-good-leader = { $server } is a good choice of leader.
 quorum-should-lead = { $server } should be the leader.
 quorum-commits-after = Commit latency is about { $duration }.
 quorum-others-take = Its commit latency is about { $duration }, compared with up to { $slowest } for other servers.
 quorum-instead-of = Commit latency would drop to about { $duration }, from { $current } with { $leader }.
-quorum-commit-explanation = Each suitable server is labelled with the commit latency that it would have as leader.
+quorum-commit-explanation = Each eligible server is labelled with the commit latency that it would have as leader.
 quorum-two-leaders = Two leaders are possible.
 quorum-elected-by = One could be elected by { $first }, the other by { $second }. No server is in both quorums.
 quorum-lost-write = A committed write can be lost.
 quorum-lost-write-explanation = A leader elected by { $first } may be missing entries that were committed on { $second }.
 quorum-only-partitioned = Servers that seem to be down may only be partitioned, and would form their own quorum.
 quorum-recount = Count only running servers
-quorum-watch = See it happen
+quorum-watch = Show example run
 quorum-all-overlap = Every election quorum overlaps every other election quorum and every commit quorum.
 quorum-election-size = Election quorum
 quorum-commit-size = Commit quorum
@@ -66,8 +66,8 @@ quorum-joint-consensus = Joint consensus
 quorum-one-voter = The cluster has one voter.
 quorum-voters = The cluster has { $voters } voters.
 quorum-tap-members = Select a server to add or remove it. You can review the steps before applying them.
-quorum-one-step = One step to go.
-quorum-steps = { $count } steps to go.
+quorum-one-step = One step remaining.
+quorum-steps = { $count } steps remaining.
 quorum-during-change = Throughout the change, the cluster { $may_fail }.
 quorum-plan-impossible = This change is not possible.
 quorum-plan-has-no-margin = For at least part of the change, one more failure can stop the cluster.
@@ -97,9 +97,9 @@ quorum-leader = leader
 quorum-new-leader = new leader
 quorum-has-write = has the write
 quorum-demo-two-leaders = Two quorums elect two leaders
-quorum-demo-lost-write = A new leader misses a committed write
-quorum-strategy = Method of the change
+quorum-demo-lost-write = A new leader is missing a committed write
+quorum-strategy = Reconfiguration method
 quorum-extra-delays = What if a server were further away?
-quorum-extra-delay = Extra delay of S{ $server }
+quorum-extra-delay = Extra latency for S{ $server }
 quorum-downtime-axis = Downtime per year, log scale
 quorum-downtime-reading = A fourth server raises the downtime from { $three } to { $four } per year, and a fifth lowers it to { $five }.

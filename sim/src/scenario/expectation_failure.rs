@@ -96,10 +96,7 @@ impl fmt::Display for ActualState {
             ActualState::Read(Some(read)) => f.write_str(read),
             ActualState::Read(None) => f.write_str("no response"),
             ActualState::Write(write) => {
-                write!(
-                    f,
-                    "the last response was to a write, {write}, not to a read"
-                )
+                write!(f, "the last response was for a write ({write}), not a read")
             }
             ActualState::Violations(violations) if violations.is_empty() => {
                 f.write_str("no violation")

@@ -75,7 +75,7 @@ impl Invariant {
     pub fn required_data(self) -> &'static str {
         match self {
             Invariant::ElectionSafety => "roles and terms",
-            Invariant::ElectedByMajority => "every voter's votes since it started",
+            Invariant::ElectedByMajority => "the complete voting history of every voter",
             Invariant::OneVote => "votes and terms",
             Invariant::TermMonotonic => "two observations of a server's term",
             Invariant::LeaderAppendOnly => "two observations of a leader's log or last index",
@@ -84,11 +84,13 @@ impl Invariant {
                 "the terms of committed entries and the logs of later leaders"
             }
             Invariant::CommittedByMajority => {
-                "a leader's commit index and every voter's log since it started"
+                "a leader's commit index and the complete log history of every voter"
             }
             Invariant::CommitsAgree => "the term of an entry committed on two servers",
             Invariant::CommitIndexMonotonic => "two observations of a server's commit index",
-            Invariant::IndicesInOrder => "a commit index with a last index or last applied index",
+            Invariant::IndicesInOrder => {
+                "a commit index and either a last log index or a last applied index"
+            }
             Invariant::StateMachineSafety => "the entries applied by two servers",
         }
     }

@@ -259,7 +259,10 @@ impl fmt::Display for ViolationEvidence {
                 server,
                 before,
                 term,
-            } => write!(f, "server {server} moved from term {before} to term {term}"),
+            } => write!(
+                f,
+                "server {server}'s term decreased from {before} to {term}"
+            ),
             ViolationEvidence::LeaderRemovedEntry {
                 server,
                 term,
@@ -299,7 +302,7 @@ impl fmt::Display for ViolationEvidence {
             } => write!(
                 f,
                 "server {server} committed entry {index} of term {term}, but server {other} \
-                 committed one of term {other_term}"
+                 committed an entry of term {other_term} at that index"
             ),
             ViolationEvidence::CommitDecreased {
                 server,
@@ -331,7 +334,7 @@ impl fmt::Display for ViolationEvidence {
                 applied,
             } => write!(
                 f,
-                "server {server} applied entry {before} and then entry {applied}"
+                "server {server} applied entry {applied} after entry {before}"
             ),
             ViolationEvidence::AppliedDiffer {
                 server,

@@ -3,7 +3,7 @@
 page-document = Raftworks: a Raft playground
 page-embed = Raftworks player
 page-loading = Loading…
-page-load-failed = A download failed, possibly because the connection was lost. Retrying… If you are online, reload the page.
+page-load-failed = A download failed. The connection may have been lost. Retrying… If you are online, reload the page.
 page-replaying = Replaying the run… { $percent }%
 page-docs = Docs
 page-close = Close
@@ -27,7 +27,7 @@ page-copy-this = Copy this link. It opens this run at the current time.
 page-link = Link
 page-link-from-start = Link that plays from the start
 page-copy-link = Copy link
-page-version-mismatch = This link was created with Raftworks { $version }. The run plays out differently here, so you will not see what its author saw.
+page-version-mismatch = This link was created with Raftworks { $version }. The run plays out differently here, so it will not match the original.
 page-embed-code = Embed in a web page
 page-iframe-code = Embed as an iframe, for sites that do not allow scripts
 page-easier-first = Scenarios by topic, easiest first:
@@ -78,7 +78,7 @@ player-unchecked-read = Last read may be stale
 player-is-violated = { $property } is violated
 player-toolbar = Cluster actions
 player-selection = Selection
-player-select-hint = Select a server, link or message to inspect it or act on it. To see a snapshot being sent, isolate a follower, write, take a snapshot on the leader, then heal.
+player-select-hint = Select a server, link or message to see its details and actions. To see a snapshot being sent, isolate a follower, write, take a snapshot on the leader, then heal.
 player-servers =
     { $count ->
         [one] 1 server

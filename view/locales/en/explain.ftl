@@ -94,19 +94,19 @@ status-route-between = between server { $server } and { $others }
 status-route-all = between all members
 status-route-pairs = between { $pairs } pairs of servers
 status-links-cut = Links { $route } are cut.
-status-links-clogged = Messages { $route } are held back.
+status-links-clogged = Messages { $route } are being held.
 status-links-dropping = Every message { $route } is lost.
 status-links-flapping = Connectivity { $route } is intermittent.
 status-links-lossy = Some messages { $route } are lost.
-status-links-slow = Messages { $route } can be slow.
+status-links-slow = Messages { $route } may be delayed.
 status-links-throttled = Traffic { $route } is throttled.
-status-timeout-too-short = Votes can take longer than the election timeout. A vote can take { $vote }, and the timeout can be as short as { $timeout }.
-status-timeout-not-random = The election timeouts vary too little to avoid split votes.
+status-timeout-too-short = Votes can take longer than the election timeout. Collecting a vote can take { $vote }, and the timeout can be as short as { $timeout }.
+status-timeout-not-random = The election timeout range is too narrow to avoid split votes.
 status-log-full = The leader's log is full.
 status-limit = The “{ $limit }” limit is low.
 status-attack = An attacker has interfered with messages.
-status-rule-disabled = A rule of Raft is disabled.
-status-rules-disabled = { $rules } rules of Raft are disabled.
+status-rule-disabled = A Raft rule is disabled.
+status-rules-disabled = { $rules } Raft rules are disabled.
 status-disabled-rule = This rule is not enforced: “{ $rule }”
 
 ## Status: leaders and elections
@@ -116,7 +116,7 @@ status-single-voter = Server { $leader } is the leader and the only voter.
 status-writes-continue = Server { $leader } is the leader, and writes continue.
 status-leads = Server { $leader } is the leader.
 status-quorum-remains = A quorum remains.
-status-transferring = Writes wait while server { $leader } transfers leadership to server { $target }.
+status-transferring = Writes are blocked while server { $leader } transfers leadership to server { $target }.
 status-no-leader = There is no leader.
 status-unnoticed = The followers still regard server { $leader } as the leader until an election timeout expires.
 status-stale-leader =
@@ -127,9 +127,9 @@ status-stale-leader =
 status-locked-out-leader = Server { $leader } still considers itself the leader, although the forced configuration of server { $server } excludes it.
 status-leader-lacks-quorum =
     { $count ->
-        [0] Server { $leader } needs { $needed } of { $voters } voters to commit, and none are available.
-        [one] Server { $leader } needs { $needed } of { $voters } voters to commit, and only one is available to it.
-       *[other] Server { $leader } needs { $needed } of { $voters } voters to commit, and only { $available } are available to it.
+        [0] Server { $leader } needs { $needed } of { $voters } voters to commit, but none are available.
+        [one] Server { $leader } needs { $needed } of { $voters } voters to commit, but only one is available.
+       *[other] Server { $leader } needs { $needed } of { $voters } voters to commit, but only { $available } are available.
     }
 status-still-follow =
     { $count ->
@@ -151,7 +151,7 @@ status-may-disrupt = Elections started by { $servers } may depose it and interru
 status-writes-interrupted = Writes are interrupted.
 status-writes-stalled = Writes are stalled.
 status-writes-may-stall = Writes may stall.
-status-writes-unanswered = Writes commit, but get no response.
+status-writes-unanswered = Writes commit, but clients receive no response.
 status-cannot-commit = New writes cannot commit.
 status-cannot-elect = No leader can be elected.
 status-nothing-committed-for = Nothing has been committed for about { $duration }.
@@ -192,10 +192,10 @@ status-client-waits = Client { $client } has been waiting since { $since }.
 status-uncommitted = Server { $server } has appended the request as entry { $index }, which is not committed yet.
 status-unapplied = Server { $server } has committed the request as entry { $index }, but has not applied it yet.
 status-at-former-leader = Server { $server } accepted the request, but is not the current leader.
-status-read-held = Server { $server } is holding the read until it can answer safely.
+status-read-held = Server { $server } is deferring the read until it can serve it safely.
 status-in-flight = The request or its response is in flight.
-status-at-stopped-server = The request went to server { $server }, which is not running.
-status-leases-disabled = It is a lease read, and leases are disabled.
+status-at-stopped-server = The request was sent to server { $server }, which is not running.
+status-leases-disabled = The request is a lease read, but leases are disabled.
 status-no-result = The last attempt was refused or lost.
 status-retries-at = If no response arrives, your client will retry at { $time }.
 
@@ -220,8 +220,8 @@ remedy-allow-campaign = Allow { $servers } to campaign
 remedy-time-out = Make { $servers } time out now
 remedy-heal = Heal the network
 remedy-unclog = Release the messages
-remedy-stop-loss = Stop the message loss
-remedy-speed-up-links = Speed up the links
+remedy-stop-loss = Stop dropping messages
+remedy-speed-up-links = Reduce link latency
 remedy-longer-timeout = Use a longer election timeout
 remedy-wider-timeout = Widen the range of election timeouts
 remedy-raise-limit = Raise the limit
@@ -230,8 +230,8 @@ remedy-enable-rules =
         [one] Enable the rule
        *[other] Enable the rules
     }
-remedy-all = Repair all of these
-remedy-send-to-leader = Send it to the current leader
+remedy-all = Apply all fixes
+remedy-send-to-leader = Resend to the current leader
 
 ## Status: warnings before an action
 
@@ -261,7 +261,7 @@ news-snapshot-installed = Server { $follower } installed a snapshot from server 
 news-snapshot-details = It covers the log up to entry { $last }.
 news-dropped = { $message } was dropped.
 news-dropped-entry = It carried entry { $index }.
-news-entry-resent = The leader sent entry { $index } again, and this time it arrived.
+news-entry-resent = The leader resent entry { $index }, and it was delivered.
 news-client-retried = The client has since retried.
 news-later-message = A later message has since arrived.
 news-appended-again = Your request was resent and appended to the log again.
@@ -274,7 +274,7 @@ news-learner-details = A learner receives the log, but does not vote.
 news-caught-up = Server { $server } caught up with the leader.
 news-caught-up-details = A learner is promoted only after it has caught up.
 news-voter = Server { $server } became a voter.
-news-voter-details = The quorum became { $quorum } of { $voters } voters.
+news-voter-details = The quorum size changed to { $quorum } of { $voters } voters.
 news-refused = The leader refused to add server { $server }.
 
 ## Report on the last action
@@ -392,10 +392,10 @@ why-needs-all = To make progress, the cluster needs { $servers }.
 why-needs-any = To make progress, the cluster needs any { $enough } of { $servers }.
     .paper = { "" }
     .section = { "" }
-why-elect = Server { $server } needs { $needed } votes to win. It can count on { $have }, but not on { $missing }.
+why-elect = Server { $server } needs { $needed } votes to win. It can get votes from { $have }, but not from { $missing }.
     .paper = a candidate needs a majority
     .section = §5.2
-why-commit = Entry { $index } must be stored on { $needed } servers to commit. It is stored on { $have }, but not yet confirmed by { $missing }.
+why-commit = Entry { $index } must be stored on { $needed } servers to commit. It is stored on { $have }, but not yet acknowledged by { $missing }.
     .paper = replicated on a majority
     .section = §5.3
 why-lead = Server { $server } is the leader, but needs { $needed } servers to commit. It can rely on { $have }, but not on { $missing }.
@@ -406,8 +406,8 @@ why-down = is down
 why-paused = is paused
 why-disk-stuck = cannot persist anything because its disk is stuck
 why-disk-full = cannot store entries because its disk is full
-why-cut-to = is unreachable: messages to it do not get through
-why-cut-from = cannot respond: its messages do not get through
+why-cut-to = is unreachable: messages to it are not delivered
+why-cut-from = cannot respond: its messages are not delivered
 why-regressed = has lost entries that it had acknowledged, and does not count toward a quorum until an operator intervenes
 why-writing = is still writing to disk
 why-not-arrived = has not responded yet: messages are still in flight
@@ -422,7 +422,7 @@ counterexample-two-leaders = Two leaders in term { $term }.
     .consequence = Each leader accepts its own writes, so their logs will diverge.
 counterexample-leader-lacks = The new leader is missing entry { $index }.
     .consequence = The entry was committed and clients rely on it, but it will now be overwritten.
-counterexample-disagree = Two servers disagree about entry { $index }.
+counterexample-disagree = Two servers disagree on entry { $index }.
     .consequence = The result of a read now depends on which server handles it.
 counterexample-committed-removed = Committed entry { $index } was removed.
     .consequence = A client may already have been told that its write succeeded.
@@ -434,7 +434,7 @@ counterexample-leader-removed = Server { $leader } removes entries while it is t
     .consequence = Its followers keep those entries.
 counterexample-copy-missing = The leader counts entries that server { $follower } does not have.
     .consequence = An entry can then be committed with too few replicas and later be lost.
-counterexample-loses-track = The leader loses track of server { $follower }'s log.
+counterexample-loses-track = The leader loses track of server { $follower }'s progress.
     .consequence = It will resend entries that were already acknowledged.
 counterexample-stale-read = A client reads a stale value.
     .consequence = The value had been overwritten before the read began.
@@ -483,7 +483,7 @@ counterexample-fault-strict-majority = Server { $server } wins the election with
     .mark = won without a majority
 counterexample-fault-both-majorities = Server { $server } wins the election without a majority of the old configuration.
     .mark = won without the old majority
-counterexample-fault-timer-after-grant = Server { $server } refuses to grant its vote, but still resets its election timer.
+counterexample-fault-timer-after-grant = Server { $server } refuses a vote request, but still resets its election timer.
     .mark = reset its timer
 counterexample-fault-timer-after-append = Server { $server } hears from the leader, but does not reset its election timer.
     .mark = did not reset its timer
@@ -502,7 +502,7 @@ counterexample-fault-remove-tail = Server { $server } replaces a conflicting ent
 counterexample-fault-refuse-old-terms = Server { $server } accepts a request from an earlier term.
     .mark = followed a stale leader
 counterexample-fault-ack-verified = Server { $server } acknowledges entries that were never checked against the leader's log.
-    .mark = acknowledged too much
+    .mark = acked unverified entries
 counterexample-fault-match-acknowledged = Server { $server } treats the response to one request as also acknowledging the next.
     .mark = matchIndex too high
 counterexample-fault-acks-of-this-term = Server { $server } counts an acknowledgement from an earlier term.
@@ -513,8 +513,8 @@ counterexample-fault-ignore-old-refusals = Server { $server } acts on a stale re
     .mark = used a stale response
 counterexample-fault-next-moves-back = Server { $server } receives a rejection, but retries without lowering nextIndex.
     .mark = repeats the same request
-counterexample-fault-leader-appends = Server { $server } creates a log entry even though it is not the leader.
-    .mark = created its own entry
+counterexample-fault-leader-appends = Server { $server } appends a new entry even though it is not the leader.
+    .mark = appended its own entry
 counterexample-fault-snapshot-matches = Server { $server } treats an entry covered by its snapshot as a conflict and truncates its log.
     .mark = truncated its log
 counterexample-fault-keep-unwritten = Server { $server } fails to persist an entry and removes it from its log.
@@ -537,7 +537,7 @@ counterexample-fault-restart-uncommitted = Server { $server } restarts and treat
     .mark = applied too early
 counterexample-fault-noop = Server { $server } becomes leader, but does not append a no-op entry.
     .mark = cannot commit
-counterexample-fault-detect-corruption = Server { $server } finds a corrupt entry and starts without it.
+counterexample-fault-detect-corruption = Server { $server } discards a corrupt entry on startup.
     .mark = lost an entry
 counterexample-fault-confirm-reads = Server { $server } serves a read without confirming that it is still the leader.
     .mark = served a stale read
@@ -585,7 +585,7 @@ break-it-find = Search rules
 break-it-none = No matches.
 break-it-found = This failure was found by fuzzing your cluster without the rule, and then minimized.
 break-it-enable = Enable rule
-break-it-holds = With the rule enabled, nothing goes wrong.
+break-it-holds = With the rule enabled, no failure occurs.
 break-it-holds-more = This is the same scenario, with the rule enforced.
 break-it-disable = Disable rule
 break-it-back-to-the-course = Back to the course
@@ -601,8 +601,8 @@ break-it-disabled-rules = Disabled rules
 break-it-add-invitation = Choose another rule to disable.
 break-it-stay-disabled =
     { $count ->
-        [one] The rule that is crossed out stays disabled.
-       *[other] The { $count } rules that are crossed out stay disabled.
+        [one] The crossed-out rule stays disabled.
+       *[other] The { $count } crossed-out rules stay disabled.
     }
 break-it-several = Raft runs without { $count } of its rules.
 break-it-several-more = The simulation stops at the failure and explains it.

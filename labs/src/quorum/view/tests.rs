@@ -192,7 +192,7 @@ fn plan_steps_report_fault_tolerance() {
         view_for(&run, &QuorumQuestion::Members { target, strategy })
     };
     let three = view(3);
-    assert_eq!(three.headline, "Two steps to go.");
+    assert_eq!(three.headline, "Two steps remaining.");
     assert_eq!(
         three.explanation,
         "Throughout the change, the cluster tolerates one failure."
@@ -246,16 +246,13 @@ fn advice_offers_a_membership_change() {
 #[test]
 fn recommended_leader_depends_on_link_latency() {
     let near = view_for(&run_of("servers 5\n", 2_000_000), &leader(&[]));
-    assert_eq!(
-        near.headline,
-        "All suitable leaders are about equally fast."
-    );
+    assert_eq!(near.headline, "All eligible leaders have similar latency.");
     assert!(near.primary.is_none() && near.overlay.labels.len() == 5);
     let far = "servers 3\nlatency 2ms\nlink 1 <-> 2 latency 40ms\nlink 1 <-> 3 latency 40ms\n\
                at 1ms timeout 1\n";
     let passive = format!("{far}server 2 campaign off\nserver 3 campaign off\n");
     let view = view_for(&run_of(&passive, 2_000_000), &leader(&[]));
-    assert_eq!(view.headline, "Server 1 is the only suitable leader.");
+    assert_eq!(view.headline, "Server 1 is the only eligible leader.");
     assert_eq!(view.primary, None);
     let view = view_for(&run_of(far, 2_000_000), &leader(&[]));
     assert_eq!(view.headline, "Server 2 should be the leader.");
@@ -307,7 +304,7 @@ fn logs_are_named_and_shown_when_they_prevent_a_win() {
     );
 
     let view = view_with_cuts(&run_of("servers 3\n", 0), &[(1, 2), (1, 3)]);
-    let isolated = "Server 1 cannot win an election: it reaches too few working voters.";
+    let isolated = "Server 1 cannot win an election: it cannot reach enough running voters.";
     assert_eq!(
         (&*view.explanation, view.overlay.shows_logs),
         (isolated, false)

@@ -164,7 +164,7 @@ impl fmt::Display for LivenessFailure {
             }
             LivenessFailure::Disrupted(leader) => write!(
                 f,
-                "leader {leader} stepped down or lost a follower without a new fault"
+                "leader {leader} stepped down or lost a follower even though no new fault occurred"
             ),
             LivenessFailure::Operation(operation) => write!(f, "{operation} did not complete"),
         }

@@ -605,8 +605,8 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
             committed,
         } => write!(
             f,
-            "server {server} considers entry {commit} committed, but the committed log ends at \
-             entry {committed} or differs from its log"
+            "server {server} considers entry {commit} committed, but its log conflicts with or \
+             extends past the committed log (last index {committed})"
         ),
         ViolationDetail::LostByForcedReconfiguration {
             server,
@@ -639,7 +639,7 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
         ),
         ViolationDetail::IndexDecreased { server, from, to } => write!(
             f,
-            "commitIndex or lastApplied of server {server} decreased from {from} to {to}"
+            "server {server}'s commitIndex or lastApplied decreased from {from} to {to}"
         ),
         _ => Ok(()),
     }
@@ -654,8 +654,8 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
             claimed,
         } => write!(
             f,
-            "server {server} told server {leader}, leader of term {term}, that it has all \
-             entries up to {claimed}, but has not persisted them"
+            "server {server} acknowledged entries up to {claimed} to server {leader}, leader of \
+             term {term}, without persisting them"
         ),
         ViolationDetail::MatchUnacknowledged {
             leader,
@@ -674,7 +674,7 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
             to,
         } => write!(
             f,
-            "the matchIndex of leader {leader} for server {follower} decreased from {from} to {to}"
+            "leader {leader}'s matchIndex for server {follower} decreased from {from} to {to}"
         ),
         ViolationDetail::NextOutOfRange {
             leader,
@@ -689,7 +689,7 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
         ),
         ViolationDetail::AppendFromNonLeader { server, term } => write!(
             f,
-            "server {server} sent AppendEntries in term {term} without being its leader"
+            "server {server} sent AppendEntries in term {term} but is not the leader of that term"
         ),
         ViolationDetail::AppendNotInLog {
             server,
@@ -764,7 +764,7 @@ fn fmt_client(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Resu
             index,
         } => write!(
             f,
-            "command {sequence} of client {} changed the state again in entry {index}",
+            "command {sequence} of client {} was applied a second time at index {index}",
             client.0
         ),
         ViolationDetail::ResponsesDiffer {
@@ -773,13 +773,13 @@ fn fmt_client(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Resu
             index,
         } => write!(
             f,
-            "command {sequence} of client {}, repeated in entry {index}, got a different \
-             response than the first time",
+            "command {sequence} of client {}, repeated in entry {index}, returned a different \
+             response on retry",
             client.0
         ),
         ViolationDetail::AcknowledgedButNotApplied { client, sequence } => write!(
             f,
-            "client {} was told that its command {sequence} succeeded, but no entry applied it",
+            "client {} was told that its command {sequence} succeeded, but it was never applied",
             client.0
         ),
         ViolationDetail::WriteOutOfOrder {

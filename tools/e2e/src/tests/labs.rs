@@ -173,12 +173,12 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return document.querySelector('[data-part=advice]')?.innerText.includes('to 99.999')";
     browser.wait("the availability estimate for five servers", works)?;
     browser.click("[data-command=advice]")?;
-    wait_for_caption(browser, "Three steps to go.")?;
+    wait_for_caption(browser, "Three steps remaining.")?;
     let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('no gain from an even number')";
     browser.wait("the warning about an even number of voters", warned)?;
     for (left, action) in [
-        ("Two steps to go.", "learners 4 5"),
-        ("One step to go.", "add voter 4"),
+        ("Two steps remaining.", "learners 4 5"),
+        ("One step remaining.", "add voter 4"),
         ("The cluster has five voters.", "add voter 5"),
     ] {
         browser.wait(

@@ -139,10 +139,7 @@ fn violation_with_all_rules_enabled_has_a_counterexample() {
     // Initial logs that no correct Raft execution can produce.
     let run = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
     let counterexample = find_counterexample(&run).unwrap();
-    assert_eq!(
-        counterexample.headline,
-        "Two servers disagree about entry 1."
-    );
+    assert_eq!(counterexample.headline, "Two servers disagree on entry 1.");
     let first = &counterexample.steps[0];
     assert!(
         first.sentence.contains("earlier entries differ"),
