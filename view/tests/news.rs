@@ -105,7 +105,7 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
     let expected = [
         "Server 3 won the election for term 2. | Servers 1 and 2 are partitioned from the rest. \
          Server 1 still considers itself the leader",
-        "Your write x = 1 has been waiting since 1.500 s. | Your request was resent",
+        "Your write x = 1 has been waiting since 1.500 s. | Server 3 has appended the request",
         "Your request was resent and appended to the log again. | It is applied at most once.",
     ];
     assert_story(&play(&mut run, 2_900), &expected);
