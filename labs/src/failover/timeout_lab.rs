@@ -325,7 +325,7 @@ mod tests {
         }
         let [best, current] = [&advice.best, &advice.current].map(|it| it.as_ref().unwrap());
         let reading = advice.reading().unwrap();
-        let rates = [best, current].map(|it| it.spurious_text());
+        let rates = [best.spurious_text(), current.spurious_text()];
         let claim = format!(
             "at most {} spurious timeouts per year instead of up to {},",
             rates[0], rates[1]

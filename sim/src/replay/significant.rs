@@ -206,10 +206,14 @@ impl SignificantEvents {
         let stage = match (action, author, skipped) {
             (Action::AddServer, _, None) => JoinStage::Started,
             (_, Author::Operator, Some(reason)) => JoinStage::Refused(reason.clone()),
-            (Action::Change { change, .. }, Author::Operator, None) => match change {
-                MemberChange::AddLearner(_) => JoinStage::Learner,
-                _ => return,
-            },
+            (
+                Action::Change {
+                    change: MemberChange::AddLearner(_),
+                    ..
+                },
+                Author::Operator,
+                None,
+            ) => JoinStage::Learner,
             _ => return,
         };
         if let Some(&server) = groups.first().and_then(|group| group.first()) {

@@ -178,6 +178,7 @@ impl Eq for LabState {}
 
 /// The state of the playground's user interface.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct AppState {
     /// The active tab.
     pub tab: Tab,

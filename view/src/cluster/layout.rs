@@ -142,9 +142,12 @@ impl ClusterLayout {
         if !self.has_labels || !self.labels_all() {
             return self;
         }
-        let is_possible = |narrow: bool| match narrow {
-            true => viewport.width < NARROW_WIDTH_WITH_COMMANDS,
-            false => !self.narrow,
+        let is_possible = |narrow: bool| {
+            if narrow {
+                viewport.width < NARROW_WIDTH_WITH_COMMANDS
+            } else {
+                !self.narrow
+            }
         };
         let styles = (MIN_COLUMNS..=self.columns.min(5))
             .rev()

@@ -329,7 +329,7 @@ fn labels_never_overlap() {
         let plates: Vec<_> = list
             .labels
             .iter()
-            .filter_map(|it| it.plate_rect())
+            .filter_map(super::display_list::TextLabel::plate_rect)
             .collect();
         assert!(plates.len() > 3, "{:?}", texts(&list));
         for (index, plate) in plates.iter().enumerate() {

@@ -180,9 +180,10 @@ pub fn InvitationButtons(
             .map_or_else(|| t!("player-bet-on", server = id), action_label);
         let part = if action.is_some() { "invited" } else { "bet" };
         let player = player.clone();
-        let onclick = Callback::from(move |_: MouseEvent| match &action {
-            Some(action) => accept(&player, action.clone()),
-            None => {
+        let onclick = Callback::from(move |_: MouseEvent| {
+            if let Some(action) = &action {
+                accept(&player, action.clone());
+            } else {
                 player.set_bet(id);
                 focus_next_button();
             }
