@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{Directive, parse_action};
-use raftworks_sim::{Action, EventKind, Run, Scenario, Selector, Time, World};
+use raftworks_sim::{Action, Author, EventKind, Run, Scenario, Selector, Time, World};
 
 use crate::app::branches::SavedRun;
 use crate::app::share_link::ScenarioSource;
@@ -60,7 +60,10 @@ pub fn without_script(run: &Run) -> SavedRun {
                 action: Action::TakeOver,
                 ..
             } => None,
-            EventKind::Acted { action, .. } => copy.act(event.time, without_names(action, world)),
+            // The copy has an operator of its own, which repeats these requests.
+            EventKind::Acted { action, author, .. } if *author != Author::Operator => {
+                copy.act(event.time, without_names(action, world))
+            }
             _ => copy.step_forward(),
         };
     }
@@ -136,5 +139,15 @@ mod tests {
                 assert_eq!(shared.world().digest(), copy.run.world().digest(), "{text}");
             }
         }
+    }
+
+    #[test]
+    fn copy_leaves_adding_a_server_to_the_operator() {
+        let run = crate::run_of("servers 3\nat 1s add server\n", 3_000_000);
+        let copy = without_script(&run).run;
+        let actions: Vec<_> = copy.actions().iter().map(|it| &it.action).collect();
+        assert_eq!(actions, [&Action::AddServer]);
+        assert_eq!(copy.world().resolve(&Selector::Voters).len(), 4);
+        assert_eq!(state(&copy), state(&run));
     }
 }
