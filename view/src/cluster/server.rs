@@ -104,7 +104,7 @@ impl ServerShape {
                 drawing.path("body", &hexagon(r * 1.02), Some(6.0 * k));
             }
             Some(Role::Candidate | Role::PreCandidate) => {
-                drawing.circle("body", at, r - 5.0 * k, None);
+                drawing.circle("body", at, (r - 5.0 * k).max(r / 2.0), None);
                 drawing.circle("edge", at, r - 0.5 * k, Some(3.5 * k));
             }
             Some(Role::Follower) | None => drawing.circle("body", at, r, None),

@@ -579,3 +579,11 @@ fn what_if_overlay_draws_logs_on_request() {
         );
     }
 }
+
+#[test]
+fn candidate_in_the_largest_cluster_has_a_body() {
+    let text = "servers 100\nat 10ms timeout 1\n";
+    let parts = draw_scenario(text, 10_001, &DrawOptions::default());
+    let draws = |markup: &str| parts.iter().any(|part| part.markup.contains(markup));
+    assert!(draws(" r=\"") && !draws(" r=\"-"));
+}
