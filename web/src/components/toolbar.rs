@@ -1,7 +1,7 @@
 //! Explore's toolbar, and the bars that temporarily take its place: the one for choosing the sides
 //! of a partition and, on phones, the one with the selection's commands.
 
-use raftworks_sim::{Action, Selector, ServerId};
+use raftworks_sim::{Action, Run, Selector, ServerId};
 use raftworks_view::app::commands::{
     PlaybackCommand, UiCommand, context_commands, has_cut_links, next_write,
 };
@@ -16,7 +16,7 @@ use super::icons::{Icon, icon};
 use super::menu::{item, menu_with, on_choice};
 use super::{UiContext, use_view_model};
 use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::UpdateRate;
 
 /// The state that the toolbar's buttons depend on.
 #[derive(PartialEq)]
@@ -144,18 +144,23 @@ pub fn SelectionBar(ui: &UiContext) -> Html {
     }
 }
 
+/// Returns the chosen servers that still exist. Undoing or rewinding can remove a server.
+fn existing_servers(run: &Run, side: &[ServerId]) -> impl Iterator<Item = ServerId> {
+    let exists = |id: &ServerId| run.world().host(*id).is_some();
+    side.iter().copied().filter(exists)
+}
+
 /// Returns the action that separates `side` from the other servers, unless a side would be empty.
-fn partition(player: &Player, side: &[ServerId]) -> Option<Action> {
-    let servers = player.with(|run, _| run.world().hosts().len());
-    let group = side.iter().copied().map(Selector::Server).collect();
-    let action = Action::Partition(vec![group, vec![Selector::Rest]]);
-    (1..servers).contains(&side.len()).then_some(action)
+fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
+    let group: Vec<_> = existing_servers(run, side).map(Selector::Server).collect();
+    let is_split = (1..run.world().hosts().len()).contains(&group.len());
+    is_split.then(|| Action::Partition(vec![group, vec![Selector::Rest]]))
 }
 
 /// Applies the partition that the user is defining. Returns whether it is complete.
 pub fn apply_partition(ui: &UiContext) -> bool {
     let side = ui.state.partition_side.as_deref().unwrap_or_default();
-    let Some(action) = partition(&ui.player, side) else {
+    let Some(action) = ui.player.with(|run, _| partition(run, side)) else {
         return false;
     };
     // End partition mode first. The action may raise a preflight warning, which a later command
@@ -178,14 +183,21 @@ pub fn PartitionBar(ui: &UiContext) -> Html {
             }
         });
     }
-    let side = ui.state.partition_side.as_deref().unwrap_or_default();
-    let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
-    let description = if side.is_empty() {
+    let view = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        ui.state.partition_side.clone().unwrap_or_default(),
+        |side, run, _| {
+            let names = existing_servers(run, side).map(|id| format!("S{id}"));
+            (names.collect::<Vec<_>>(), partition(run, side).is_none())
+        },
+    );
+    let (names, disabled) = (&view.0, view.1);
+    let description = if names.is_empty() {
         t!("player-choose-sides").to_owned()
     } else {
         t!("player-one-side", servers = names.join(", "))
     };
-    let disabled = partition(&ui.player, side).is_none();
     let onclick = {
         let ui = ui.clone();
         Callback::from(move |_: MouseEvent| {
@@ -198,5 +210,21 @@ pub fn PartitionBar(ui: &UiContext) -> Html {
             <button type="button" class="pill" data-command="cut-sides" {disabled} {onclick}>{ t!("player-cut") }</button>
             <button type="button" class="plain" data-command="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
         </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_view::app::sandbox::new_cluster;
+
+    use super::*;
+
+    #[test]
+    fn partition_ignores_servers_that_no_longer_exist() {
+        let run = new_cluster(3).run;
+        assert_eq!(partition(&run, &[ServerId(4)]), None);
+        let sides = vec![vec![Selector::Server(ServerId(1))], vec![Selector::Rest]];
+        let action = partition(&run, &[ServerId(1), ServerId(4)]);
+        assert_eq!(action, Some(Action::Partition(sides)));
     }
 }

@@ -21,6 +21,8 @@ pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem>
             let items = items.into_iter().flatten();
             items.filter(|item| is_possible(world, item)).collect()
         }
+        // Undoing or rewinding may have removed a server since the link was selected.
+        Selection::Link(a, b) if world.link(a, b).is_none() => Vec::new(),
         Selection::Link(a, b) => link_commands(world, a, b),
         Selection::Message(id) => {
             // The message may have been delivered since it was selected, or the run may have been

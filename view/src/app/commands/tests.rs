@@ -186,3 +186,13 @@ fn delivered_message_has_no_commands() {
     run.seek_time(raftworks_sim::Time(100_000));
     assert_eq!(context_commands(run.world(), message).len(), 0);
 }
+
+#[test]
+fn link_to_a_server_that_is_not_there_yet_has_no_commands() {
+    let link = selection::Selection::Link(ServerId(1), ServerId(4));
+    let commands = |time_us| {
+        let run = run_of("servers 3\nat 1s add server\n", time_us);
+        context_commands(run.world(), link)
+    };
+    assert!(commands(900_000).is_empty() && !commands(1_100_000).is_empty());
+}
