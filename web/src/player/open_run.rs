@@ -99,7 +99,8 @@ impl Player {
         let is_same_run = is_same_tree && self.with(|own, _| own.actions() == link.actions);
         let linked = SavedRun::new(run, link.source.clone());
         if is_same_run {
-            self.load(linked);
+            let undone = self.0.redo_stack.take();
+            self.load(SavedRun { undone, ..linked });
         } else {
             self.open(linked, HistoryStep::Open);
         }
@@ -117,7 +118,8 @@ impl Player {
         if let Ok(link) = share_link::decode(fragment)
             && let Ok(run) = link.run()
         {
-            self.load(SavedRun::new(run, link.source));
+            self.load(SavedRun::new(run, link.source.clone()));
+            self.arrive_at(&link);
         }
     }
 

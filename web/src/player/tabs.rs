@@ -102,9 +102,10 @@ impl Player {
         self.mark_changed();
     }
 
-    /// Returns whether the user has seen the current tab, or has opened a run in it.
+    /// Returns whether the user has seen the current tab, or has changed its run from elsewhere,
+    /// as a lab can.
     pub fn is_visited(&self) -> bool {
-        !self.0.is_unused.get()
+        !self.0.is_unused.get() || !self.0.run.borrow().actions().is_empty()
     }
 
     /// Records that the user sees the current tab. Returns whether it still has its initial
@@ -205,5 +206,36 @@ mod tests {
         assert_eq!(player.tab(), Tab::Explore, "Learn only shows chapters");
         player.undo();
         assert_eq!(link(&player), own);
+    }
+
+    #[test]
+    fn a_change_made_from_a_lab_is_kept_even_if_explore_was_never_shown() {
+        let player = Player::new();
+        player.switch_tab(Tab::Labs);
+        player.in_explore(|explore| explore.act(parse_action("crash 1").unwrap()));
+        let changed = player.in_explore(digest);
+        player.open_text("servers 3").unwrap();
+        player.undo();
+        assert_eq!(digest(&player), changed);
+    }
+
+    #[test]
+    fn navigating_back_to_explore_keeps_its_redo_stack() {
+        let player = player();
+        player.act(parse_action("crash 1").unwrap());
+        player.undo();
+        let (own, step) = (link(&player), player.redo_step());
+        player.switch_tab(Tab::Learn);
+        player.open_link(&own).unwrap();
+        assert!(step.is_some());
+        assert_eq!(player.redo_step(), step);
+    }
+
+    #[test]
+    fn a_restored_run_keeps_its_time_between_events() {
+        let (player, reloaded) = (player(), Player::new());
+        reloaded.restore_run(&link(&player));
+        assert!(player.with(|run, at| run.world().now().0 < at.time_us));
+        assert_eq!(reloaded.playhead().time_us, player.playhead().time_us);
     }
 }

@@ -148,7 +148,7 @@ impl Player {
     /// Keeps Explore's run for Undo, before `step` replaces it with a run that has these actions.
     pub(super) fn record_replacement(&self, step: HistoryStep, actions: &[RunAction]) {
         self.clear_redo();
-        if self.tab() != Tab::Explore || self.0.is_embed.get() || self.0.is_unused.get() {
+        if self.tab() != Tab::Explore || self.0.is_embed.get() || !self.is_visited() {
             return;
         }
         let replaced = self.to_replaced_run(step);
