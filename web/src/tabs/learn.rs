@@ -214,7 +214,7 @@ fn chapter_end(ui: &UiContext, number: usize) -> Html {
             }
             <div class="button-row">
                 if let Some(rule) = rule {
-                    <button type="button" class="plain" data-command="take-away" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
+                    <button type="button" class="plain" data-command="disable-rule" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
                 }
                 <button type="button" class="plain" data-command="open-in-explore" onclick={ui.run_on_click(UiCommand::OpenInExplore)}>{ t!("player-open-in-explore") }</button>
             </div>
