@@ -84,6 +84,7 @@ drawing-writes = { $key } = { $value } schreiben
 drawing-reads = { $key } lesen
 drawing-read-result = gelesen: { $key } = { $value }
 drawing-read-unset = { $key } nicht gefunden
+drawing-wrote = { $key } = { $value } gesetzt
 drawing-done = { $key } geschrieben
 
 ## Accessible names in the cluster view and the logs

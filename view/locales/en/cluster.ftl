@@ -84,6 +84,7 @@ drawing-writes = write { $key } = { $value }
 drawing-reads = read { $key }
 drawing-read-result = got { $key } = { $value }
 drawing-read-unset = { $key } not found
+drawing-wrote = wrote { $key } = { $value }
 drawing-done = wrote { $key }
 
 ## Accessible names in the cluster view and the logs

@@ -120,7 +120,16 @@ fn status_text(client: &Client) -> String {
             ),
             None => t!("drawing-read-unset", key = short(invocation.key())),
         },
-        (None, Some((invocation, _))) => t!("drawing-done", key = short(invocation.key())),
+        (None, Some((invocation, _))) => {
+            let key = short(invocation.key());
+            if let Invocation::Command(command) = invocation
+                && let CommandKind::Set { value } = command.kind()
+            {
+                t!("drawing-wrote", key, value = short(value))
+            } else {
+                t!("drawing-done", key)
+            }
+        }
         (None, None) => String::new(),
     }
 }

@@ -36,6 +36,8 @@ const NARROW_WIDTH_WITH_COMMANDS: f64 = 700.0;
 const MIN_RING_FRACTION: f64 = 0.32;
 /// Minimum number of log cells per server.
 const MIN_COLUMNS: u64 = 3;
+/// Height of a cell that shows its command in a compact layout: just enough for two lines.
+const COMPACT_CELL_HEIGHT: f64 = 26.0;
 /// Gap between two log cells.
 pub(super) const CELL_GAP: f64 = 2.0;
 
@@ -80,6 +82,7 @@ pub(super) struct LabelPosition {
 struct LabelStyle {
     shows_commands: bool,
     narrow: bool,
+    is_compact: bool,
     /// Number of log cells per server, or 0 for no labels at all.
     columns: u64,
 }
@@ -105,6 +108,8 @@ pub struct ClusterLayout {
     pub has_labels: bool,
     /// Centre of the ring.
     pub centre: Point,
+    /// Whether the cells and the ring are flattened, so that commands fit on a phone.
+    is_compact: bool,
     servers: Vec<(Point, LabelSide)>,
     clients: Range<u32>,
 }
@@ -124,6 +129,7 @@ impl ClusterLayout {
             let style = LabelStyle {
                 shows_commands: false,
                 narrow,
+                is_compact: false,
                 columns,
             };
             ClusterLayout::fitted(viewport, servers, clients.clone(), style)
@@ -149,21 +155,24 @@ impl ClusterLayout {
                 !self.narrow
             }
         };
+        let style = |narrow, is_compact, columns| LabelStyle {
+            shows_commands: true,
+            narrow,
+            is_compact,
+            columns,
+        };
         let styles = (MIN_COLUMNS..=self.columns.min(5))
             .rev()
-            .flat_map(|columns| {
-                [false, true].map(|narrow| LabelStyle {
-                    shows_commands: true,
-                    narrow,
-                    columns,
-                })
-            });
+            .flat_map(|columns| [false, true].map(|narrow| style(narrow, false, columns)))
+            .chain(self.narrow.then(|| style(true, true, MIN_COLUMNS)));
         let mut layouts = styles
             .filter(|style| is_possible(style.narrow))
             .map(|style| ClusterLayout::fitted(viewport, servers, self.clients.clone(), style));
         let wider = layouts.find(|layout| {
             let ring_width = viewport.width - layout.side_margins(servers);
+            let hides_terms = layout.is_compact && self.has_terms() && !layout.has_terms();
             layout.is_legible()
+                && !hides_terms
                 && layout.radius >= 0.7 * self.radius
                 && ring_width >= MIN_RING_FRACTION * viewport.width
         });
@@ -180,6 +189,7 @@ impl ClusterLayout {
         let LabelStyle {
             shows_commands,
             narrow,
+            is_compact,
             columns,
         } = style;
         let mut scale = match (narrow, viewport.is_presentation) {
@@ -202,6 +212,7 @@ impl ClusterLayout {
             narrow,
             has_labels: columns > 0,
             centre: Point::default(),
+            is_compact,
             servers: Vec::new(),
             clients,
         };
@@ -274,7 +285,11 @@ impl ClusterLayout {
             / height_in_radii;
         // Stretch the ring into a slight ellipse if there is space. Labels above and below the
         // servers need a wider one.
-        let max_aspect = if self.narrow { 2.0 } else { 1.3 };
+        let max_aspect = match (self.is_compact, self.narrow) {
+            (true, _) => 3.0,
+            (false, true) => 2.0,
+            (false, false) => 1.3,
+        };
         let max_stretch = if self.shows_commands { 1.35 } else { 1.16 };
         let rx = max_rx.min(max_aspect * max_ry);
         let ry = max_ry.min(max_stretch * max_rx);
@@ -370,11 +385,13 @@ impl ClusterLayout {
             self.cell_height() + self.index_height(),
         );
         let (clearance, beside) = (self.radius + 8.0 * k + 3.0, at.y + 11.0 * k - height / 2.0);
+        // Lift the indexes clear of the selection ring.
+        let lift = if self.narrow { 4.0 * k } else { 0.0 };
         let middle = at.x + self.label_shift(at);
         let (x, anchor, top) = match side {
             LabelSide::Right => (at.x + self.label_offset(), Anchor::Start, beside),
             LabelSide::Left => (at.x - self.label_offset(), Anchor::End, beside),
-            LabelSide::Above => (middle, Anchor::Middle, at.y - clearance - height),
+            LabelSide::Above => (middle, Anchor::Middle, at.y - clearance - lift - height),
             LabelSide::Below => (middle, Anchor::Middle, at.y + clearance + 3.0),
         };
         let y = match side {
@@ -414,7 +431,9 @@ impl ClusterLayout {
 
     /// Returns the height of a log cell.
     pub fn cell_height(&self) -> f64 {
-        if self.shows_commands {
+        if self.is_compact {
+            COMPACT_CELL_HEIGHT
+        } else if self.shows_commands {
             self.cell_width
         } else {
             self.cell_width + 3.0
@@ -508,13 +527,14 @@ impl ClusterLayout {
 mod tests {
     use super::*;
 
-    const SIZES: [(f64, f64); 10] = [
+    const SIZES: [(f64, f64); 11] = [
         (816.0, 656.0),
         (928.0, 756.0),
         (1_500.0, 900.0),
         (736.0, 560.0),
         (416.0, 330.0),
         (358.0, 430.0),
+        (358.0, 317.0),
         (288.0, 300.0),
         (600.0, 900.0),
         (500.0, 260.0),
@@ -596,6 +616,21 @@ mod tests {
             sizes.map(|size| columns(3, size)),
             [Some(5), Some(5), Some(4), None]
         );
+    }
+
+    #[test]
+    fn five_servers_show_commands_and_terms_in_a_chapter_on_a_phone() {
+        let viewport = Viewport {
+            width: 358.0,
+            height: 317.0,
+            ..Viewport::default()
+        };
+        let layout = ClusterLayout::new(viewport, 5, 0..1).with_commands();
+        assert!(layout.shows_commands && layout.has_terms(), "{layout:?}");
+        let indexes =
+            layout.label(ServerId(1)).log.y + layout.cell_height() + layout.index_height();
+        let selection_ring = layout.server(ServerId(1)).0.y - layout.radius - 12.0 * layout.scale;
+        assert!(indexes + 2.0 < selection_ring, "{layout:?}");
     }
 
     #[test]
