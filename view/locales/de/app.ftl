@@ -131,7 +131,7 @@ player-bet-lost = Du hast auf S{ $bet } gewettet. { $answer }
 player-bet-answer = Richtig ist S{ $server }.
 player-bet-answers = Richtig sind { $others } und S{ $last }.
 player-next-chapter = Weiter: { $title }
-player-the-rule = Die Regel: „{ $rule }“
+player-the-rule = Raft braucht diese Regel: „{ $rule }“ Deaktiviere sie, um zu sehen, was ohne sie schiefgeht.
 player-disable-this-rule = Regel deaktivieren
 player-replay = Noch einmal
 player-chapter-paused = Das Kapitel pausiert während des Experiments. „Weiter“ macht die Änderungen rückgängig und setzt es fort.
@@ -150,7 +150,6 @@ player-membership = Mitgliedschaft
 player-clients = Clients
 player-faults = Fehler
 player-leader-words = Leader, führt
-player-write-words = Schreibzugriff, Schreibauftrag
 player-ring-words = Ring, Ringe
 
 ## Commands; .also lists extra search terms

@@ -1,6 +1,7 @@
 ### The recap at the end of the course.
 
 recap-title = Zusammenfassung: Raft auf einer Seite
+recap-complete = Du hast den Kurs abgeschlossen.
 recap-introduction = Das Raft-Paper fasst den Algorithmus in Abbildung 2 zusammen und seine Garantien in Abbildung 3. Jede Zeile verweist auf das Kapitel, das sie erklärt.
 recap-chapter = Kapitel { $chapter }
 

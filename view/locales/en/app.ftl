@@ -131,7 +131,7 @@ player-bet-lost = You bet on S{ $bet }. { $answer }
 player-bet-answer = The answer is S{ $server }.
 player-bet-answers = The answers are { $others } and S{ $last }.
 player-next-chapter = Next: { $title }
-player-the-rule = The rule: “{ $rule }”
+player-the-rule = Raft relies on this rule: “{ $rule }” Disable it to see what goes wrong without it.
 player-disable-this-rule = Disable rule
 player-replay = Replay
 player-chapter-paused = The chapter is paused while you experiment. Next undoes your changes and resumes it.
@@ -151,7 +151,6 @@ player-clients = Clients
 player-faults = Faults
 # Comma-separated words that are shown with their icon from the cluster view.
 player-leader-words = leader, leads
-player-write-words = write, written
 player-ring-words = ring, rings
 
 ## Commands; .also lists extra search terms

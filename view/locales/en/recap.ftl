@@ -1,6 +1,7 @@
 ### The recap at the end of the course.
 
 recap-title = Recap: Raft on one page
+recap-complete = You have completed the course.
 recap-introduction = The Raft paper condenses the algorithm into Figure 2, and its guarantees into Figure 3. Each line links to the chapter that explains it.
 recap-chapter = Chapter { $chapter }
 
@@ -25,7 +26,7 @@ recap-servers = Figure 2: Rules for servers
 recap-apply = Every server applies committed entries in index order, and advances lastApplied.
 recap-higher-term = A server that sees a higher term adopts it and becomes a follower.
 recap-timeout = A follower starts an election when its election timeout elapses.
-recap-candidate = A candidate increments its term, votes for itself, resets its election timer and requests votes.
+recap-candidate = A candidate increments its term, votes for itself, resets its election timeout and requests votes.
 recap-outcome = A candidate wins with a quorum, follows a new leader, or times out and tries again.
 recap-heartbeats = A leader sends heartbeats to prevent elections.
 recap-command = A leader appends each command from a client, and responds after applying it.

@@ -238,8 +238,6 @@ pub fn caption(world: &World) -> CaptionView {
 pub enum CaptionIcon {
     /// A leader.
     Leader,
-    /// An in-flight write.
-    Write,
     /// The ring that shows a server's election timer.
     Ring,
 }
@@ -248,7 +246,6 @@ pub enum CaptionIcon {
 fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
     let all = [
         (t!("player-leader-words"), CaptionIcon::Leader),
-        (t!("player-write-words"), CaptionIcon::Write),
         (t!("player-ring-words"), CaptionIcon::Ring),
     ];
     let each = all

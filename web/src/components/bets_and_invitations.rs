@@ -133,6 +133,29 @@ fn accept(player: &Player, action: Action) {
     focus_next_button();
 }
 
+/// Bets on `server`, or performs the invited action on it. Returns `false` if it is not on offer.
+pub fn choose_server(player: &Player, server: ServerId) -> bool {
+    let offer = player.with(|run, _| offer(player, run.world()));
+    let Some((action, _)) = offer.filter(|(_, servers)| servers.contains(&server)) else {
+        return false;
+    };
+    if let Some(action) = action {
+        accept(player, action.with_target(server));
+    } else {
+        player.set_bet(server);
+        focus_next_button();
+    }
+    true
+}
+
+/// Returns the invited action, or `None` for a bet, and the servers that the user can choose from.
+fn offer(player: &Player, world: &World) -> Option<(Option<Action>, Vec<ServerId>)> {
+    if is_bet_open(player, world) {
+        return Some((None, world.caption()?.bet_choices.clone()));
+    }
+    pending_invitation(player, world).map(|it| (Some(it.action), it.servers))
+}
+
 /// Properties of [`InvitationButtons`].
 #[derive(Properties, PartialEq)]
 pub struct InvitationButtonsProps {
@@ -154,13 +177,7 @@ pub fn InvitationButtons(
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| {
-            let world = run.world();
-            if is_bet_open(player, world) {
-                return Some((None, world.caption()?.bet_choices.clone()));
-            }
-            pending_invitation(player, world).map(|it| (Some(it.action), it.servers))
-        },
+        |player, run, _| offer(player, run.world()),
     );
     {
         // Redraw, so that the cluster view positions the new buttons.
@@ -181,12 +198,7 @@ pub fn InvitationButtons(
         let part = if action.is_some() { "invited" } else { "bet" };
         let player = player.clone();
         let onclick = Callback::from(move |_: MouseEvent| {
-            if let Some(action) = &action {
-                accept(&player, action.clone());
-            } else {
-                player.set_bet(id);
-                focus_next_button();
-            }
+            choose_server(&player, id);
         });
         if *in_a_row {
             return html! { <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>{ "S" }{ id.0 }</button> };

@@ -3,6 +3,7 @@
 
 use raftworks_sim::Run;
 use raftworks_sim::analysis::diagnosis::Diagnoser;
+use raftworks_sim::scenario::Directive;
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header;
@@ -77,11 +78,12 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 player.scenario_key(),
                 messages,
                 caption_timing(player, run, playhead),
+                has_quiz(run),
             )
         },
     );
     let question = use_question(player);
-    let (narration, header, key, (notice, abort_reason), timing) = &*view;
+    let (narration, header, key, (notice, abort_reason), timing, has_quiz) = &*view;
     let is_self_paced = ui.state.is_self_paced() && props.replacement.is_none();
     use_effect_with(
         (player.clone(), is_self_paced),
@@ -106,7 +108,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     // Keyboard users must be able to scroll a long caption.
     let tabindex = (is_sandbox || (is_self_paced && audience != Audience::Explorer)).then_some("0");
     html! {
-        <section class="narration" aria-label={t!("player-caption")}>
+        <section class={classes!("narration", has_quiz.then_some("has-quiz"))} aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {
                 { title_bar(ui, header, *key) }
             }
@@ -129,6 +131,12 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
             }
         </section>
     }
+}
+
+/// Returns whether the scenario asks a question at any point, for which the pane must leave space.
+fn has_quiz(run: &Run) -> bool {
+    let mut steps = run.scenario().steps.iter();
+    steps.any(|step| matches!(step.directive, Directive::Ask(_)))
 }
 
 /// The relation between the scenario's caption and the playhead.
@@ -293,7 +301,6 @@ fn inline_icon(shape: CaptionIcon, term_class: &str) -> Html {
     let class = classes!("shape", term_class.to_owned());
     let glyph = match shape {
         CaptionIcon::Leader => html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> },
-        CaptionIcon::Write => html! { <circle cx="8" cy="8" r="7" /> },
         CaptionIcon::Ring => html! {
             <><circle class="track" cx="8" cy="8" r="5.8" /><path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
         },

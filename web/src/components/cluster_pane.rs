@@ -12,7 +12,7 @@ use raftworks_view::selection::Selection;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
-use super::bets_and_invitations::InvitationButtons;
+use super::bets_and_invitations::{InvitationButtons, choose_server};
 use super::cluster_svg::{ClusterSvg, DisplayOptions};
 use super::icons::{Icon, icon};
 use super::menu::{item, menu};
@@ -55,7 +55,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         |selection, run, _| context_commands(run.world(), *selection),
     );
     html! {
-        <ClusterSvg player={ui.player.clone()} {options} select={ui.select_callback()}>
+        <ClusterSvg player={ui.player.clone()} {options} select={choose_or_select(ui)}>
             if !state.is_presenting && !state.is_embed() {
                 <PropertyChip ..ui.clone() />
             }
@@ -78,6 +78,17 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             { props.children.clone() }
         </ClusterSvg>
     }
+}
+
+/// Returns the handler for a click in the drawing. In a chapter, a click on a server that a bet or
+/// an invitation offers chooses it. Any other click selects.
+fn choose_or_select(ui: &UiContext) -> Callback<Selection> {
+    let (player, select) = (ui.player.clone(), ui.select_callback());
+    let can_choose = ui.state.tab == Tab::Learn && ui.state.partition_side.is_none();
+    Callback::from(move |selection| match selection {
+        Selection::Server(id) if can_choose && choose_server(&player, id) => {}
+        _ => select.emit(selection),
+    })
 }
 
 /// Returns the commands of the Cluster menu.

@@ -89,12 +89,17 @@ pub(crate) fn use_question(player: &Player) -> Html {
     }
 }
 
-/// Scrolls the caption's pane down until the choices are at its top, or as far as it goes. Unlike
+/// Scrolls the caption's pane down until the choices are at its top, unless everything fits. Unlike
 /// `scrollIntoView`, this never scrolls the page that embeds the player.
 fn scroll_to_verdict(container: &NodeRef) {
     if let Some(question) = container.cast::<web_sys::Element>()
         && let Some(pane) = question.parent_element()
     {
+        // The attribute adds space below, so that scrolling does not stop in the middle of a line.
+        let _ = question.remove_attribute("data-overflows");
+        if pane.scroll_height() > pane.client_height() {
+            let _ = question.set_attribute("data-overflows", "");
+        }
         let top = |it: &web_sys::Element| it.get_bounding_client_rect().top();
         pane.set_scroll_top(pane.scroll_top() + (top(&question) - top(&pane)) as i32);
     }

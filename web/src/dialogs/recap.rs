@@ -2,11 +2,18 @@
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Tab, UiChange};
-use raftworks_view::scenarios::{chapter_file, recap};
+use raftworks_view::scenarios::{self, chapter_file, recap};
 use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::UiContext;
+
+/// Returns whether the last step of the last chapter is on screen.
+fn is_at_end_of_course(ui: &UiContext) -> bool {
+    let chapter = ui.player.scenario_key().and_then(scenarios::chapter);
+    let position = ui.player.step_position();
+    chapter == Some(scenarios::chapter_count()) && Some(position.number) == position.count
+}
 
 /// Renders the recap.
 pub(super) fn recap(ui: &UiContext) -> Html {
@@ -30,6 +37,9 @@ pub(super) fn recap(ui: &UiContext) -> Html {
     let explore = close_and_run(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
     html! {
         <div class="recap" data-part="recap">
+            if is_at_end_of_course(ui) {
+                <p data-part="course-complete"><b>{ t!("recap-complete") }</b></p>
+            }
             <p>{ t!("recap-introduction") }</p>
             { for recap::sections().into_iter().map(|section| html! {
                 <section>

@@ -7,6 +7,7 @@ use raftworks_sim::{Action, Rule, Run};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
+use raftworks_view::selection::Selection;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
@@ -119,6 +120,8 @@ pub struct LearnProps {
 struct CourseState {
     /// The chapter's number, or `None` on the first screen.
     chapter: Option<usize>,
+    /// The number of the current step.
+    step: usize,
     /// Whether the chapter's last caption is on screen.
     is_finished: bool,
     /// Whether the user has taken over, which ends the chapter's narration.
@@ -130,6 +133,7 @@ fn course_state(player: &Player, run: &Run) -> CourseState {
     let is_last = Some(position.number) == position.count && !player.is_between_steps();
     CourseState {
         chapter: current_chapter(player),
+        step: position.number,
         is_finished: is_last && takeover.is_none(),
         is_taken_over: takeover.is_some_and(|moment| moment < run.moment()),
     }
@@ -151,6 +155,14 @@ pub fn Learn(props: &LearnProps) -> Html {
         let finished = state.chapter.filter(|_| state.is_finished);
         if let Some(next) = finished.and_then(|number| chapter_file(number + 1)) {
             platform::store(CHAPTER_KEY, next.key);
+        }
+    });
+    // A selection belongs to the step in which it was made.
+    let (step, select) = ((state.chapter, state.step), ui.select_callback());
+    let previous_step = use_mut_ref(|| step);
+    use_effect_with(step, move |&step| {
+        if previous_step.replace(step) != step {
+            select.emit(Selection::Nothing);
         }
     });
     let is_introduction = state.chapter.is_none();

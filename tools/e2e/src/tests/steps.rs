@@ -273,7 +273,7 @@ fn lost_bet(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         json!(["2", "3", "4", "5"]),
     )?;
     browser.run("raftworks.speed(1)")?;
-    browser.click("[data-part=bet]")?;
+    browser.click("[data-key=server-2] .body")?;
     wait_for(browser, "[data-part=outcome]")?;
     let outcome = browser.text("[data-part=outcome]")?;
     let expected = "You bet on S2. The answers are S4 and S5. S4 and S5 are behind the slow links";
