@@ -2,7 +2,7 @@
 
 use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Rule, Run, ServerId, Setting, World};
+use raftworks_sim::{Action, Rule, Run, Selector, ServerId, Setting, World};
 
 use super::{CommandCategory, CommandItem, UiCommand, context_commands, global_commands};
 use crate::app::state::{Tab, UiChange};
@@ -138,7 +138,8 @@ const MAX_RESULTS: usize = 60;
 
 /// Returns the items whose label or keywords contain every word of `query`, ignoring case.
 ///
-/// If `query` parses as an action of the scenario language, that action is the first result.
+/// If `query` parses as an action of the scenario language, that action is the first result, or
+/// the last if it refers to a server by name.
 pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
     let needle = i18n::fold_case(query.trim());
     let is_match = |item: &CommandItem| {
@@ -168,6 +169,8 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     });
     results.truncate(MAX_RESULTS);
     if let Ok(action) = parse_action(query.trim()) {
+        // Labels such as "Wipe disk" and "Timeout tuning" parse as actions on a named server.
+        let has_name = matches!(action.selectors()[0], Some(Selector::Named(_)));
         let item = CommandItem {
             name: query.trim().to_owned(),
             keywords: "",
@@ -176,12 +179,7 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
             category: CommandCategory::Action,
             command: UiCommand::Act(vec![action]),
         };
-        // A title such as "Timeout tuning" can happen to parse as an action.
-        let is_title = |first: &CommandItem| {
-            first.category == CommandCategory::View
-                && i18n::fold_case(&first.name).ends_with(&[": ", &needle].concat())
-        };
-        results.insert(usize::from(results.first().is_some_and(is_title)), item);
+        results.insert(if has_name { results.len() } else { 0 }, item);
     }
     results
 }
