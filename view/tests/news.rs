@@ -110,8 +110,46 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
     ];
     assert_story(&play(&mut run, 2_900), &expected);
     let overwritten = "Entries 2 to 3 on servers 1 and 2 were overwritten. | The new entries came \
-                       from server 3. Earlier: Server 1 was deposed by a higher term";
+                       from server 3. Server 3 leads a healthy cluster. Earlier: ";
     assert_story(&play(&mut run, 1_000), &[overwritten]);
+}
+
+#[test]
+fn overwrite_names_both_servers_whichever_is_reached_first() {
+    for heal_ms in (2_000..2_100).step_by(10) {
+        let mut run = cluster(&format!(
+            "option pre-vote on; at 1s partition 1 2 | rest; at 1010ms write x=1 to 1; \
+             at 1100ms abandon; at {heal_ms}ms heal"
+        ));
+        let overwritten = "Entry 2 on servers 1 and 2 was overwritten.";
+        assert_story(&play(&mut run, 1_500), &[overwritten]);
+    }
+}
+
+#[test]
+fn abandoned_write_is_reported_with_its_outcome() {
+    let mut run = cluster(
+        "at 1s partition 1 2 | rest; then after 160ms campaign 3; at 1500ms write x=4 to 1; \
+         at 1600ms abandon; then write x=5 to 4; at 2s heal",
+    );
+    let lost = "You stopped waiting for your write x = 4; so far it has not been applied.";
+    assert_story(&play(&mut run, 900), &[lost]);
+    assert_story(&play(&mut run, 1_000), &[lost]);
+    run.act(run.world().now(), parse_action("write x=6").unwrap());
+    assert!(!play(&mut run, 500).concat().contains("stopped waiting"));
+
+    let mut run = cluster("at 1010ms write x=4 to 1; then abandon");
+    let applied = "You stopped waiting for your write x = 4, but it was applied.";
+    assert_story(&play(&mut run, 500), &[applied]);
+}
+
+#[test]
+fn redirect_is_reported_until_the_next_request() {
+    let mut run = cluster("at 1010ms write x=1 to 4");
+    let redirected = "Server 4 redirected your request to server 1. | Only the leader accepts";
+    assert_story(&play(&mut run, 500), &[redirected]);
+    run.act(run.world().now(), parse_action("write x=2").unwrap());
+    assert!(!play(&mut run, 500).concat().contains("redirected"));
 }
 
 #[test]

@@ -294,6 +294,11 @@ impl World {
             } if operation.redirects < MAX_REDIRECTS => {
                 operation.redirects += 1;
                 client.leader_hint = leader;
+                if client.id == ClientId::USER
+                    && let Some(significant) = &mut self.significant
+                {
+                    significant.on_redirect(by, leader);
+                }
                 self.send_request(client_index, operation_index, leader);
             }
             ResponseBody::Overwritten => {

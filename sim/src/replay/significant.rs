@@ -88,6 +88,13 @@ pub enum SignificantEvent {
         /// The leader and the index of the new entry.
         later: (ServerId, Index),
     },
+    /// The user's client followed a redirect for its latest request.
+    Redirected {
+        /// The server that refused the request.
+        from: ServerId,
+        /// The server that it named as the leader.
+        to: ServerId,
+    },
     /// A server that [`Action::AddServer`] started has reached this stage.
     Joining(ServerId, JoinStage),
 }
@@ -166,11 +173,29 @@ impl SignificantEvents {
         (self.recent, self.dropped_in) = ([Some(event), None], number);
     }
 
+    /// Records that the user's client follows a redirect. The event itself does not contain the
+    /// response.
+    pub(crate) fn on_redirect(&mut self, from: ServerId, to: ServerId) {
+        self.forget_redirect();
+        self.push(SignificantEvent::Redirected { from, to });
+    }
+
+    fn forget_redirect(&mut self) {
+        let recent = std::mem::take(&mut self.recent).into_iter().flatten();
+        let mut kept = recent.filter(|it| !matches!(it, SignificantEvent::Redirected { .. }));
+        self.recent = [kept.next(), kept.next()];
+    }
+
     /// Records the latest event of `world`.
     pub(crate) fn observe(&mut self, world: &World) {
         let event = &world.event;
         self.observe_action(event);
         self.observe_retry(event);
+        let is_new_request =
+            |it: &Effect| matches!(it, Effect::Invoked { client, .. } if *client == ClientId::USER);
+        if event.effects.iter().any(is_new_request) {
+            self.forget_redirect();
+        }
         for &(server, note) in &event.notes {
             self.observe_election(world, server, note);
             self.observe_replication(world, server, note);
@@ -320,22 +345,20 @@ impl SignificantEvents {
 
     /// Records an overwrite, together with those of the same entries on other servers.
     fn record_overwrite(&mut self, server: ServerId, range: (Index, Index), sender: ServerId) {
-        if let [Some(latest), _] = &mut self.recent
-            && let SignificantEvent::Overwritten {
-                servers,
-                first,
-                last,
-                leader,
-            } = latest
-            && ((*first, *last), *leader) == (range, sender)
-        {
-            if let Err(position) = servers.binary_search(&server) {
-                servers.insert(position, server);
-            }
-            return;
+        // A deposed leader may step down between its follower's overwrite and its own.
+        let same = self.recent.iter_mut().find(|it| {
+            matches!(it, Some(SignificantEvent::Overwritten { first, last, leader, .. })
+                if ((*first, *last), *leader) == (range, sender))
+        });
+        let mut servers = match same.and_then(Option::take) {
+            Some(SignificantEvent::Overwritten { servers, .. }) => servers,
+            _ => Vec::new(),
+        };
+        if let Err(position) = servers.binary_search(&server) {
+            servers.insert(position, server);
         }
         self.push(SignificantEvent::Overwritten {
-            servers: vec![server],
+            servers,
             first: range.0,
             last: range.1,
             leader: sender,

@@ -267,6 +267,10 @@ news-later-message = Eine spätere Nachricht dieser Art ist angekommen.
 news-appended-again = Deine wiederholte Anfrage wurde erneut an das Log angehängt.
 news-applied-once = Sie wird höchstens einmal angewendet.
 news-appended-again-details = Sie war Eintrag { $first } auf Server { $first_leader } und wurde Eintrag { $index } auf Server { $leader }.
+news-redirected = Server { $from } hat deine Anfrage an Server { $to } verwiesen.
+news-redirected-details = Nur der Leader nimmt Schreibzugriffe an.
+news-abandoned = Du wartest nicht mehr auf deinen { $request }; bisher wurde er nicht angewendet.
+news-abandoned-applied = Du wartest nicht mehr auf deinen { $request }, aber er wurde angewendet.
 news-started = Server { $server } ist mit leerem Log gestartet.
 news-started-details = Ein neuer Server wird erst Learner, dann Voter.
 news-learner = Server { $server } wurde als Learner aufgenommen.
@@ -279,6 +283,7 @@ news-refused = Der Leader hat die Aufnahme von Server { $server } abgelehnt.
 
 ## Report on the last action
 
+report-title = Wirkung von „{ $action }“
 report-downtime = Ausfallzeit für Schreibzugriffe
 report-none = keine
 report-caught-up = Aufgeholt

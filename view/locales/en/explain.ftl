@@ -267,6 +267,10 @@ news-later-message = A later message has since arrived.
 news-appended-again = Your request was resent and appended to the log again.
 news-applied-once = It is applied at most once.
 news-appended-again-details = It was entry { $first } on server { $first_leader }, and became entry { $index } on server { $leader }.
+news-redirected = Server { $from } redirected your request to server { $to }.
+news-redirected-details = Only the leader accepts writes.
+news-abandoned = You stopped waiting for your { $request }; so far it has not been applied.
+news-abandoned-applied = You stopped waiting for your { $request }, but it was applied.
 news-started = Server { $server } started with an empty log.
 news-started-details = A new server joins as a learner before it becomes a voter.
 news-learner = Server { $server } was added as a learner.
@@ -279,6 +283,7 @@ news-refused = The leader refused to add server { $server }.
 
 ## Report on the last action
 
+report-title = Effect of “{ $action }”
 report-downtime = Write downtime
 report-none = none
 report-caught-up = Catch-up

@@ -5,9 +5,13 @@
 //! never hides the present: while writes do not complete, or after a violation, the status is the
 //! headline, and the status's warnings are always shown.
 
-use raftworks_sim::{JoinStage, MessageKind, ServerId, SignificantEvent, StepDownReason, World};
+use raftworks_sim::check::history::OperationStatus;
+use raftworks_sim::{
+    ClientId, CommandKind, Invocation, JoinStage, MessageKind, ServerId, SignificantEvent,
+    StepDownReason, World,
+};
 
-use super::status::{Claim, ClusterStatus};
+use super::status::{Claim, ClusterStatus, describe_request};
 use crate::describe::{self, capitalize, number_word};
 use crate::timeline::caption_pacing::split_first_sentence;
 use crate::{i18n, t};
@@ -16,9 +20,12 @@ use crate::{i18n, t};
 const MAX_HEADLINE_CHARS: usize = 60;
 /// Length in characters up to which optional sentences are added to the details.
 const MAX_DETAILS_CHARS: usize = 165;
+/// Number of recent operations, of all clients, among which an abandoned write is reported.
+const RECENT_OPERATIONS: usize = 256;
 
 /// Returns the headline and the details for `world`, which has this `status`.
 pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
+    let abandoned = abandoned_write(world).unwrap_or_default();
     let mut events = world.significant_events();
     match events.next() {
         Some(latest) if status.is_serving && world.violations().is_empty() => {
@@ -29,15 +36,18 @@ pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
             let is_harmless = matches!(latest, SignificantEvent::AppendedAgain { .. })
                 && world.ever_disabled_rules().is_empty();
             let reassurance = is_harmless.then(|| t!("news-applied-once").to_owned());
-            let context = [reassurance, explanation, earlier];
-            (headline, details(context, &status.claims))
+            let context = [reassurance, explanation];
+            (
+                headline,
+                details(context, &abandoned, &status.claims, earlier),
+            )
         }
         latest => {
             let (mut headline, mut rest) = (status.headline.as_str(), "");
             if headline.chars().count() > MAX_HEADLINE_CHARS {
                 (headline, rest) = split_first_sentence(headline);
             }
-            let details = join([rest, &status.details]);
+            let details = join([rest, &abandoned, &status.details]);
             let with_event = latest.map(|it| join([&describe_event(it).0, &details]));
             let details = with_event.filter(|it| fits(it)).unwrap_or(details);
             (headline.to_owned(), details)
@@ -45,21 +55,50 @@ pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
     }
 }
 
-/// Returns the warnings among `claims`, preceded by as much `context` as fits. If there is room
-/// left, also names the leader.
-fn details(context: [Option<String>; 3], claims: &[Claim]) -> String {
+/// Reports the outcome of a write that the user stopped waiting for, while it is one of their last
+/// two requests.
+fn abandoned_write(world: &World) -> Option<String> {
+    let history = world.history();
+    let recent = (0..history.len()).rev().take(RECENT_OPERATIONS);
+    let records = recent.filter_map(|number| history.get(number));
+    let mut own = records.filter(|it| it.client == ClientId::USER).take(2);
+    let record = own.find(|it| {
+        matches!(it.status, OperationStatus::Abandoned { .. })
+            && matches!(&it.invocation, Invocation::Command(command)
+                if !matches!(command.kind(), CommandKind::Get))
+    })?;
+    let request = describe_request(&record.invocation);
+    Some(if record.effect.is_some() {
+        t!("news-abandoned-applied", request)
+    } else {
+        t!("news-abandoned", request)
+    })
+}
+
+/// Returns `notice` and the warnings among `claims`, preceded by as much `context` as fits. If there
+/// is room left, names the leader and ends with the `earlier` event.
+fn details(
+    context: [Option<String>; 2],
+    notice: &str,
+    claims: &[Claim],
+    earlier: Option<String>,
+) -> String {
     let warnings = claims.iter().filter(|claim| is_warning(claim));
-    let warnings = i18n::join(warnings.map(Claim::text), " ");
+    let warnings = join([notice, &i18n::join(warnings.map(Claim::text), " ")]);
     let mut opening = String::new();
     for sentence in context.into_iter().flatten() {
         if fits(&join([&opening, &sentence, &warnings])) {
             opening = join([&opening, &sentence]);
         }
     }
-    let details = join([&opening, &warnings]);
+    let present = join([&opening, &warnings]);
+    let earlier = earlier.filter(|it| fits(&join([&present, it])));
+    let earlier = earlier.unwrap_or_default();
     let leader = claims.iter().find(|claim| names_leader(claim));
-    let with_leader = leader.map(|claim| join([&details, &claim.text()]));
-    with_leader.filter(|it| fits(it)).unwrap_or(details)
+    let with_leader = leader.map(|claim| join([&present, &claim.text(), &earlier]));
+    with_leader
+        .filter(|it| fits(it))
+        .unwrap_or_else(|| join([&present, &earlier]))
 }
 
 fn names_leader(claim: &Claim) -> bool {
@@ -169,6 +208,10 @@ fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
                 index,
                 leader
             )),
+        ),
+        SignificantEvent::Redirected { from, to } => (
+            t!("news-redirected", from, to),
+            Some(t!("news-redirected-details").to_owned()),
         ),
         SignificantEvent::Joining(server, stage) => {
             let (headline, explanation) = describe_join(*server, stage);

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::{
-    Action, Address, ClientId, Command, EventKind, Index, JoinStage, MessageId, Role, Run,
-    ServerId, SignificantEvent, SimNode, StepDownReason, World,
+    Action, Address, ClientId, Command, EventKind, Index, JoinStage, MessageId, Packet,
+    ResponseBody, Role, Run, ServerId, SignificantEvent, SimNode, StepDownReason, World,
 };
 
 use crate::Tally;
@@ -146,6 +146,15 @@ impl Reports {
                 let known = self.requests.get(&earlier).map_or(&[][..], Vec::as_slice);
                 user_request(before, later).is_none()
                     && user_request(after, later).is_some_and(|it| known.contains(&it))
+            }
+            SignificantEvent::Redirected { from, to } => {
+                let message = delivered(after).and_then(|id| before.in_flight_message(id));
+                let names_leader = message.is_some_and(|it| {
+                    matches!(&it.packet, Packet::Response(response)
+                        if matches!(response.body, ResponseBody::NotLeader { leader } if leader == Some(to)))
+                });
+                let request = after.clients()[0].current();
+                is_from(from) && names_leader && request.is_some_and(|it| it.target == to)
             }
             SignificantEvent::Joining(server, ref stage) => {
                 has_reached(server, stage, before, after)

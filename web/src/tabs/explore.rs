@@ -110,7 +110,7 @@ fn SelectionSummary(ui: &UiContext) -> Html {
                 }
                 if let Some(report) = report {
                     <section class="about" data-part="report">
-                        <h2>{ &report.title }</h2>
+                        <h2>{ t!("report-title", action = report.title.as_str()) }</h2>
                         { fields(report) }
                     </section>
                 }
