@@ -68,7 +68,8 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             } else {
                 "beat"
             };
-            draw_label(&mut drawing, class, x, milestone_label(milestone.kind));
+            let text = milestone_label(milestone.kind);
+            draw_label(&mut drawing, class, (px(milestone.x), x), text);
         }
     } else {
         let span_us = view.end_us.saturating_sub(view.start_us).max(1) as f64;
@@ -92,17 +93,20 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
         }
         for (x, breaks_rule, text) in marks {
             let class = if breaks_rule { "beat is-bad" } else { "beat" };
-            draw_label(&mut drawing, class, x, &text);
+            draw_label(&mut drawing, class, (x, x), &text);
         }
     }
     drawing.into_markup()
 }
 
-fn draw_label(drawing: &mut Drawing, class: &str, x: f64, text: &str) {
+/// Draws a line at `x` and a label at `label_x`. If the label has moved aside for another, the line
+/// ends below that one.
+fn draw_label(drawing: &mut Drawing, class: &str, (x, label_x): (f64, f64), text: &str) {
+    let top = if label_x > x { 16.0 } else { 3.0 };
     drawing.group(class, |drawing| {
-        drawing.line("beat-line", Point { x, y: 3.0 }, Point { x, y: BAND_TOP });
+        drawing.line("beat-line", Point { x, y: top }, Point { x, y: BAND_TOP });
         let at = Point {
-            x: x + 7.0,
+            x: label_x + 7.0,
             y: 13.0,
         };
         drawing.text("beat-n", at, 12.0, Anchor::Start, text);
@@ -116,7 +120,15 @@ fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> 
     order.sort_by_key(|milestone| std::cmp::Reverse(milestone.kind));
     let mut placed: Vec<(Milestone, f64, f64)> = Vec::new();
     for milestone in order {
-        let from = milestone.x / WIDTH * width;
+        let mut from = milestone.x / WIDTH * width;
+        // The label of a short partition would otherwise hide that it has ended.
+        if milestone.kind == MilestoneKind::Heal
+            && let Some((.., end)) = placed.iter().find(|(other, start, end)| {
+                other.kind == MilestoneKind::Partition && (*start..*end).contains(&from)
+            })
+        {
+            from = *end;
+        }
         let chars = milestone_label(milestone.kind).chars().count() as f64;
         let to = from + 7.0 + chars * CHAR_WIDTH + 4.0;
         let is_free = placed.iter().all(|(_, a, b)| to <= *a || from >= *b);
@@ -190,6 +202,14 @@ mod tests {
         }
         assert!(draw(&view, 816.0, &[]).contains(">crash<"));
         assert!(!draw(&view, 300.0, &[]).contains(">crash<"));
+    }
+
+    #[test]
+    fn short_partition_keeps_both_labels() {
+        let text = "servers 5\nat 3s partition 5 | rest\nat 3050ms heal\nuntil 5s\n";
+        let view = TimelineBuilder::default().update(&run_of(text, 5_000_000), 0);
+        let text = draw(&view, 816.0, &[]);
+        assert!(text.contains(">partition<") && text.contains(">healed<"));
     }
 
     #[test]

@@ -28,13 +28,15 @@ pub fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width
         move |(player, start_us, end_us, width)| {
             let (start_us, end_us, width) = (*start_us, *end_us, *width);
             let length_us = end_us.saturating_sub(start_us).max(1) as f64;
-            let last = Cell::new(-1.0);
+            let last = Cell::new(-1.0_f64);
             let sink = move |_: &Run, now_us: u64| {
                 let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
                 let x = x.clamp(1.0, (width - 1.0).max(1.0));
-                if (last.replace(x) - x).abs() > 0.04
+                // Compare with the drawn position, so that small movements add up.
+                if (last.get() - x).abs() > 0.04
                     && let Some(marker) = marker.cast::<Element>()
                 {
+                    last.set(x);
                     let _ =
                         marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
                 }
