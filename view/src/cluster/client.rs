@@ -1,6 +1,7 @@
 //! Draws the clients in the cluster view, each with its pending request or last result.
 
-use raftworks_sim::{Client, CommandKind, Invocation, ResponseBody, World};
+use raftworks_sim::scenario::Directive;
+use raftworks_sim::{Action, Client, CommandKind, Invocation, ResponseBody, World};
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, Motion, SvgPart};
@@ -42,7 +43,11 @@ fn draw_client(
         (false, true) => t!("drawing-a-client").to_owned(),
         (false, false) => t!("drawing-client", client = id),
     };
-    let status = status_text(client);
+    let status = if is_user && has_only_set_up(world, client) {
+        String::new()
+    } else {
+        status_text(client)
+    };
     let mut drawing = Drawing::default();
     drawing.circle("mark", at, half * 1.5, None);
     let corner = at.offset(-half, -half);
@@ -93,6 +98,17 @@ fn draw_client(
         markup: drawing.into_markup(),
         motion: Motion::Static,
     }
+}
+
+/// Returns whether `client` is idle and has only performed the writes of a scenario that does
+/// nothing else, like that of a new cluster. The user did not ask for those.
+fn has_only_set_up(world: &World, client: &Client) -> bool {
+    let steps = &world.scenario().steps;
+    let mut directives = steps.iter().map(|step| &step.directive);
+    client.current().is_none()
+        && client.completed() + client.abandoned() <= steps.len() as u64
+        && !world.has_script()
+        && directives.all(|it| matches!(it, Directive::Act(Action::Write { .. })))
 }
 
 /// Describes the client's pending request, or otherwise its last result.

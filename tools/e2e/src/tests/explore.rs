@@ -39,6 +39,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
     )),
     chromium_only(test("explore_resumes_after_the_search", EXPLORE, search)),
     test("explore_keeps_its_column_in_place", EXPLORE, column),
+    test("explore_shows_all_of_a_long_caption", EXPLORE, long_caption),
     BrowserTest {
         device: DeviceProfile::PHONE,
         ..test(
@@ -375,7 +376,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             .map(drop)
     };
     wait_for_panels(browser)?;
-    let tabs_top = format!("{GEOMETRY} return box('.tabs').top");
+    let tabs_top = format!("{GEOMETRY} return Math.round(box('.tabs').top)");
     let top = browser.run(&tabs_top)?;
     browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(it => it.kind === 'AppendEntries')) raftworks.step(1)")?;
     browser.wait_for_render()?;
@@ -396,6 +397,19 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     holds(
         "the partition bar above the cluster",
         "box('[data-part=sides]').bottom <= box('.stage').top",
+    )
+}
+
+fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    wait_for_panels(browser)?;
+    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.play()")?;
+    let is_long = "return document.querySelector('.sentence').innerText.includes('stopped waiting') && !!document.querySelector('.remedy')";
+    browser.wait("a long caption with a suggestion", is_long)?;
+    let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
+    check_eq(
+        "the whole caption is visible",
+        browser.run(is_whole)?,
+        json!(true),
     )
 }
 
