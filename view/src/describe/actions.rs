@@ -49,6 +49,15 @@ pub(super) fn targets(action: &Action) -> [Option<&Selector>; 2] {
     }
 }
 
+/// Lists the sides of a partition so that it is clear where each one ends.
+fn partition_sides(sides: &[String]) -> String {
+    let phrases = sides.iter().enumerate().map(|(index, side)| match index {
+        0 => t!("action-first-side", side),
+        _ => t!("action-other-side", side),
+    });
+    phrases.collect::<Vec<_>>().join(", ")
+}
+
 /// Describes an action, given the names of its targets and, for a partition, of its sides.
 pub(super) fn action_text(
     action: &Action,
@@ -76,7 +85,7 @@ pub(super) fn action_text(
             link_action_text(action, &route).unwrap_or_default()
         }
         Action::Partition(_) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
-        Action::Partition(_) => t!("action-partition", sides = sides.join(t!("action-and"))),
+        Action::Partition(_) => t!("action-partition", sides = partition_sides(sides)),
         Action::Heal => t!("action-heal").to_owned(),
         Action::SettleAll => t!("action-settle-all").to_owned(),
         Action::Settle => t!("action-settle", servers = first),

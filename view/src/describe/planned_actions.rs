@@ -189,8 +189,8 @@ mod tests {
             ),
             (
                 "partition 1 2 | rest",
-                "Partition the network between servers 1 and 2 and the rest.",
-                "Netzwerkpartition zwischen Server 1 und 2 und dem Rest.",
+                "Partition the network: servers 1 and 2 on one side, the rest on another.",
+                "Netzwerkpartition mit Server 1 und 2 auf einer Seite, dem Rest auf einer anderen.",
             ),
             (
                 "set all -> all latency 5ms",
