@@ -450,6 +450,7 @@ counterexample-twice = Eine Anfrage wird zweimal angewendet.
 counterexample-rule-forbids = Die Regel hätte diesen Schritt verhindert ({ $section }).
 counterexample-raft-forbids = Raft erlaubt diesen Schritt nicht ({ $property }).
 counterexample-believed = Raft kann nicht erkennen, dass diese Information falsch ist.
+counterexample-only-cause = Der Fehler tritt auch auf, wenn nur diese Regel deaktiviert ist.
 counterexample-proven = Raft kann nicht erkennen, dass diese Information falsch ist. Server { $culprit } hat jedoch zwei widersprüchliche Nachrichten signiert, was sein Fehlverhalten beweist.
 counterexample-is-violated = { $property } ist verletzt
 counterexample-second-leader = Auch Server { $server } wird Leader in Term { $term }.

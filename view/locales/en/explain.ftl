@@ -450,6 +450,7 @@ counterexample-twice = A request is applied twice.
 counterexample-rule-forbids = The rule would have prevented this step ({ $section }).
 counterexample-raft-forbids = Raft does not allow this step ({ $property }).
 counterexample-believed = Raft cannot detect that this information is false.
+counterexample-only-cause = The failure also occurs if only this rule is disabled.
 counterexample-proven = Raft cannot detect that this information is false. However, server { $culprit } signed two contradictory messages, which proves that it equivocated.
 counterexample-is-violated = { $property } is violated
 counterexample-second-leader = Server { $server } also becomes leader in term { $term }.

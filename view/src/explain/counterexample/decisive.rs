@@ -16,12 +16,20 @@ const GRACE_PERIOD_US: u64 = 500_000;
 /// have changed. Returns `None` if no rule was disabled or no single rule prevents the violation.
 pub(super) fn find_decisive_event(run: &Run, violation: &Violation) -> Option<(Rule, u64)> {
     let disabled = run.latest().ever_disabled_rules().into_iter();
-    let mut disabled = disabled.filter(|&rule| prevents(run, rule, 0, violation));
+    let mut disabled = disabled.filter(|&rule| prevents(run, &[rule], 0, violation));
     let rule = disabled.next()?;
     let event = bisect(violation.event + 1, |moment| {
-        prevents(run, rule, moment, violation)
+        prevents(run, &[rule], moment, violation)
     });
     Some((rule, event))
+}
+
+/// Returns whether other rules than `rule` were disabled, but the property is also violated with
+/// all of those enabled.
+pub(super) fn other_rules_are_irrelevant(run: &Run, rule: Rule, violation: &Violation) -> bool {
+    let mut others = run.latest().ever_disabled_rules();
+    others.retain(|other| *other != rule);
+    !others.is_empty() && !prevents(run, &others, 0, violation)
 }
 
 /// Returns the last event index before `end` for which `is_early_enough` holds. The predicate must
@@ -39,9 +47,9 @@ pub(super) fn bisect(end: u64, is_early_enough: impl Fn(u64) -> bool) -> u64 {
     early_enough
 }
 
-/// Returns whether the violated property holds if `rule` is enabled from event index `moment`
+/// Returns whether the violated property holds if `rules` are enabled from event index `moment`
 /// onwards.
-fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
+fn prevents(run: &Run, rules: &[Rule], moment: u64, violation: &Violation) -> bool {
     let mut world = run.world_at(moment);
     let until = violation.time.after_us(GRACE_PERIOD_US);
     let mut actions = run
@@ -49,14 +57,15 @@ fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
         .iter()
         .filter(|recorded| recorded.number >= moment)
         .peekable();
-    let enable_rule = || Action::Switch(Setting::Rule(rule, true));
     let is_violated = |world: &World| {
         let mut all = world.violations().iter();
         all.any(|other| other.property == violation.property)
     };
     loop {
-        if !world.settings().options.rules.is_enabled(rule) {
-            world.act(world.now(), enable_rule());
+        for &rule in rules {
+            if !world.settings().options.rules.is_enabled(rule) {
+                world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
+            }
         }
         if is_violated(&world) {
             return false;

@@ -151,7 +151,11 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         (Some((rule, _)), _) => {
             let (server, fault, label) = fault(&events, decisive_event, rule);
             culprit = Some((server, label));
-            (prevention_text(rule), fault, rule_objection(rule))
+            let mut explanation = prevention_text(rule);
+            if decisive::other_rules_are_irrelevant(run, rule, violation) {
+                explanation = [&explanation, " ", t!("counterexample-only-cause")].concat();
+            }
+            (explanation, fault, rule_objection(rule))
         }
         (None, Some(lie_event)) => (
             meaning.to_owned(),

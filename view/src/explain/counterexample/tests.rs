@@ -247,7 +247,7 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
         let property = failure::failing_violation(&run).map(|it| it.property);
         for &rule in pair
             .iter()
-            .filter(|it| details.ends_with(&prevention_text(**it)))
+            .filter(|it| details.contains(&prevention_text(**it)))
         {
             let mut repaired = Scenario::clone(&scenario);
             repaired.cluster.set(Setting::Rule(rule, true));
@@ -260,4 +260,18 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
             );
         }
     }
+}
+
+#[test]
+fn a_second_rule_that_plays_no_part_is_ruled_out() {
+    let rules = ["commit-own-term", "one-vote"].map(|name| Rule::find(name).unwrap());
+    let details = |rules: &[Rule]| {
+        let scenario = Arc::new(demonstration(rules).unwrap());
+        let mut run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
+        run.seek_time(scenario.until);
+        find_counterexample(&run).unwrap().details
+    };
+    let note = t!("counterexample-only-cause");
+    assert!(details(&rules).ends_with(&format!("{} {note}", prevention_text(rules[1]))));
+    assert!(!details(&rules[1..]).contains(note));
 }
