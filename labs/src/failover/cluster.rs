@@ -101,6 +101,16 @@ impl Cluster {
         (timeout.min_us, timeout.max_us)
     }
 
+    /// Formats the election timeout range in the current language.
+    pub(super) fn election_timeout_text(&self) -> String {
+        let (min_us, max_us) = self.election_timeout();
+        crate::t!(
+            "elections-from-to",
+            duration = raftworks_view::i18n::duration(min_us),
+            other_duration = raftworks_view::i18n::duration(max_us)
+        )
+    }
+
     /// Returns the heartbeat interval of the servers that have none of their own.
     pub fn heartbeat_us(&self) -> u64 {
         self.settings.heartbeat_us

@@ -267,6 +267,7 @@ mod tests {
         );
         let drawing = report.chart((800.0, 500.0)).unwrap().drawing;
         assert_eq!(drawing.matches("class=\"dot\"").count(), 2);
+        assert!(drawing.contains("series color-0") && drawing.contains("class=\"swatch\""));
         assert!(report.reading().unwrap().starts_with("The median is"));
         assert_eq!(report.to_csv().lines().count(), 2);
     }

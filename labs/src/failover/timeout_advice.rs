@@ -305,8 +305,9 @@ impl TimeoutReport {
     /// Draws how often each timeout expires spuriously, with the assessed ranges as bands.
     fn spurious_chart(&self, chosen: &TimeoutAssessment, size: ChartSize) -> Chart {
         let bands = self.assessments().into_iter().map(|(label, it)| Band {
-            label,
+            label: t!("timeouts-band", label, count = it.spurious_text()),
             range: it.range_ms(),
+            rate: it.spurious_per_year,
         });
         let bands: Vec<Band> = bands.collect();
         let ends: Vec<f64> = bands.iter().map(|band| band.range.1).collect();
@@ -412,12 +413,7 @@ impl TimeoutAssessment {
 
     /// Formats the range in the current language.
     pub(super) fn range_text(&self) -> String {
-        let (min_us, max_us) = self.cluster.election_timeout();
-        t!(
-            "elections-from-to",
-            duration = i18n::duration(min_us),
-            other_duration = i18n::duration(max_us)
-        )
+        self.cluster.election_timeout_text()
     }
 
     fn range_ms(&self) -> (f64, f64) {

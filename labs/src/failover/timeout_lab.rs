@@ -242,7 +242,12 @@ impl MeasuringLab for TimeoutLab {
         let [p50, p99] =
             [0.5, 0.99].map(|it| AxisUnit::Milliseconds.format(chosen.failover_ms.quantile(it)));
         let mut sentences = vec![report.advice.reason().to_owned()];
-        sentences.push(t!("timeouts-failover", p50, p99));
+        sentences.push(t!(
+            "timeouts-failover",
+            range = chosen.range_text(),
+            p50,
+            p99
+        ));
         sentences.extend(report.describe_overrides(&self.running));
         LabSummary {
             headline,
@@ -327,10 +332,20 @@ mod tests {
         let reading = advice.reading().unwrap();
         let rates = [best.spurious_text(), current.spurious_text()];
         let claim = format!(
-            "at most {} spurious timeouts per year instead of up to {},",
+            "at most {} spurious timeouts per year instead of up to {}.",
             rates[0], rates[1]
         );
         assert!(reading.contains(&claim), "{reading}");
+        // The chart marks the same rates, and the lower one is drawn lower.
+        let label_y = |label: &str, rate: &str| -> f64 {
+            let (before, _) = drawing
+                .split_once(&format!(">{label}: at most {rate}<"))
+                .unwrap();
+            let (_, y) = before.rsplit_once(" y=\"").unwrap();
+            y.split('"').next().unwrap().parse().unwrap()
+        };
+        assert!(label_y("recommended", &rates[0]) > label_y("current", &rates[1]));
+        assert!(details.contains(&format!("With timeouts of {}, the", best.range_text())));
 
         let (min_us, max_us) = advice.best.unwrap().cluster.election_timeout();
         let after = lab(

@@ -290,7 +290,13 @@ fn timing_slider(ui: &UiContext, slider: TimingSlider, lab: &ElectionLab) -> Htm
     }
 }
 
-fn crash_marker(CrashMarker { at, seed, label }: CrashMarker, replay: &Callback<u64>) -> Html {
+fn crash_marker(marker: CrashMarker, replay: &Callback<u64>) -> Html {
+    let CrashMarker {
+        at,
+        seed,
+        label,
+        caption,
+    } = marker;
     let onclick = replay.reform(move |event: MouseEvent| {
         event.stop_propagation();
         seed
@@ -305,8 +311,9 @@ fn crash_marker(CrashMarker { at, seed, label }: CrashMarker, replay: &Callback<
     });
     let transform = format!("translate({:.1} {:.1})", at.x, at.y);
     html! {
-        <g class="mark" role="button" tabindex="0" aria-label={label.clone()} data-run={seed.to_string()} {transform} {onclick} {onkeydown}>
+        <g class="mark" role="button" tabindex="0" aria-label={format!("{caption}. {label}")} data-run={seed.to_string()} {transform} {onclick} {onkeydown}>
             <title>{ label }</title><circle class="around" r="22" /><circle r="11" /><path d="M-3 -5.5 6 0 -3 5.5Z" />
+            <text x="-16" y="-5" text-anchor="end">{ caption }</text>
         </g>
     }
 }
@@ -385,6 +392,7 @@ impl LabControls for ReproductionLab {
         };
         html! {
             <>
+                <p class="quiet">{ raftworks_labs::t!("reproduction-symbols") }</p>
                 <table class="published">
                     <thead><tr><td />{ for [raftworks_labs::t!("reproduction-p50"), raftworks_labs::t!("reproduction-p90"), raftworks_labs::t!("reproduction-p99")].map(|name| html! { <th scope="col">{ name }</th> }) }<td /></tr></thead>
                     { for halves.map(half) }

@@ -5,8 +5,8 @@ use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::scale::tick_label;
 use super::{
-    AxisScale, AxisTitles, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION,
-    TOP_MARGIN, ellipsize, text_width,
+    AxisScale, AxisTitles, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, LINE_HEIGHT, TICK_FONT,
+    TITLE_POSITION, TOP_MARGIN, ellipsize, text_width,
 };
 use crate::experiment::statistics::Sample;
 
@@ -17,6 +17,11 @@ const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
 const LABEL_OVERHANG: f64 = 20.0;
 /// The chart width above which there is space for the legend, in CSS pixels.
 const LEGEND_MIN_WIDTH: f64 = 560.0;
+
+/// The length of a line in the key, in CSS pixels.
+const SWATCH_WIDTH: f64 = 24.0;
+/// The number of colors for curves. Further curves repeat them with dashes.
+const COLORS: usize = 5;
 
 /// The data of one curve.
 pub struct CdfCurve<'a> {
@@ -40,7 +45,9 @@ impl<'a> CdfCurve<'a> {
 }
 
 /// Draws the curves and highlights the first. A single unnamed curve has its percentiles marked.
-/// `legend` names the source of the published values.
+///
+/// Curves with published values lie too close together for labels, so they get colors and a key
+/// instead. `legend` names the source of those values.
 pub fn cdf_chart(
     titles: &AxisTitles,
     legend: &str,
@@ -48,22 +55,20 @@ pub fn cdf_chart(
     scale: &AxisScale,
     size: ChartSize,
 ) -> Chart {
-    let plot = CdfPlot::new(scale, size);
+    let mut plot = CdfPlot::new(scale, size);
     let mut drawing = titles.draw(size);
-    plot.draw_axes(&mut drawing);
-    if let [first] | [first, _] = curves {
-        plot.draw_area(&mut drawing, first.sample);
+    let has_published = curves.iter().any(|curve| !curve.published.is_empty());
+    if has_published {
+        plot.draw_with_key(&mut drawing, curves);
+    } else {
+        plot.draw_with_labels(&mut drawing, curves);
     }
-    for (index, curve) in curves.iter().enumerate().rev() {
-        plot.draw_curve(&mut drawing, curve, index == 0);
-    }
-    plot.draw_labels(&mut drawing, curves);
     if let [only] = curves
         && only.name.is_empty()
     {
         plot.draw_percentiles(&mut drawing, only.sample);
     }
-    if curves.iter().any(|curve| !curve.published.is_empty()) && size.0 > LEGEND_MIN_WIDTH {
+    if has_published && size.0 > LEGEND_MIN_WIDTH {
         let at = Point {
             x: plot.right,
             y: TITLE_POSITION.y,
@@ -111,6 +116,40 @@ impl<'a> CdfPlot<'a> {
         Point {
             x: self.left + (self.right - self.left) * self.scale.position(value),
             y: self.bottom - (self.bottom - self.top) * fraction,
+        }
+    }
+
+    fn draw_with_labels(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
+        self.draw_axes(drawing);
+        if let [first] | [first, _] = curves {
+            self.draw_area(drawing, first.sample);
+        }
+        for (index, curve) in curves.iter().enumerate().rev() {
+            self.draw_curve(drawing, curve, index == 0);
+        }
+        self.draw_labels(drawing, curves);
+    }
+
+    /// Draws each curve in its own style, and shrinks the plot to fit a key above it.
+    fn draw_with_key(&mut self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
+        let widths = curves.iter().map(|it| text_width(&it.name, TICK_FONT));
+        let entry_width = SWATCH_WIDTH + 20.0 + widths.fold(0.0, f64::max);
+        let columns = (((self.right - TITLE_POSITION.x) / entry_width) as usize).max(1);
+        self.top += LINE_HEIGHT * curves.len().div_ceil(columns) as f64;
+        self.draw_axes(drawing);
+        for (index, curve) in curves.iter().enumerate() {
+            let (column, row) = ((index % columns) as f64, (index / columns + 1) as f64);
+            let at = TITLE_POSITION.offset(entry_width * column, LINE_HEIGHT * row);
+            let dashes = if index < COLORS { "" } else { " is-dashed" };
+            drawing.group(
+                &format!("series color-{}{dashes}", index % COLORS),
+                |drawing| {
+                    self.draw_curve(drawing, curve, false);
+                    drawing.line("swatch", at, at.offset(SWATCH_WIDTH, 0.0));
+                    let at = at.offset(SWATCH_WIDTH + 6.0, 4.5);
+                    drawing.text("name", at, TICK_FONT, Anchor::Start, &curve.name);
+                },
+            );
         }
     }
 

@@ -23,6 +23,8 @@ use crate::t;
 const TICK_FONT: f64 = 13.0;
 /// The font size of all other text, in CSS pixels.
 const LABEL_FONT: f64 = 14.0;
+/// The distance between two lines of labels, in CSS pixels.
+const LINE_HEIGHT: f64 = 18.0;
 /// The average width of a character, relative to the font size.
 const CHAR_WIDTH: f64 = 0.54;
 const TITLE_POSITION: Point = Point { x: 24.0, y: 22.0 };

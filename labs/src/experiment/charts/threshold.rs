@@ -1,12 +1,12 @@
 //! Draws a rate that spans many orders of magnitude against a setting, with a limit that the rate
-//! should stay below. Bands show which values of the setting are in use.
+//! should stay below. Bands mark ranges of the setting, each at the height of its own rate.
 
 use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::scale::tick_label;
 use super::{
-    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, TICK_FONT, TOP_MARGIN,
-    text_width,
+    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LINE_HEIGHT, TICK_FONT,
+    TOP_MARGIN, text_width,
 };
 
 /// The ticks of the rate axis, with their labels.
@@ -24,9 +24,11 @@ const SAMPLES: u32 = 120;
 /// A labeled range of the setting.
 pub struct Band {
     /// The label above the band.
-    pub label: &'static str,
+    pub label: String,
     /// The lowest and the highest value.
     pub range: (f64, f64),
+    /// The rate of the range as a whole.
+    pub rate: f64,
 }
 
 /// Draws `rate` for the settings on `scale`, and a labeled line at `limit`. The first band is
@@ -45,18 +47,19 @@ pub fn threshold_chart(
     let plot = ThresholdPlot::new(scale, &points, size);
     let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
-    for (index, band) in bands.iter().enumerate() {
-        plot.draw_band(&mut drawing, band, index);
-    }
     let [start, end] = plot.level(limit);
     drawing.line("guide", start, end);
     let curve = points.iter().map(|&(value, rate)| plot.point(value, rate));
     drawing.path("curve is-yours", &polyline(curve, false), None);
+    let mut previous_y = None;
+    for band in bands {
+        previous_y = Some(plot.draw_band(&mut drawing, band, previous_y));
+    }
     drawing.text(
         "name",
-        end.offset(-4.0, -8.0),
+        start.offset(4.0, 16.0),
         TICK_FONT,
-        Anchor::End,
+        Anchor::Start,
         limit_label,
     );
     Chart::new(&titles.name(), drawing, size)
@@ -117,22 +120,32 @@ impl<'a> ThresholdPlot<'a> {
         }
     }
 
-    /// Draws a band with a bracket and a label. Each band has its own row, since they may overlap.
-    fn draw_band(&self, drawing: &mut Drawing, band: &Band, row: usize) {
-        let highlight = if row == 0 { " is-yours" } else { "" };
-        let [left, right] = [band.range.0, band.range.1].map(|it| self.point(it, 0.0).x);
-        let y = self.top + 28.0 + 32.0 * row as f64;
-        let (corner, width) = (Point { x: left, y }, (right - left).max(2.0));
-        drawing.rectangle("area", corner, (width, (self.bottom - y).max(0.0)), 0.0);
+    /// Draws a band with a label that avoids the previous band's. Returns the label's y coordinate.
+    fn draw_band(&self, drawing: &mut Drawing, band: &Band, previous_y: Option<f64>) -> f64 {
+        let highlight = previous_y.map_or(" is-yours", |_| "");
+        let [start, end] = [band.range.0, band.range.1].map(|it| self.point(it, band.rate));
+        let width = (end.x - start.x).max(2.0);
+        drawing.rectangle(
+            "area",
+            start,
+            (width, (self.bottom - start.y).max(0.0)),
+            0.0,
+        );
+        let corner = start.offset(0.0, -2.5);
         drawing.rectangle(&format!("column{highlight}"), corner, (width, 5.0), 2.5);
-        let x = left.min(self.right - text_width(band.label, TICK_FONT));
-        let at = Point { x, y: y - 7.0 };
+        let y = end.y - 9.0;
+        let taken_y = previous_y.filter(|other| (other - y).abs() < LINE_HEIGHT);
+        let at = Point {
+            x: end.x.max(self.left + text_width(&band.label, TICK_FONT)),
+            y: taken_y.map_or(y, |other| other - LINE_HEIGHT),
+        };
         drawing.text(
             &format!("name{highlight}"),
             at,
             TICK_FONT,
-            Anchor::Start,
-            band.label,
+            Anchor::End,
+            &band.label,
         );
+        at.y
     }
 }

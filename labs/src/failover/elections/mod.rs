@@ -185,7 +185,7 @@ impl ElectionCurve {
         } else {
             label
         };
-        let range = self.cluster.settings.election_timeout;
+        let range = self.cluster.election_timeout_text();
         CdfCurve::new(format!("{label}: {range}"), &self.times_ms)
     }
 }
@@ -377,7 +377,10 @@ mod tests {
         assert_eq!(drawing.matches("class=\"curve").count(), 2);
         assert!(!drawing.contains("NaN") && !drawing.contains("inf"));
         let csv = report.to_csv();
-        assert!(csv.starts_with("percentile,selected: 50ms..200ms,current: 150ms..300ms\n1,"));
+        assert!(
+            csv.replace('\u{a0}', " ")
+                .starts_with("percentile,selected: 50 ms to 200 ms,current: 150 ms to 300 ms\n1,")
+        );
         assert_eq!(csv.lines().count(), 101);
     }
 

@@ -116,18 +116,15 @@ impl TimingSlider {
     pub fn label(self) -> &'static str {
         match self {
             TimingSlider::MinTimeout => t!("elections-min-timeout"),
-            TimingSlider::TimeoutSpread => t!("elections-max-timeout"),
+            TimingSlider::TimeoutSpread => t!("elections-timeout-width"),
             TimingSlider::RoundTrip => t!("elections-round-trip"),
             TimingSlider::Disk => t!("elections-disk"),
         }
     }
 
-    /// Formats the value next to the slider. For the spread, that is the longest timeout.
+    /// Formats the value next to the slider.
     pub fn value_text(self, timing: ElectionTiming) -> String {
-        i18n::duration(match self {
-            TimingSlider::TimeoutSpread => timing.election_timeout.1,
-            _ => self.value_us(timing),
-        })
+        i18n::duration(self.value_us(timing))
     }
 }
 

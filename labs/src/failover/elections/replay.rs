@@ -13,9 +13,6 @@ use crate::experiment::charts::{CdfPlot, ChartSize};
 use crate::experiment::idle_cluster::crash_leader;
 use crate::t;
 
-/// The quantiles that get a marker: the median and the maximum.
-const MARKED_QUANTILES: [f64; 2] = [0.5, 1.0];
-
 /// A button on the user's curve that replays a crash.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CrashMarker {
@@ -25,6 +22,8 @@ pub struct CrashMarker {
     pub seed: u64,
     /// The accessible name.
     pub label: String,
+    /// The short text next to the marker.
+    pub caption: &'static str,
 }
 
 /// A measured crash, ready to be played.
@@ -41,16 +40,21 @@ impl ElectionReport {
     pub fn markers(&self, size: ChartSize) -> Vec<CrashMarker> {
         let scale = time_scale();
         let plot = CdfPlot::new(&scale, size);
-        let marker = |fraction| {
+        let marker = |(fraction, caption)| {
             let ms = self.current.times_ms.quantile(fraction);
             let label = format_failover(ms).map(|time| t!("elections-watch-one", time));
             Some(CrashMarker {
                 seed: self.nearest_seed(ms)?,
                 at: plot.point(ms, fraction),
+                caption,
                 label: label.unwrap_or_else(|| t!("elections-watch-never").to_owned()),
             })
         };
-        MARKED_QUANTILES.into_iter().filter_map(marker).collect()
+        let quantiles = [
+            (0.5, t!("elections-watch-median")),
+            (1.0, t!("elections-watch-slowest")),
+        ];
+        quantiles.into_iter().filter_map(marker).collect()
     }
 
     /// Returns the seed of the run whose failover time is closest to an x coordinate.
