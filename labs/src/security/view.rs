@@ -181,6 +181,7 @@ fn outcome_reason(threat: Threat, protection: Protection, result: &AttackResult)
         AttackOutcome::Stopped => match result.rejected {
             [0, 0, 0, 0] => t!("security-hidden"),
             [0, 0, 0, _] => t!("security-too-many"),
+            [0, 0, ..] if threat == Threat::DelayHeartbeats => t!("security-delay-expired"),
             [0, 0, ..] => t!("security-too-old"),
             [0, ..] => t!("security-repeated"),
             _ if threat == Threat::StaleKeys => t!("security-keys-rotated"),
