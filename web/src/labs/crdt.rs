@@ -201,6 +201,10 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
     };
     let selector = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
     let heal = ui.run_on_click(UiCommand::Act(vec![Action::Heal]));
+    let skip = view.skip_to.map(|time| {
+        let player = player.clone();
+        Callback::from(move |_: MouseEvent| player.seek_time(time.0))
+    });
     let results = html! {
         <section class="sidebar lab" data-part="crdt">
             { table(&view.rows) }
@@ -209,6 +213,9 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
                     <button type="button" class={button_class(view.awaits_healing)} data-command="heal" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
                 }
                 <button type="button" class={button_class(view.is_over)} data-command="next-application" onclick={next}>{ view.next.1 }</button>
+                if let Some(onclick) = skip {
+                    <button type="button" class="plain" data-command="skip-to-end" {onclick}>{ raftworks_labs::t!("crdt-skip") }</button>
+                }
             </div>
             <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
                 <summary>{ raftworks_labs::t!("crdt-verdicts") }</summary>

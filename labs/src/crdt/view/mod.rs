@@ -58,6 +58,8 @@ pub struct ComparisonView {
     pub awaits_healing: bool,
     /// Whether the demonstration has finished.
     pub is_over: bool,
+    /// The time to skip to for the final result, unless that is already shown.
+    pub skip_to: Option<Time>,
     /// The application to suggest next, and the label of its button.
     pub next: (ExampleApp, &'static str),
 }
@@ -171,14 +173,14 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     };
     let mut rows: Vec<ComparisonRow> = sides.map(row).collect();
     let agreed = [0, 1].map(|system| agreed_value(comparison, system, now));
-    let all_agree = agreed.iter().all(Option::is_some);
-    let not_yet = ComparisonCell {
-        text: t!("crdt-not-yet").to_owned(),
+    let all_agree = !is_partitioned && agreed.iter().all(Option::is_some);
+    let differs = ComparisonCell {
+        text: t!("crdt-differs").to_owned(),
         is_violation: false,
     };
     rows.push(ComparisonRow {
-        name: t!("crdt-agree-on").to_owned(),
-        cells: agreed.map(|cell| cell.unwrap_or_else(|| not_yet.clone())),
+        name: t!("crdt-common-value").to_owned(),
+        cells: agreed.map(|cell| cell.unwrap_or_else(|| differs.clone())),
     });
     ComparisonView {
         app: app.description,
@@ -206,6 +208,8 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         is_over: stage == DemoStage::After
             && now >= playback_end(comparison)
             && (all_agree || !have_converged(comparison)),
+        skip_to: (stage != DemoStage::After)
+            .then(|| playback_end(comparison).min(comparison.until)),
         next: if headline == t!("crdt-in-time") {
             (comparison.app, t!("crdt-again"))
         } else {
@@ -474,13 +478,12 @@ fn servers(
     ids.iter().copied().map(cell).collect()
 }
 
-/// Returns the value that all servers display, or `None` if they differ or the network is
-/// partitioned.
+/// Returns the value that all servers display, or `None` if they differ.
 fn agreed_value(comparison: &CrdtComparison, system: usize, now: Time) -> Option<ComparisonCell> {
     let servers = servers(comparison, system, now, &comparison.reports[system].servers);
     let first = servers.first().cloned().unwrap_or_default();
     let is_same = servers.iter().all(|server| server.text == first.text);
-    (is_same && !is_partitioned_at(comparison.partition.as_ref(), now)).then_some(first)
+    is_same.then_some(first)
 }
 
 fn client_label(client: ClientId) -> String {

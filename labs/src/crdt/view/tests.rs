@@ -35,7 +35,11 @@ fn bank_demo_narrates_each_stage() {
         (partitioned.headline, partitioned.is_partitioned),
         ("The network is partitioned.", true)
     );
+    assert_eq!(cells(&partitioned.rows[2])[0], "100\u{a0}€");
+    let end = view(&comparison, partitioned.skip_to.unwrap());
+    assert!(end.headline.starts_with("With CRDTs, the account") && end.skip_to.is_none());
     let diverged = at(&comparison, 4_500);
+    assert_eq!(cells(&diverged.rows[2])[0], "differs");
     assert!(diverged.headline.contains("twice"), "{}", diverged.headline);
     assert_eq!(cells(&diverged.rows[0]), ["waiting", "gets 80\u{a0}€"]);
     assert_eq!(cells(&diverged.rows[1]), ["gets 80\u{a0}€"; 2]);

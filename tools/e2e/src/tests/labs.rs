@@ -437,10 +437,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait("the user's cluster to be restored", own)?;
     // The user's cluster is also kept when the lab is opened through the URL.
     browser.run(&format!("location.hash = {shared}"))?;
-    wait_for_caption(
-        browser,
-        "The servers converge, but the account is 60 € overdrawn.",
-    )?;
+    wait_for_caption(browser, "With CRDTs, the account ends up 60 € overdrawn.")?;
     browser.click("[data-nav=explore]")?;
     browser.wait("the user's cluster to be restored again", own)?;
     // The share link and the embed both show the comparison for the same run.
