@@ -209,7 +209,7 @@ impl BenchmarkReport {
             details = [details, coverage].join(" ");
         }
         if let Some(Some(bottleneck)) = self.bottlenecks.get(index) {
-            details = [details, labels::bottleneck(bottleneck)].join(" ");
+            details = [details, labels::main_costs(bottleneck)].join(" ");
         }
         LabSummary {
             headline: self.describe_value(index),

@@ -29,8 +29,22 @@ pub fn headline(metric: Metric, value: &str) -> String {
 
 /// Returns a sentence that names the bottleneck and its share of the time.
 pub fn bottleneck(bottleneck: &Bottleneck) -> String {
-    let percent = decimal(bottleneck.share * 100.0, 0);
-    match bottleneck.source {
+    share_of_time(bottleneck.source, bottleneck.share)
+}
+
+/// Names the bottleneck, and every source of delay within a percentage point of it.
+pub(super) fn main_costs(bottleneck: &Bottleneck) -> String {
+    let mut costs = bottleneck.breakdown();
+    costs.retain(|(_, share)| bottleneck.share - share <= 0.01);
+    let sentences = costs
+        .into_iter()
+        .map(|(source, share)| share_of_time(source, share));
+    sentences.collect::<Vec<_>>().join(" ")
+}
+
+fn share_of_time(source: DelaySource, share: f64) -> String {
+    let percent = decimal(share * 100.0, 0);
+    match source {
         DelaySource::Clients => t!("performance-limits-clients", percent),
         DelaySource::Network => t!("performance-limits-network", percent),
         DelaySource::Bandwidth => t!("performance-limits-bandwidth", percent),

@@ -75,13 +75,29 @@ fn QuorumLab(ui: &UiContext) -> Html {
                 { match &lab.details {
                     LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.is_plain.then_some(lab.voters)} is_real={*question == QuorumQuestion::default()} /> },
                     LabDetails::Steps { strategies, steps } => plan_steps(ui, strategies, steps),
-                    LabDetails::Delays(delays_ms) => delay_sliders(ui, delays_ms),
+                    LabDetails::Delays(delays_ms) => html! { <>{ delay_sliders(ui, delays_ms) }{ latency_table(&lab.link_latencies) }</> },
                     LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
                 } }
                 <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
             </section>
             <ClusterPane ui={ui.clone()} highlights={Some(highlights)} />
         </>
+    }
+}
+
+/// Renders the latencies from which the commit latencies follow.
+fn latency_table(latencies: &[Vec<String>]) -> Html {
+    let name = |index: usize| format!("S{}", index + 1);
+    let column = |index| html! { <th scope="col">{ name(index) }</th> };
+    let row = |(index, cells): (usize, &Vec<String>)| {
+        html! { <tr><th scope="row">{ name(index) }</th>{ for cells.iter().map(|it| html! { <td>{ it }</td> }) }</tr> }
+    };
+    html! {
+        <table class="published" data-part="link-latencies">
+            <caption>{ raftworks_labs::t!("quorum-link-latencies") }</caption>
+            <thead><tr><td />{ for (0..latencies.len()).map(column) }</tr></thead>
+            <tbody>{ for latencies.iter().enumerate().map(row) }</tbody>
+        </table>
     }
 }
 

@@ -4,7 +4,6 @@
 use raftworks_sim::{Action, Host, Members, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::describe::servers;
-use raftworks_view::i18n::decimal;
 use raftworks_view::panels::members::effective_configuration;
 
 use super::members::tolerance_phrase;
@@ -105,9 +104,10 @@ pub fn voter_advice(world: &World, failure_probability: f64) -> Option<(String, 
     let target = &recommendation.voters;
     let steps = plan(configuration, target, strategy, &state, failure_probability).ok()?;
     let (before, after) = recommendation.availability;
-    // Use enough decimal places to distinguish the value from 100%.
-    let percent =
-        |fraction: f64| decimal(100.0 * fraction, if fraction < 0.999_99 { 4 } else { 6 });
+    // Use enough decimal places to distinguish the values from 100%.
+    let digits = if after < 0.999_999 { 4 } else { 6 };
+    let separator = raftworks_view::t!("format-decimal-separator");
+    let percent = |fraction: f64| format!("{:.digits$}", 100.0 * fraction).replace('.', separator);
     let [before, after] = [before, after].map(percent);
     let joining = recommendation
         .voters

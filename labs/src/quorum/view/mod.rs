@@ -52,6 +52,8 @@ pub struct QuorumLabView {
     pub disabled_reason: Option<String>,
     /// Secondary buttons.
     pub secondary: Vec<LabButton>,
+    /// The latency from each server to each other one in milliseconds, if the question needs it.
+    pub link_latencies: Vec<Vec<String>>,
 }
 
 /// A button shown with an answer in the quorum lab.

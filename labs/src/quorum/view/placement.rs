@@ -2,12 +2,12 @@
 //! server, it shows the estimated commit latency if that server were the leader.
 
 use raftworks_sim::{
-    Action, Configuration, DelayDistribution, LinkChange, Selector, ServerId, World,
+    Action, Configuration, DelayDistribution, Host, LinkChange, Selector, ServerId, World,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe::{action_label, capitalize, servers};
-use raftworks_view::i18n::duration;
+use raftworks_view::i18n::{decimal, duration};
 
 use super::{LabButton, LabDetails, QuorumLabView, QuorumQuestion};
 use crate::experiment::statistics::median_delay_us;
@@ -63,6 +63,30 @@ fn with_delays(world: &World, delays_ms: &[u64]) -> World {
     delayed
 }
 
+/// Formats the median latency from each server to each other one, in milliseconds.
+fn link_latencies(world: &World) -> Vec<Vec<String>> {
+    let ids = || world.hosts().iter().map(Host::id);
+    let cell = |from, to| {
+        let link = world.link(from, to).filter(|_| from != to)?;
+        Some(decimal(
+            median_delay_us(link.settings.latency) as f64 / 1_000.0,
+            1,
+        ))
+    };
+    let row = |from| ids().map(|to| cell(from, to).unwrap_or_default()).collect();
+    ids().map(row).collect()
+}
+
+/// Names the servers that are labeled with the same latency as the first of `estimates`.
+fn describe_ties(estimates: &[(ServerId, u64)]) -> Option<String> {
+    let ((_, fastest_us), others) = estimates.split_first()?;
+    let tied = others
+        .iter()
+        .filter(|(_, us)| duration(*us) == duration(*fastest_us));
+    let tied: Vec<ServerId> = tied.map(|(id, _)| *id).collect();
+    (!tied.is_empty()).then(|| capitalize(&t!("quorum-equally-fast", servers = servers(&tied))))
+}
+
 /// Labels each server with its commit latency and recommends a leader.
 fn recommend(world: &World, configuration: &Configuration) -> QuorumLabView {
     let estimates = rank_leaders(world, configuration);
@@ -74,6 +98,7 @@ fn recommend(world: &World, configuration: &Configuration) -> QuorumLabView {
                 .collect(),
             ..WhatIfOverlay::default()
         },
+        link_latencies: link_latencies(world),
         ..QuorumLabView::default()
     };
     let (Some(&(best, fastest_us)), Some(&(_, slowest_us))) = (estimates.first(), estimates.last())
@@ -134,9 +159,13 @@ fn recommend(world: &World, configuration: &Configuration) -> QuorumLabView {
                 UiCommand::Act(vec![action]),
             )
         });
+    let names_best = is_worth_transfer(current.map_or(slowest_us, |(_, us)| *us));
+    let mut sentences = vec![explanation];
+    sentences.extend(describe_ties(&estimates).filter(|_| names_best));
+    sentences.push(t!("quorum-commit-explanation").to_owned());
     QuorumLabView {
         headline,
-        explanation: [&explanation, " ", t!("quorum-commit-explanation")].concat(),
+        explanation: sentences.join(" "),
         primary: transfer,
         ..view
     }

@@ -256,6 +256,8 @@ fn recommended_leader_depends_on_link_latency() {
     assert_eq!(view.primary, None);
     let view = view_for(&run_of(far, 2_000_000), &leader(&[]));
     assert_eq!(view.headline, "Server 2 should be the leader.");
+    assert!(view.explanation.contains("Server 3 would be just as fast."));
+    assert_eq!(view.link_latencies[1], ["40", "", "2"]);
     let [Action::Transfer { to, .. }] = actions(view.primary.as_ref().unwrap()) else {
         panic!("{view:?}");
     };
