@@ -166,7 +166,7 @@ fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_field(browser, "[data-part=search]", "nothing says this")?;
     browser.wait(
         "search progress",
-        "return /[1-9]\\d? % searched/.test(document.querySelector('.search-status').innerText)",
+        "return /[1-9]\\d?% searched/.test(document.querySelector('.search-status').innerText)",
     )?;
     browser.click("[data-action=search-stop]")?;
     browser.click("[data-action=search-go-on]")?;
