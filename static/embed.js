@@ -76,12 +76,15 @@
     const controlsHeight = narration.querySelector(".step-controls")?.offsetHeight ?? 0;
     const narrationHeight = pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
 
-    // embed.css gives each view its preferred height as flex-basis. The logs are as high as their table.
+    // embed.css gives each view its preferred height as flex-basis. The logs are as high as their table and its note.
     const views = [...player.querySelectorAll(":scope > .stage, .views > *")];
     const heightOf = (view) => {
       const limit = pixels(style.getPropertyValue("--max-logs-height"));
       const table = view.querySelector(".log-scroll > table");
-      return table ? Math.min(table.offsetHeight, limit) : pixels(getComputedStyle(view).flexBasis);
+      if (!table) return pixels(getComputedStyle(view).flexBasis);
+      const note = view.querySelector(".log-note");
+      const noteHeight = note?.offsetHeight ? note.offsetHeight + pixels(getComputedStyle(note).marginTop) : 0;
+      return Math.min(table.offsetHeight + noteHeight, limit);
     };
     const gap = pixels(style.getPropertyValue("--gap"));
     const viewsHeight = views.reduce((sum, view) => sum + heightOf(view) + gap, -gap);
