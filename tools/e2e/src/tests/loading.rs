@@ -227,6 +227,7 @@ fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "the message to disappear",
         "return !document.querySelector('.status-bar p')",
     )?;
+    browser.click("[data-nav=explore]")?;
     check_eq(
         "the digest",
         browser.run("return raftworks.digest()")?,
