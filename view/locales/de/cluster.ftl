@@ -90,7 +90,7 @@ drawing-done = { $key } geschrieben
 ## Accessible names in the cluster view and the logs
 
 cluster-cluster = Cluster-Ansicht
-cluster-down = ausgefallen
+cluster-down = aus
 cluster-server = Server { $server }, { $role } in Term { $term }{ $status }, letzter Index { $last }, Commit-Index { $committed }
 cluster-open = verbunden
 cluster-cut-both-ways = in beiden Richtungen getrennt

@@ -275,7 +275,7 @@ impl ClusterLayout {
         );
         let above = above + self.client_row_height();
         let bottom_margin = if self.viewport.has_corner_buttons && !self.narrow && height < 600.0 {
-            34.0
+            if self.shows_commands { 54.0 } else { 34.0 }
         } else {
             0.0
         };

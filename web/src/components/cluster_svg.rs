@@ -347,7 +347,10 @@ impl ClusterSurface {
             let at = element.get_attribute("data-at");
             let server = at.and_then(|at| at.parse::<u64>().ok());
             let at = server.map_or(selection, |id| Selection::Server(ServerId(id)));
-            if let Some((at, side)) = anchor(world, layout, at, frame) {
+            if let Some((mut at, side)) = anchor(world, layout, at, frame) {
+                if let Some(id) = server.filter(|_| element.tag_name() == "BUTTON") {
+                    at.y = button_top(layout, ServerId(id), at.y);
+                }
                 position_overlay(&element, layout, at, side);
                 set_attribute(&element, "data-placed", "");
             }
@@ -425,6 +428,19 @@ fn anchor(
             ))
         }
         Selection::Cluster | Selection::Nothing => None,
+    }
+}
+
+/// Returns the top of a server's button: `below` its log, or above its label if that would leave
+/// the view.
+fn button_top(layout: &ClusterLayout, id: ServerId, below: f64) -> f64 {
+    const HEIGHT_PX: f64 = 44.0;
+    let (at, side) = layout.server(id);
+    let is_beside = matches!(side, LabelSide::Left | LabelSide::Right);
+    if is_beside && below + HEIGHT_PX > layout.viewport.height {
+        at.y - 28.0 * layout.scale.max(1.0) - HEIGHT_PX
+    } else {
+        below
     }
 }
 

@@ -22,9 +22,15 @@ use crate::components::{button, button_if, use_view_model};
 use crate::platform;
 use crate::player::{Player, SearchStatus, UpdateRate};
 
-/// Row height in CSS pixels, which must match the style sheet. It fits two lines and a touch
-/// target.
-pub(crate) const EVENT_ROW_PX: f64 = 36.0;
+/// Returns the row height in CSS pixels, which must match the style sheet. It fits two lines, and
+/// a touch target on a touchscreen.
+pub(crate) fn event_row_px() -> f64 {
+    if crate::platform::has_coarse_pointer() {
+        44.0
+    } else {
+        36.0
+    }
+}
 
 /// Properties of panels that only need the player.
 #[derive(Properties, PartialEq)]
@@ -41,7 +47,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
         let player = player.clone();
         move || player.set_search_visible(false)
     });
-    let list = use_list(EVENT_ROW_PX);
+    let list = use_list(event_row_px());
     let captions = use_memo((), |()| RefCell::new(CaptionCache::default()));
     let row_px = list.rows(0).row_px;
     let key = (player.clone(), captions, (*list.first, list.count, row_px));

@@ -20,7 +20,7 @@ use yew::prelude::*;
 
 use super::dialog::invariant_list;
 use crate::components::{button, button_if};
-use crate::panels::events::EVENT_ROW_PX;
+use crate::panels::events::event_row_px;
 use crate::panels::virtual_list::{ListHandle, use_list, use_scroll_sync};
 use crate::platform;
 
@@ -48,7 +48,7 @@ pub(crate) fn TraceViewer(props: &TraceViewerProps) -> Html {
     let trace = &props.trace;
     let position = use_state_eq(|| 0_usize);
     let first = use_state_eq(|| None::<u64>);
-    let list = use_list(EVENT_ROW_PX);
+    let list = use_list(event_row_px());
     let total = trace.total() as u64;
     let rows = list.rows(total);
     let first_row = list
