@@ -116,7 +116,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "link",
         RUN,
-        "raftworks.act('cut 1 -> 2'); await select('link-1-2')",
+        "raftworks.act('cut 1 -> 2'); await select(innerWidth > 520 ? 'link-1-2' : 'link-3-4')",
     ),
     view(
         "you",
@@ -193,7 +193,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "compare",
         RUN,
-        "await find('compare', 'zwei zweige vergleichen'); await press('[data-action=vary-pre-vote-on]'); await there('.differences table')",
+        "await find('compare', 'zwei branches vergleichen'); await press('[data-action=vary-pre-vote-on]'); await there('.differences table')",
     ),
     view(
         "presentation",
@@ -309,7 +309,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "fault-tolerance",
         RUN,
-        "await lab('fault-tolerance'); await there('[data-part=lab]'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
+        "await lab('fault-tolerance'); await there('[data-part=lab]'); (await there('[data-key=server-1]')).dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
     ),
     view(
         "plan",

@@ -156,7 +156,8 @@ mod tests {
                 let (english, german) = (describe(), in_german(describe));
                 assert_ne!(english, german, "{}", file.key);
                 for text in [english, german] {
-                    assert!(text.ends_with('.') && !text.contains("  "), "{text}");
+                    assert!(text.ends_with(['.', '\u{201d}']), "{text}");
+                    assert!(!text.contains("  "), "{text}");
                 }
             }
         }

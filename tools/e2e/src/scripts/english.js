@@ -3,7 +3,7 @@
 const english = /(?<![\w-])(the|and|are|with|not|you|your|this|that|from|has|have|it|its|to|of|by|is|entry|entries|votes?|leads?|leader's|answers?|reads?|writes?|cut|undo|play|nobody|nothing|server's|heartbeat timeout|election|committed|client's|log's|term's|switch|rules?|save|show|close|done|waits?|down|paused|selected|event)(?![\w-])/i;
 const skipped = "textarea, pre, kbd, code, script, noscript, [lang]:not(html):not([lang=de]), [data-part=offers]";
 // German engineers use these English nouns. See view/locales/de/README.md.
-const loanwords = /Split Votes?|Writes|Write \w+ =/g;
+const loanwords = /Split Votes?|Torn Write|Writes|Write \w+ =/g;
 const found = new Set();
 const check = (text) => {
   const match = text?.replace(/eines von .*|Election Safety/gs, "").replace(loanwords, "").match(english);

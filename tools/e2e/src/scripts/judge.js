@@ -2,8 +2,8 @@
 // overflow.
 const isShown = (element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && element.getClientRects().length > 0;
 const describe = (element) => {
-  const { does, action, part, tab, key } = element.dataset;
-  const label = does ?? action ?? part ?? tab ?? key ?? element.getAttribute("aria-label") ?? element.textContent.trim().slice(0, 30);
+  const { command, action, part, tab, key } = element.dataset;
+  const label = command ?? action ?? part ?? tab ?? key ?? element.getAttribute("aria-label") ?? element.textContent.trim().slice(0, 30);
   return `${element.tagName.toLowerCase()}.${element.getAttribute("class") ?? ""} ${label}`;
 };
 const problems = new Set();
