@@ -89,6 +89,7 @@ struct LabelStyle {
 
 /// Positions and sizes of the elements of the cluster view, in CSS pixels.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct ClusterLayout {
     /// The area that the layout fills.
     pub viewport: Viewport,
