@@ -135,7 +135,7 @@ fn bench_needs_requests_to_measure_latency() {
     std::fs::write(&file, "servers 3\nuntil 100ms\n").unwrap();
     let output = raftworks(&["bench", file.to_str().unwrap(), "--metric", "latency"]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(stdout(&output).contains("No request was sent"));
+    assert!(stdout(&output).contains("No requests were sent"));
 }
 
 /// Creates an empty directory for one test.
@@ -263,7 +263,10 @@ fn bench_names_the_bottleneck() {
     assert_eq!(result["bottleneck"], "disks");
     assert!(result["bottleneck_share"].as_f64() > Some(0.5));
     let output = stdout(&raftworks(&bench("throughput")));
-    assert!(output.contains("Bottleneck: Disk writes take"), "{output}");
+    assert!(
+        output.contains("Bottleneck: Disk writes account for"),
+        "{output}"
+    );
     // Only latency and throughput have a bottleneck.
     let elections = stdout(&raftworks(&bench("elections")));
     assert!(!elections.contains("Bottleneck"), "{elections}");

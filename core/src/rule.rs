@@ -50,7 +50,7 @@ macro_rules! rules {
 rules! {
     /// Leader election.
     Elections {
-        /// A voter refuses any candidate whose log is less up to date than its own (§5.4.1).
+        /// A voter rejects any candidate whose log is less up to date than its own (§5.4.1).
         /// Without this rule, a new leader can be missing committed entries.
         VoteUpToDate = "vote-up-to-date",
         /// Voters compare logs by last term first, and by length only if the terms are equal
@@ -129,9 +129,9 @@ rules! {
         /// log (§5.3). Without this rule, the leader counts entries that were never compared
         /// with its own.
         AckVerified = "ack-verified",
-        /// The leader sets matchIndex from the acknowledged request, not from what it has sent
-        /// since (Figure 2). Without this rule, the leader counts entries that were sent later
-        /// and lost.
+        /// The leader sets matchIndex from the acknowledged request, not from entries that it
+        /// sent later (Figure 2). Without this rule, the leader counts entries that were sent
+        /// later and lost.
         MatchAcknowledged = "match-acknowledged",
         /// The leader ignores acknowledgements from earlier terms (§5.1). Without this rule, a
         /// delayed acknowledgement counts for entries that have since been replaced.
@@ -143,7 +143,7 @@ rules! {
         /// (§5.3). Without this rule, a delayed rejection makes the leader resend acknowledged
         /// entries.
         IgnoreOldRefusals = "ignore-old-refusals",
-        /// After a rejection, the leader lowers nextIndex until it finds where the logs match
+        /// After a rejection, the leader lowers nextIndex until the consistency check passes
         /// (§5.3). Without this rule, a follower with a divergent log never catches up.
         NextMovesBack = "next-moves-back",
         /// Only the leader creates log entries (§5.3). Without this rule, two different entries

@@ -48,7 +48,10 @@ fn something_is_at_stake_in_each_measured_example() {
         lab.summary(report_of::<L>(lab.clone()).as_ref()).details
     }
     let performance = details::<PerformanceLab>(&PerformanceParameters::default());
-    assert!(performance.contains("Disk writes take"), "{performance}");
+    assert!(
+        performance.contains("Disk writes account for"),
+        "{performance}"
+    );
     let timeouts = details::<TimeoutLab>(&TimeoutParameters::default());
     assert!(
         timeouts.starts_with(TimeoutAdvice::FewerSpuriousTimeouts.reason()),

@@ -106,7 +106,8 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
         "Server 3 won the election for term 2. | Servers 1 and 2 are partitioned from the rest. \
          Server 1 still considers itself the leader",
         "Your write x = 1 has been waiting since 1.500 s. | Server 3 has appended the request",
-        "Your request was resent and appended to the log again. | It is applied at most once.",
+        "Your request was resent and appended to the log again. | The request is applied at most \
+         once.",
     ];
     assert_story(&play(&mut run, 2_900), &expected);
     let overwritten = "Entries 2 to 3 on servers 1 and 2 were overwritten. | The new entries came \
@@ -132,7 +133,7 @@ fn abandoned_write_is_reported_with_its_outcome() {
         "at 1s partition 1 2 | rest; then after 160ms campaign 3; at 1500ms write x=4 to 1; \
          at 1600ms abandon; then write x=5 to 4; at 2s heal",
     );
-    let lost = "You stopped waiting for your write x = 4; so far it has not been applied.";
+    let lost = "You stopped waiting for your write x = 4; it has not been applied yet.";
     assert_story(&play(&mut run, 900), &[lost]);
     assert_story(&play(&mut run, 1_000), &[lost]);
     run.act(run.world().now(), parse_action("write x=6").unwrap());
@@ -155,8 +156,8 @@ fn redirect_is_reported_until_the_next_request() {
 #[test]
 fn retry_is_called_harmless_only_if_duplicates_are_detected() {
     let retry = "at 1010ms write x=1 to 1; then duplicate request to 1";
-    let entries = "It was entry 2 on server 1, and became entry 3 on server 1.";
-    let harmless = format!("| It is applied at most once. {entries}");
+    let entries = "It was appended as entry 2 on server 1, then as entry 3 on server 1.";
+    let harmless = format!("| The request is applied at most once. {entries}");
     assert_story(&play(&mut cluster(retry), 500), &[&harmless]);
     let captions = play(&mut cluster(&format!("rule apply-once off; {retry}")), 500);
     assert!(!captions.concat().contains("at most once"), "{captions:#?}");
@@ -194,7 +195,7 @@ fn snapshot_is_reported_when_it_is_sent_and_installed() {
          at 1100ms restart 5",
     );
     let installed =
-        "Server 5 installed a snapshot from server 1. | It covers the log up to entry 2.";
+        "Server 5 installed a snapshot from server 1. | The snapshot covers the log up to entry 2.";
     let expected = [
         "Server 1 started sending a snapshot to server 5.",
         installed,

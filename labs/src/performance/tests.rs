@@ -36,7 +36,9 @@ fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
     let (_, summary) = run(&without_client);
     assert!(summary.headline.starts_with("The median latency is"));
     assert!(
-        summary.details.contains("between clients and servers take"),
+        summary
+            .details
+            .contains("between clients and servers account for"),
         "{summary:?}"
     );
     let with_client = [CLUSTER, "client pause 30ms\n"].concat();
@@ -128,7 +130,11 @@ fn the_chart_shows_where_the_time_goes() {
         false,
     ));
     let drawing = report.chart(SIZE).unwrap().drawing;
-    let percent = summary.details.split("Disk writes take ").nth(1).unwrap();
+    let percent = summary
+        .details
+        .split("Disk writes account for ")
+        .nth(1)
+        .unwrap();
     let percent = percent.split_once(' ').unwrap().0;
     for text in [
         "Disk writes",

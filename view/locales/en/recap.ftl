@@ -17,7 +17,7 @@ recap-up-to-date = Vote only if the candidate's log is at least as up to date as
 
 recap-append-entries = Figure 2: AppendEntries
 recap-lower-term = Refuse requests from a leader with a lower term.
-recap-check = Refuse unless the log has an entry at prevLogIndex with the term prevLogTerm.
+recap-check = Refuse the request unless the log has an entry at prevLogIndex with the term prevLogTerm.
 recap-truncate = On a conflict, delete the existing entry and all that follow it.
 recap-append = Append any entries that are not yet in the log.
 recap-leader-commit = Advance commitIndex to leaderCommit, but not beyond the last new entry.
@@ -27,7 +27,7 @@ recap-apply = Every server applies committed entries in index order, and advance
 recap-higher-term = A server that sees a higher term adopts it and becomes a follower.
 recap-timeout = A follower starts an election when its election timeout elapses.
 recap-candidate = A candidate increments its term, votes for itself, resets its election timeout and requests votes.
-recap-outcome = A candidate wins with a quorum, follows a new leader, or times out and tries again.
+recap-outcome = A candidate wins a quorum of votes, follows a new leader, or times out and starts a new election.
 recap-heartbeats = A leader sends heartbeats to prevent elections.
 recap-command = A leader appends each command from a client, and responds after applying it.
 recap-retry = A leader sends entries starting at nextIndex. If the consistency check fails, it decreases nextIndex and retries.

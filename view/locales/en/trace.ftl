@@ -1,7 +1,7 @@
 ## Traces
 
 trace-title = Traces
-trace-hint = A trace records a run as one line of JSON per step. Traces from the playground or from raftworks trace are replayed and compared line by line. Traces from etcd/raft or another implementation are displayed and checked against every property for which they contain enough data.
+trace-hint = A trace records a run as one line of JSON per step. Traces from the playground or from raftworks trace are replayed and compared line by line. Traces from etcd/raft or another implementation are displayed and checked against every property that can be evaluated from their data.
 trace-choose = Choose file…
 trace-drop = or drop one here.
 trace-paste = Or paste a trace

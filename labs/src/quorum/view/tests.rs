@@ -92,7 +92,7 @@ fn clicking_a_link_cycles_through_hypothetical_cuts() {
     let both_ways = after_clicks(1, [(leader, a), (leader, b)]);
     assert_eq!(
         both_ways.headline,
-        format!("The cluster depends on servers {a} and {b}.")
+        format!("The cluster needs servers {a} and {b} to form a quorum.")
     );
     for (times, links) in [(1, 4), (2, 2), (3, 2)] {
         let view = after_clicks(times, [(leader, a), (leader, b)]);
@@ -320,7 +320,7 @@ fn leader_that_cannot_receive_blocks_writes_without_check_quorum() {
         view_with_cuts(&run_of(&text, 1_000_000), links).headline
     };
     let (inbound, outbound) = ([(2, 1), (3, 1)], [(1, 2), (1, 3)]);
-    let replaced = "The cluster depends on servers 2 and 3.";
+    let replaced = "The cluster needs servers 2 and 3 to form a quorum.";
     assert_eq!(headline("", &inbound), "Writes cannot complete.");
     assert_eq!(headline("option check-quorum on", &inbound), replaced);
     assert_eq!(headline("", &outbound), replaced);
@@ -331,7 +331,7 @@ fn servers_that_may_not_campaign_do_not_replace_the_leader() {
     let text = "servers 3\nserver 2 campaign off\nserver 3 campaign off\n";
     assert_eq!(
         view_with_toggled(text, &[]).headline,
-        "The cluster depends on server 1."
+        "The cluster needs server 1 to form a quorum."
     );
     let crashed = view_with_toggled(text, &[1]);
     assert_eq!(
@@ -373,7 +373,7 @@ fn quorum_sizes_account_for_witnesses_and_the_current_sizes() {
     let run = run_of("servers 3\nmembers 1 2 3 witnesses 2 3\n", 2_000_000);
     assert_eq!(
         view_for(&run, &majorities).headline,
-        "The cluster depends on server 1."
+        "The cluster needs server 1 to form a quorum."
     );
     let run = run_of("servers 3\nmembers 1 2 3 quorums 3 1\n", 2_000_000);
     let view = view_for(&run, &majorities);

@@ -57,7 +57,7 @@ promises! {
         ReadQuorum: "allowed a read without holding a valid lease or confirming its leadership",
         ReadIndex: "allowed a read with a read index that is too low",
         ReadOutcome: "reused a read ID, or completed a read twice",
-        LeaseLength: "holds a lease that lasts longer than the quorum granted",
+        LeaseLength: "holds a lease beyond the period granted by the quorum",
         LeaseTransfer: "still holds a lease after starting a leadership transfer",
         LeaseExclusive: "was elected while an earlier leader's lease was valid",
     }
