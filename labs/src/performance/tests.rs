@@ -76,7 +76,7 @@ fn an_experiment_that_measures_nothing_says_why() {
             "until 1s\nat 900ms crash follower\n",
             failover,
             false,
-            "interrupted",
+            "disrupted",
         ),
     ] {
         let overrides = if tunes { "disk 1ms,2ms" } else { "" };
