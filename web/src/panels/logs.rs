@@ -100,8 +100,10 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let top = use_state_eq(|| 0_usize);
     let hovered = use_state_eq(|| None::<CellPosition>);
     let cursor = use_state_eq(|| None::<CellPosition>);
-    let section = use_node_ref();
-    let (width, _) = use_size(&section);
+    // The section's height depends on its width, so observing the section itself would resize it
+    // from within the observer. An empty child has the same width and no height.
+    let ruler = use_node_ref();
+    let (width, _) = use_size(&ruler);
     let by_default = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
         run.scenario().show_commands
     });
@@ -163,7 +165,7 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
         .reform(move |_: Event| !layout.shows_commands);
     let row = |(number, row)| draw_row(props, (layout, view.columns), number, row, *cursor);
     html! {
-        <section ref={section} class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
+        <section class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
             <div class="panel-head">
                 <h2>{ t!("cluster-logs") }</h2>
                 <label><input type="checkbox" data-action="show-commands" checked={layout.shows_commands} {onchange} />{ t!("log-show-commands") }</label>
@@ -180,6 +182,7 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
                 <p class="log-note" data-part="log-note">{ &view.note }</p>
             }
             { replication_history(&props.player, replication.as_ref().as_ref()) }
+            <div ref={ruler} />
         </section>
     }
 }
