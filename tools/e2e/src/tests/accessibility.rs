@@ -228,7 +228,7 @@ fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         if let Some(by) = now["covered"].as_str() {
             findings.push(format!("{at}: covered by {by}"));
         }
-        if reached.iter().any(|known| known == at) && reached.len() >= all.len() {
+        if reached.first().is_some_and(|first| first == at) {
             break;
         }
         reached.push(at.to_owned());
