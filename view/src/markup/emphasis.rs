@@ -27,7 +27,7 @@ pub fn plain(text: &str) -> String {
 }
 
 /// Returns a part of `text` with its markers. `range` is in bytes of the [`plain`] text. A term that
-/// is cut in two stays bold.
+/// is split stays bold.
 pub fn slice(text: &str, range: Range<usize>) -> String {
     let (mut part, mut offset) = (String::new(), 0);
     for (span, is_bold) in spans(text) {

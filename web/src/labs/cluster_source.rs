@@ -86,7 +86,7 @@ fn source(player: &Player, tab: Tab, run: &Run, uses_my_cluster: bool) -> Cluste
     }
 }
 
-/// Performs actions on Explore's run at the lab's playhead, where they can be undone, and goes on
+/// Performs actions on Explore's run at the lab's playhead, where they can be undone, and continues
 /// playing a copy of the result in the lab.
 pub(super) fn apply_to_explore(player: &Player, actions: Vec<Action>) {
     let time_us = player.playhead().time_us;

@@ -42,7 +42,7 @@ pub struct StepPosition {
     pub count: Option<usize>,
     /// Whether there is a step to go back to.
     pub has_previous: bool,
-    /// Whether there is a step to go on to.
+    /// Whether there is a next step.
     pub has_next: bool,
     /// Whether any events led to the current caption.
     pub can_replay: bool,
@@ -59,7 +59,7 @@ impl Player {
         self.0.steps.is_self_paced.get() || self.0.pacer.step().is_some()
     }
 
-    /// Returns whether the playhead has left one caption and is on its way to the next.
+    /// Returns whether the playhead is between two captions.
     pub fn is_between_steps(&self) -> bool {
         self.0.pacer.step().is_some_and(|it| it.replayed.is_none())
     }

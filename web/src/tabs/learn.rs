@@ -57,7 +57,7 @@ pub fn start_playback(player: &Player) {
     }
 }
 
-/// Goes on to the next step or chapter. Returns `false` at the end of the course.
+/// Advances to the next step or chapter. Returns `false` at the end of the course.
 pub fn next(player: &Player) -> bool {
     let Some(number) = current_chapter(player) else {
         open(player, saved_chapter().key);
