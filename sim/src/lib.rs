@@ -11,6 +11,7 @@
 //! on hash map iteration order.
 //!
 //! The simulation is in [`world`], [`node`], [`net`], [`client`], [`fault`] and [`security`].
+//! [`external`] runs other Raft implementations in it.
 //! [`scenario`] describes a run, [`check`] verifies it, and [`replay`] makes it seekable. These
 //! modules may import each other. [`analysis`], [`fuzz`] and [`trace`] build on them and are never
 //! imported by them. The most common types are re-exported here.
@@ -31,6 +32,7 @@
 pub mod analysis;
 pub mod check;
 pub mod client;
+pub mod external;
 pub mod fault;
 pub mod fuzz;
 pub mod net;
@@ -64,7 +66,7 @@ pub use node::command::{Command, CommandKind, CommandResult};
 pub use node::disk::{Disk, DiskState, PendingWrite};
 pub use node::host::Host;
 pub use node::kv_store::Store;
-pub use node::raft::{FollowerProgress, SimNode, SnapshotProgress};
+pub use node::state::{FollowerProgress, LogView, SimNode, SnapshotProgress};
 pub use replay::commit_metrics::{CommitMetrics, CommitRecord, LeaderChange};
 pub use replay::digest::Digest;
 pub use replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange};

@@ -274,6 +274,7 @@ impl Cluster {
             steps: steps.collect(),
             expectations: Vec::new(),
             translations: Vec::new(),
+            implementation: None,
         }
     }
 

@@ -79,7 +79,7 @@ impl World {
             write: write.id,
         };
         let rule_enabled = self.settings.options.rules.is_enabled(Rule::KeepUnwritten);
-        if rule_enabled || !self.discard_unwritten(host_index) {
+        if rule_enabled || self.external.is_some() || !self.discard_unwritten(host_index) {
             self.crash(host_index);
         }
     }

@@ -15,7 +15,9 @@ impl World {
         if !self.hosts[host_index].up {
             return false;
         }
-        self.maybe_persist_state_machine(host_index);
+        if self.external.is_none() {
+            self.maybe_persist_state_machine(host_index);
+        }
         let host = &mut self.hosts[host_index];
         host.commit_at_crash = host.committed();
         host.up = false;
@@ -43,6 +45,10 @@ impl World {
         if !self.hosts[host_index].up {
             return false;
         }
+        if self.external.is_some() {
+            self.keep_records(host_index, surviving);
+            return self.crash(host_index);
+        }
         for _ in 0..surviving.writes {
             let host = &mut self.hosts[host_index];
             let on_write = |write: &_| self.checker.on_write_completed(host.id, write);
@@ -64,7 +70,7 @@ impl World {
         host.up = true;
         host.incarnation += 1;
         self.start_from_disk(host_index);
-        if !self.settings.options.rules.never_disabled() {
+        if !self.settings.options.rules.never_disabled() && self.external.is_none() {
             // With rules disabled, a server may treat its whole log as committed and apply it
             // before hearing from a leader.
             self.drain_outputs(host_index);
@@ -73,9 +79,12 @@ impl World {
     }
 
     pub(super) fn start_from_disk(&mut self, host_index: usize) {
+        if self.external.is_some() {
+            return self.reset_external(host_index);
+        }
         let host = &mut self.hosts[host_index];
         let settings = &*self.settings;
-        host.node = start_node(
+        let node = start_node(
             settings,
             host.id,
             host.incarnation,
@@ -84,7 +93,8 @@ impl World {
             host.clock.local_time(self.now),
         );
         host.monitor
-            .restart(&host.node, &host.disk, host.clock.local_time(self.now));
+            .restart(&node, &host.disk, host.clock.local_time(self.now));
+        host.node = node.into();
         let state_machine = host.disk.state_machine();
         host.store = state_machine.map_or_else(Store::default, |(_, store)| Store::clone(store));
         host.caller = Caller::default();

@@ -240,6 +240,11 @@ impl World {
                 // property checker reports that.
                 self.drive(host_index, NodeInput::Message(message));
             }
+            (Address::Server(to), Packet::External(sent)) => {
+                if let Address::Server(from) = message.from {
+                    self.deliver_external(from, to, &sent);
+                }
+            }
             (Address::Server(to), Packet::Request(request)) => self.serve(to, &request),
             (Address::Client(client), Packet::Response(response)) => {
                 if let Address::Server(by) = message.from {

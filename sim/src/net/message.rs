@@ -1,9 +1,12 @@
 //! Types that represent a message in the simulated network. They hold the message's sender,
 //! receiver, ID and payload, and its state while it is in transit.
 
+use std::sync::Arc;
+
 use raftworks_core::{Body, Message, ServerId, Term, Time};
 
 use crate::client::{ClientId, Request, Response};
+use crate::external::{ExternalMessage, MessageInfo};
 use crate::node::command::Command;
 use crate::security::attack::Tampering;
 use crate::security::protection::Seal;
@@ -50,10 +53,12 @@ pub enum MessageKind {
     KeyRequest,
     /// The reply to `KeyRequest`.
     KeyReply,
+    /// A message of an external implementation that is none of the above.
+    Other,
 }
 
 /// All message kinds, in declaration order.
-pub const MESSAGE_KINDS: [MessageKind; 15] = [
+pub const MESSAGE_KINDS: [MessageKind; 16] = [
     MessageKind::RequestVote,
     MessageKind::RequestVoteReply,
     MessageKind::AppendEntries,
@@ -69,6 +74,7 @@ pub const MESSAGE_KINDS: [MessageKind; 15] = [
     MessageKind::Response,
     MessageKind::KeyRequest,
     MessageKind::KeyReply,
+    MessageKind::Other,
 ];
 
 impl MessageKind {
@@ -121,6 +127,8 @@ impl MessageId {
 pub enum Packet {
     /// A Raft message between servers.
     Raft(Message<Command>),
+    /// A message between the servers of an external implementation.
+    External(Arc<ExternalMessage>),
     /// A request from a client.
     Request(Request),
     /// A response to a client.
@@ -151,6 +159,7 @@ impl Packet {
                 Body::ReadIndex { .. } => MessageKind::ReadIndex,
                 Body::ReadIndexReply { .. } => MessageKind::ReadIndexReply,
             },
+            Packet::External(message) => message.info.kind(),
             Packet::Request(_) => MessageKind::Request,
             Packet::Response(_) => MessageKind::Response,
             Packet::Key { is_reply: false } => MessageKind::KeyRequest,
@@ -174,6 +183,10 @@ impl Packet {
                 _ => 0,
             },
             Packet::Request(request) => request.invocation.key().len() as u64,
+            Packet::External(message) => match message.info {
+                MessageInfo::AppendEntries { entries, .. } => entries.min(1 << 20) * 32,
+                _ => 0,
+            },
             Packet::Response(_) => 0,
             Packet::Key { .. } => 32,
         };
@@ -184,6 +197,7 @@ impl Packet {
     pub fn term(&self) -> Term {
         match self {
             Packet::Raft(message) => message.term,
+            Packet::External(message) => message.sender_term,
             Packet::Request(_) | Packet::Response(_) | Packet::Key { .. } => Term(0),
         }
     }

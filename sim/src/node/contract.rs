@@ -229,7 +229,7 @@ fn oldest_unreported(host: &Host) -> Option<WriteId> {
 
 /// Returns the indexes around which the status of an entry changes.
 fn boundaries(host: &Host) -> impl Iterator<Item = Index> {
-    let (node, log) = (&host.node, host.node.log());
+    let (node, log) = (host.node.core(), host.node.log());
     let edges = [
         log.base().index,
         node.commit_index(),
@@ -252,7 +252,7 @@ fn stable_index_is_on_disk(host: &Host) -> bool {
 }
 
 fn held_messages_wait_for_writes(host: &Host) -> bool {
-    let mut held = host.node.server.held();
+    let mut held = host.node.core().server.held();
     match oldest_unreported(host) {
         Some(oldest) => held.all(|(write, _)| write >= oldest),
         None => !is_drained(host) || held.next().is_none(),
@@ -260,7 +260,7 @@ fn held_messages_wait_for_writes(host: &Host) -> bool {
 }
 
 fn commit_status_matches_progress(host: &Host) -> bool {
-    let node = &host.node;
+    let node = host.node.core();
     let persisted = |id| match node.follower(id) {
         Some(follower) => follower.match_index,
         None if id == host.id => node.stable_index(),
@@ -294,7 +294,12 @@ fn proposal_status_matches_log(host: &Host) -> bool {
             let is_in_log = actual == Some(term);
             // Terms never decrease along a log.
             let is_ruled_out = index <= commit || term < committed_term;
-            match host.node.server.proposal_status(Position { term, index }) {
+            match host
+                .node
+                .core()
+                .server
+                .proposal_status(Position { term, index })
+            {
                 ProposalStatus::Compacted => index < log.base().index,
                 ProposalStatus::Committed => is_in_log && index <= commit,
                 ProposalStatus::Pending => is_in_log && index > commit,
@@ -308,7 +313,7 @@ fn proposal_status_matches_log(host: &Host) -> bool {
 }
 
 fn waiting_reads_match_requests(host: &Host) -> bool {
-    let server = &host.node.server;
+    let server = &host.node.core().server;
     let waiting: Vec<ReadId> = server.waiting_reads().collect();
     let requested = || host.pending_reads.iter().map(|pending| pending.read);
     let status_fits = |read| match server.read_status(read) {
@@ -324,7 +329,7 @@ fn waiting_reads_match_requests(host: &Host) -> bool {
 }
 
 fn first_index_starts_the_term(host: &Host) -> bool {
-    let (server, log) = (&host.node.server, host.node.log());
+    let (server, log) = (&host.node.core().server, host.node.log());
     server
         .first_index_of_term()
         .map_or(!server.is_leader(), |first| {
@@ -335,8 +340,12 @@ fn first_index_starts_the_term(host: &Host) -> bool {
 }
 
 fn deadline_covers_every_timer(host: &Host) -> bool {
-    let server = &host.node.server;
-    let latest_timeout = host.node.latest.after_us(server.election_timeout_us());
+    let server = &host.node.core().server;
+    let latest_timeout = host
+        .node
+        .core()
+        .latest
+        .after_us(server.election_timeout_us());
     let has_timer = server.is_leader() || server.may_campaign();
     match (server.deadline(), server.timer()) {
         (Some(deadline), Some(timer)) => {
@@ -348,7 +357,7 @@ fn deadline_covers_every_timer(host: &Host) -> bool {
 }
 
 fn removal_is_committed(host: &Host) -> bool {
-    let node = &host.node;
+    let node = host.node.core();
     let is_committed = node.configuration_index() <= node.commit_index();
     let has_members = node.configuration().members().is_some();
     let is_removed = is_committed && has_members && !node.configuration().contains(host.id);
@@ -356,7 +365,7 @@ fn removal_is_committed(host: &Host) -> bool {
 }
 
 fn next_to_apply_continues(host: &Host) -> bool {
-    let node = &host.node;
+    let node = host.node.core();
     let (applied, ready) = (
         node.last_applied(),
         node.commit_index().min(node.stable_index()),
@@ -372,7 +381,7 @@ fn next_to_apply_continues(host: &Host) -> bool {
 }
 
 fn snapshots_in_use_are_complete(host: &Host) -> bool {
-    let server = &host.node.server;
+    let server = &host.node.core().server;
     let sent = server.followers().iter().filter_map(|it| it.snapshot());
     let transfers = sent.chain(server.incoming_snapshot()).map(|(it, _)| it);
     let mut needed = transfers.chain(server.snapshot());
@@ -380,8 +389,8 @@ fn snapshots_in_use_are_complete(host: &Host) -> bool {
 }
 
 fn early_advance_is_harmless(host: &Host) -> bool {
-    let mut server = host.node.server.clone();
-    let Some(deadline) = server.deadline().filter(|&it| it > host.node.latest) else {
+    let mut server = host.node.core().server.clone();
+    let Some(deadline) = server.deadline().filter(|&it| it > host.node.core().latest) else {
         return true;
     };
     let before = (server.role(), server.term(), server.pending_reads());
@@ -393,7 +402,7 @@ fn early_advance_is_harmless(host: &Host) -> bool {
 }
 
 fn unload_visits_applied_commands(host: &Host) -> bool {
-    let (node, mut server) = (&host.node, host.node.server.clone());
+    let (node, mut server) = (host.node.core(), host.node.core().server.clone());
     let last = node.last_applied().min(node.stable_index());
     let first = Index(last.0.saturating_sub(8));
     let mut visited = Vec::new();
@@ -407,14 +416,14 @@ fn unload_visits_applied_commands(host: &Host) -> bool {
 }
 
 fn refuses_unissued_writes(host: &Host) -> bool {
-    let (mut server, now) = (host.node.server.clone(), host.node.latest);
+    let (mut server, now) = (host.node.core().server.clone(), host.node.core().latest);
     let next = host.disk.pending().last().map(|write| write.id.next());
     let mut unissued = [WriteId(0), next.unwrap_or(WriteId(u64::MAX))].into_iter();
     unissued.all(|id| server.written(now, id).is_err() && server.written_up_to(now, id).is_err())
 }
 
 fn refuses_invalid_snapshots(host: &Host) -> bool {
-    let mut server = host.node.server.clone();
+    let mut server = host.node.core().server.clone();
     let covered = server.snapshot().map_or(Index::ZERO, |it| it.last.index);
     let mut invalid = [covered, server.last_applied().next()].into_iter();
     invalid.all(|index| server.snapshot_taken(index, 1).is_err())
@@ -430,7 +439,7 @@ fn refuses_invalid_settings(host: &Host) -> bool {
         |config| (config.lease_reads, config.leader_stickiness) = (true, false),
         |config| config.max_entries_per_message = 0,
     ];
-    let mut server = host.node.server.clone();
+    let mut server = host.node.core().server.clone();
     mistakes.into_iter().all(|make_invalid| {
         let mut config = server.config().clone();
         make_invalid(&mut config);
@@ -439,7 +448,7 @@ fn refuses_invalid_settings(host: &Host) -> bool {
 }
 
 fn refuses_malformed_messages(host: &Host) -> bool {
-    let (node, mut server) = (&host.node, host.node.server.clone());
+    let (node, mut server) = (host.node.core(), host.node.core().server.clone());
     let (last, commit) = (node.log().last(), node.commit_index());
     let (next_term, round) = (Term(node.term().0 + 1), Round(1));
     let message = |term, body| Message {
@@ -535,22 +544,22 @@ fn refuses_malformed_messages(host: &Host) -> bool {
 }
 
 fn refuses_invalid_changes(host: &Host) -> bool {
-    let (mut server, outsider) = (host.node.server.clone(), ServerId(u64::MAX));
+    let (mut server, outsider) = (host.node.core().server.clone(), ServerId(u64::MAX));
     let change = if server.is_leader() {
         Change::Remove(outsider)
     } else {
         Change::AddLearner(outsider)
     };
     server
-        .change_configuration(host.node.latest, change)
+        .change_configuration(host.node.core().latest, change)
         .is_err()
 }
 
 fn set_address_changes_nothing_else(host: &Host) -> bool {
-    let (mut server, address) = (host.node.server.clone(), Arc::<str>::from("host:1"));
+    let (mut server, address) = (host.node.core().server.clone(), Arc::<str>::from("host:1"));
     let change = Change::SetAddress(host.id, Arc::clone(&address));
     let accepted = server
-        .change_configuration(host.node.latest, change)
+        .change_configuration(host.node.core().latest, change)
         .is_ok();
     let (old, new) = (host.node.configuration(), server.configuration());
     let expected = old
@@ -560,16 +569,20 @@ fn set_address_changes_nothing_else(host: &Host) -> bool {
 }
 
 fn refuses_invalid_transfers(host: &Host) -> bool {
-    let (mut server, configuration) = (host.node.server.clone(), host.node.configuration());
+    let (mut server, configuration) = (host.node.core().server.clone(), host.node.configuration());
     let mut targets = configuration.all();
     targets.retain(|&id| !configuration.is_voter(id) || configuration.is_witness(id));
     targets.extend([host.id, ServerId(u64::MAX)]);
     let mut targets = targets.into_iter();
-    targets.all(|id| server.transfer_leadership(host.node.latest, id).is_err())
+    targets.all(|id| {
+        server
+            .transfer_leadership(host.node.core().latest, id)
+            .is_err()
+    })
 }
 
 fn readmits_only_regressed_followers(host: &Host) -> bool {
-    let mut server = host.node.server.clone();
+    let mut server = host.node.core().server.clone();
     let mut followers = host.node.followers();
     followers.all(|it| server.readmit(it.id) == (it.mode == Mode::Regressed))
 }

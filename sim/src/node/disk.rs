@@ -12,6 +12,7 @@ use raftworks_core::{
 };
 
 use crate::client::ClientId;
+use crate::external::Opaque;
 use crate::node::command::Command;
 use crate::node::kv_store::Store;
 use crate::replay::chunked_vec::ChunkedVec;
@@ -41,6 +42,16 @@ pub struct PendingWrite {
     pub(crate) issued_in: u64,
     /// Whether `log` only deletes a [stale log](Disk::has_stale_log).
     pub(crate) removes_stale_log: bool,
+    /// What an external node really writes. The other fields then say what it is assumed to mean.
+    pub(crate) records: Option<Box<RecordWrite>>,
+}
+
+/// The records that one sync or flush of an external node makes durable.
+#[derive(Clone, Debug)]
+pub(crate) struct RecordWrite {
+    pub(crate) records: Vec<Opaque>,
+    /// The token of a flush, or `None` for a sync.
+    pub(crate) token: Option<u64>,
 }
 
 impl PendingWrite {
@@ -88,6 +99,8 @@ pub struct Disk {
     partial: Option<(Arc<Snapshot>, Vec<u8>)>,
     /// A durable copy of the state machine, with its last applied index.
     state_machine: Option<(Index, Arc<Store>)>,
+    /// The durable records of an external node.
+    records: ChunkedVec<Opaque>,
     pending: VecDeque<PendingWrite>,
     /// The upper bound on write latency, if any.
     pub(crate) max_latency_us: Option<u64>,
@@ -232,6 +245,23 @@ impl Disk {
         self.images
             .retain(|(other, _)| needed(other) || kept.contains(&other.last));
         self.images.push((snapshot, image));
+    }
+
+    /// Returns the durable records of an external node, oldest first.
+    pub(crate) fn records(&self) -> impl Iterator<Item = &Opaque> {
+        self.records.iter()
+    }
+
+    pub(crate) fn append_records(&mut self, records: Vec<Opaque>) {
+        for record in records {
+            self.records.push(record);
+        }
+    }
+
+    /// Discards the log and snapshot that an external node's records were assumed to contain.
+    pub(crate) fn forget_raft_state(&mut self) {
+        self.snapshot = None;
+        self.drop_log(Index::ZERO);
     }
 
     /// Returns the pending writes, oldest first.
@@ -415,6 +445,9 @@ impl Disk {
     pub(crate) fn finish(&mut self, on_write: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
         let mut write = self.pending.pop_front()?;
         on_write(&write);
+        if let Some(write) = &mut write.records {
+            self.append_records(std::mem::take(&mut write.records));
+        }
         self.hard_state = write.hard_state.unwrap_or(self.hard_state);
         match write.snapshot.as_deref() {
             Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
@@ -543,6 +576,7 @@ mod tests {
                 term: Term(1),
                 issued_in: 0,
                 removes_stale_log: false,
+                records: None,
             });
             if index < 9 {
                 disk.finish(|_| {});

@@ -9,7 +9,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_core::{Index, Message, Output, Role, ServerId, Snapshot, Term, Write};
+use raftworks_core::{
+    Index, Message, Output, Role, ServerId, Snapshot, Term, Time, Write, WriteId,
+};
 
 use crate::check::safety::ApplySummary;
 use crate::node::caller::load_image;
@@ -26,17 +28,29 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn drive(&mut self, host_index: usize, input: NodeInput) -> NodeReply {
         let host = &mut self.hosts[host_index];
-        let led_term = host.node.is_leader().then(|| host.node.term());
-        let old_role = host.node.role();
+        let led_term = host
+            .node
+            .core()
+            .is_leader()
+            .then(|| host.node.core().term());
+        let old_role = host.node.core().role();
         let reply = host.step(self.now, input);
         self.process_outputs(host_index, led_term, old_role);
         reply
     }
 
+    /// Passes an operator's request to a node of any implementation.
+    pub(crate) fn operate(&mut self, host_index: usize, request: NodeInput) -> NodeReply {
+        if self.external.is_some() {
+            return self.operate_external(host_index, request);
+        }
+        self.drive(host_index, request)
+    }
+
     /// Handles a node's pending outputs. Callers that must record a reply before any output is
     /// handled use `Host::step` followed by this function instead of [`World::drive`].
     pub(crate) fn drain_outputs(&mut self, host_index: usize) {
-        let node = &self.hosts[host_index].node;
+        let node = self.hosts[host_index].node.core();
         self.process_outputs(
             host_index,
             node.is_leader().then(|| node.term()),
@@ -50,11 +64,11 @@ impl World {
     /// its role before the input.
     fn process_outputs(&mut self, host_index: usize, led_term: Option<Term>, old_role: Role) {
         let id = self.hosts[host_index].id;
-        let node = &self.hosts[host_index].node;
+        let node = self.hosts[host_index].node.core();
         if node.is_leader() && led_term != Some(node.term()) {
             self.checker.on_elected(id, node.term());
         }
-        if let Some(snapshot) = self.hosts[host_index].node.installed_snapshot() {
+        if let Some(snapshot) = self.hosts[host_index].node.core_mut().installed_snapshot() {
             self.checker.on_snapshot_installed(id, snapshot);
         }
         if self.delays_poll(host_index) {
@@ -62,7 +76,7 @@ impl World {
         } else {
             self.poll_node(host_index, led_term);
         }
-        let new_role = self.hosts[host_index].node.role();
+        let new_role = self.hosts[host_index].node.core().role();
         if new_role != old_role {
             self.coverage.record_role_change(old_role, new_role);
             if old_role == Role::Leader {
@@ -70,7 +84,7 @@ impl World {
             }
         }
         let host = &self.hosts[host_index];
-        let configuration = host.node.configuration();
+        let configuration = host.node.core().configuration();
         self.checker.observe(
             id,
             host.observed_state(),
@@ -82,6 +96,7 @@ impl World {
         }
         self.hosts[host_index]
             .node
+            .core_mut()
             .drain_notes(&mut self.event.notes);
         if self.settings.options.api_fuzzing {
             self.check_api(host_index);
@@ -148,16 +163,16 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn sync_checker_log(&mut self, host_index: usize, led_term: Option<Term>) {
         let host = &self.hosts[host_index];
-        if self.checker.last_log_position(host.id) != host.node.log().last() {
+        if self.checker.last_log_position(host.id) != host.node.core().log().last() {
             self.report_log_change(host_index, led_term);
         }
     }
 
     fn report_log_change(&mut self, host_index: usize, led_term: Option<Term>) {
         let host = &self.hosts[host_index];
-        let log = host.node.log();
-        let term = host.node.term();
-        let still_leader = led_term == Some(term) && host.node.is_leader();
+        let log = host.node.core().log();
+        let term = host.node.core().term();
+        let still_leader = led_term == Some(term) && host.node.core().is_leader();
         let indexes = log.base().index.next().0..=log.last().index.0;
         let entries = indexes.filter_map(|index| log.get(Index(index)));
         self.checker
@@ -170,13 +185,40 @@ impl World {
         let compact = write.compact.filter(|_| !self.skips_compaction(host_index));
         let slowdown = self.write_slowdown(host_index, &write);
         let host = &mut self.hosts[host_index];
-        let term = host.node.term();
+        let term = host.node.core().term();
         let mut entries = self.entry_buffers.pop().unwrap_or_default();
-        entries.extend(host.node.entries_of(&write).cloned());
-        let base = host.node.log().base().index;
+        entries.extend(host.node.core().entries_of(&write).cloned());
+        let base = host.node.core().log().base().index;
         let removes_stale_log = entries.is_empty() && write.log.is_some_and(|it| it.first <= base);
+        let done_at = self.write_done_at(host_index, write.id, slowdown);
+        let host = &mut self.hosts[host_index];
+        let write = PendingWrite {
+            id: write.id,
+            hard_state: write.hard_state,
+            snapshot: write.snapshot,
+            compact,
+            log: write.log,
+            done_at,
+            entries,
+            term,
+            issued_in: self.events,
+            removes_stale_log,
+            records: None,
+        };
+        if let Some(log) = write.log.filter(|_| !removes_stale_log) {
+            let still_leader = led_term == Some(term) && host.node.core().is_leader();
+            self.checker
+                .on_log_changed(host.id, term, still_leader, log.first, &write.entries);
+        }
+        host.disk.begin(write);
+    }
+
+    /// Samples the time at which write `id` completes, if it is `slowdown` times slower than usual.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn write_done_at(&mut self, host_index: usize, id: WriteId, slowdown: u64) -> Time {
+        let host = &mut self.hosts[host_index];
         let latency = host.disk.latency.unwrap_or(self.settings.disk);
-        let key = [host.id.0, u64::from(host.incarnation), write.id.0, 0];
+        let key = [host.id.0, u64::from(host.incarnation), id.0, 0];
         let cache = &mut host.disk.latency_cache;
         let latency_us = self
             .rng
@@ -186,29 +228,15 @@ impl World {
             .disk
             .max_latency_us
             .map_or(latency_us, |max_us| max_us.min(latency_us));
-        let write = PendingWrite {
-            id: write.id,
-            hard_state: write.hard_state,
-            snapshot: write.snapshot,
-            compact,
-            log: write.log,
-            done_at: self.now.after_us(latency_us),
-            entries,
-            term,
-            issued_in: self.events,
-            removes_stale_log,
-        };
-        if let Some(log) = write.log.filter(|_| !removes_stale_log) {
-            let still_leader = led_term == Some(term) && host.node.is_leader();
-            self.checker
-                .on_log_changed(host.id, term, still_leader, log.first, &write.entries);
-        }
-        host.disk.begin(write);
+        self.now.after_us(latency_us)
     }
 
     pub(crate) fn finish_write(&mut self, host_index: usize) {
         if self.hosts[host_index].disk.state() == DiskState::Failing {
             return self.fail_write(host_index);
+        }
+        if self.external.is_some() {
+            return self.finish_sync(host_index);
         }
         if self.settings.options.api_fuzzing {
             self.check_crash_recovery(host_index);
@@ -244,6 +272,9 @@ impl World {
         self.event.kind = EventKind::DeadlinePassed {
             server: self.hosts[host_index].id,
         };
+        if self.external.is_some() {
+            return self.fire_external_timer(host_index);
+        }
         self.drive(host_index, NodeInput::Timer);
     }
 
@@ -317,7 +348,7 @@ impl World {
         };
         let digest = load_image(&image).map(|store| store.digest());
         self.checker.on_snapshot_taken(host.id, &snapshot, digest);
-        let in_use: Vec<Arc<Snapshot>> = host.node.snapshots_in_use().cloned().collect();
+        let in_use: Vec<Arc<Snapshot>> = host.node.core().snapshots_in_use().cloned().collect();
         host.disk.store_image(snapshot, image, |old| {
             in_use.iter().any(|s| s.last == old.last)
         });
@@ -327,7 +358,7 @@ impl World {
     fn apply(&mut self, host_index: usize, first: Index, last: Index) {
         let deduplicate = self.settings.options.rules.is_enabled(Rule::ApplyOnce);
         let host = &mut self.hosts[host_index];
-        for entry in host.node.log().range(first, last) {
+        for entry in host.node.core().log().range(first, last) {
             let mut summary = ApplySummary::default();
             if let Some(command) = entry.command() {
                 let applied = host.store.apply(command, deduplicate);
@@ -346,7 +377,7 @@ impl World {
             last,
         });
         self.respond_to_applied(host_index, first, last);
-        let server = &self.hosts[host_index].node;
+        let server = self.hosts[host_index].node.core();
         let covered = server
             .snapshot()
             .map_or(0, |snapshot| snapshot.last.index.0);

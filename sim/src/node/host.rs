@@ -15,7 +15,8 @@ use crate::node::clock::Clock;
 use crate::node::command::{Command, CommandResult, MIN_WRITE_BYTES};
 use crate::node::disk::{Disk, DiskState};
 use crate::node::kv_store::Store;
-use crate::node::raft::{NodeInput, NodeReply, SimNode};
+use crate::node::raft::{CoreNode, NodeInput, NodeReply};
+use crate::node::state::SimNode;
 use crate::rng::{KeyedRng, Purpose};
 use crate::world::settings::{ApplyLatency, ClusterSettings};
 
@@ -46,7 +47,7 @@ pub struct Host {
     pub(crate) paused: bool,
     pub(crate) incarnation: u32,
     pub(crate) node: SimNode,
-    /// Checks every input and output of `node`.
+    /// Checks every input and output of `node`, if it runs the core.
     pub(crate) monitor: Monitor,
     pub(crate) disk: Disk,
     pub(crate) store: Store,
@@ -73,14 +74,14 @@ pub struct Host {
 
 impl Host {
     /// Creates a host without faults that starts running at `now`.
-    pub(crate) fn new(id: ServerId, node: SimNode, disk: Disk, now: Time) -> Host {
+    pub(crate) fn new(id: ServerId, node: CoreNode, disk: Disk, now: Time) -> Host {
         Host {
             id,
             up: true,
             paused: false,
             incarnation: 0,
             monitor: Monitor::new(&node, &disk, now),
-            node,
+            node: node.into(),
             disk,
             store: Store::default(),
             pending_commands: BTreeMap::new(),
@@ -133,17 +134,19 @@ impl Host {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
         let now = self.clock.local_time(now);
-        let seen = self.monitor.before_input(&self.node, &input);
-        let reply = self.node.step(now, input);
-        self.monitor.after_input(&self.node, now, seen, &reply);
+        let node = self.node.core_mut();
+        let seen = self.monitor.before_input(node, &input);
+        let reply = node.step(now, input);
+        self.monitor.after_input(node, now, seen, &reply);
         reply
     }
 
     /// Returns the node's next output.
     #[inline]
     pub(crate) fn poll(&mut self) -> Option<Output<Command>> {
-        let output = self.node.poll();
-        self.monitor.after_poll(&self.node, output.as_ref());
+        let node = self.node.core_mut();
+        let output = node.poll();
+        self.monitor.after_poll(node, output.as_ref());
         output
     }
 
@@ -195,7 +198,7 @@ impl Host {
 
     /// Returns the server's observable state, for the property checker.
     pub(crate) fn observed_state(&self) -> ObservedState {
-        let node = &self.node;
+        let node = self.node.core();
         ObservedState {
             term: node.term(),
             voted_for: node.voted_for(),
@@ -209,12 +212,15 @@ impl Host {
 
     /// Returns the leader's replication progress for each follower.
     pub(crate) fn follower_progress(&self) -> impl Iterator<Item = ObservedProgress> + '_ {
-        self.node.followers().map(|progress| ObservedProgress {
-            id: progress.id,
-            match_index: progress.match_index,
-            next_index: progress.next_index,
-            regressed: progress.mode == Mode::Regressed,
-        })
+        self.node
+            .core()
+            .followers()
+            .map(|progress| ObservedProgress {
+                id: progress.id,
+                match_index: progress.match_index,
+                next_index: progress.next_index,
+                regressed: progress.mode == Mode::Regressed,
+            })
     }
 
     /// Returns the local clock.
@@ -261,7 +267,7 @@ impl Host {
         if self.apply_latency == ApplyLatency::default() || self.applying.is_some() {
             return false;
         }
-        let (last, latency_us) = match self.node.next_to_apply() {
+        let (last, latency_us) = match self.node.core().next_to_apply() {
             Some(Output::Restore(snapshot)) => (snapshot.last.index, self.apply_latency.load_us),
             Some(Output::Apply { last, .. }) if self.apply_latency.apply_us == 0 => (last, 0),
             Some(Output::Apply { first, .. }) => (first, self.apply_latency.apply_us),
@@ -320,11 +326,11 @@ pub(crate) fn start_node(
     disk: &Disk,
     rng: KeyedRng,
     now: Time,
-) -> SimNode {
+) -> CoreNode {
     let seed = rng.bits(Purpose::ServerSeed, [id.0, u64::from(incarnation), 0, 0]);
     let configuration = initial_configuration(settings, id);
     let config = settings.server_config(id);
-    SimNode::start(config, configuration, disk.saved(), seed, now)
+    CoreNode::start(config, configuration, disk.saved(), seed, now)
 }
 
 /// Returns the configuration that a server starts with. It has no members if the server joins

@@ -1,7 +1,8 @@
 //! A simulated server: the Raft node and the machine that it runs on.
 //!
 //! - [`host`]: the machine, which owns a node, a disk, a clock and a state machine.
-//! - [`raft`]: the node, which wraps the core's `Server` behind a read-only interface.
+//! - [`state`]: the read-only interface to the node, whichever implementation it runs.
+//! - `raft`: the node that runs the core's `Server`.
 //! - [`disk`] and [`clock`]: durable storage with pending writes, and local time.
 //! - [`kv_store`] and [`command`]: the replicated state machine and its commands.
 //! - `driver`: passes inputs to a node and performs the I/O that it requests.
@@ -17,5 +18,6 @@ pub mod disk;
 mod driver;
 pub mod host;
 pub mod kv_store;
-pub mod raft;
+pub(crate) mod raft;
 mod request_handler;
+pub mod state;

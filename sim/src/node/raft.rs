@@ -1,240 +1,62 @@
-//! Wraps the Raft library's `Server` so that it can run on a simulated machine (a host). Apart
-//! from the checks of its API, no other module of the simulator has access to the `Server`.
+//! Wraps the core's `Server` so that it can run on a simulated machine (a host).
 //!
-//! The rest of the simulator treats a [`SimNode`] as a black box with two interfaces:
-//!
-//! - Checkers, selectors and views read its state through getters. The getters return data and
-//!   never run the node, so they could equally answer from a state that a node has reported.
-//! - The world runs it by passing a `NodeInput` to `step`, then calling `poll` until no output
-//!   is left.
-//!
-//! All times in this module are readings of the host's clock, which can differ from virtual time.
-//!
-//! ```
-//! use std::sync::Arc;
-//! use raftworks_sim::{Role, Run, Scenario, Time};
-//!
-//! let mut run = Run::new(Arc::new(Scenario::parse("servers 3\n").unwrap()), 42);
-//! run.seek_time(Time(1_000_000));
-//!
-//! let world = run.world();
-//! let leader = world.host(world.leader().unwrap()).unwrap().node();
-//! assert_eq!(leader.role(), Role::Leader);
-//! assert!(leader.followers().all(|it| it.match_index == leader.commit_index()));
-//! ```
+//! The world runs a `CoreNode` by passing a `NodeInput` to `step`, then calling `poll` until no
+//! output is left. Code that must also work with other implementations reads its state through
+//! [`SimNode`](super::state::SimNode).
 
 use std::sync::Arc;
 
 use raftworks_core::{
-    Change, CommitStatus, Config, Configuration, Entry, Index, Log, Message, Mode, Note, Observer,
-    Output, Position, Progress, ReadId, ReadKind, ReadStatus, Role, Saved, Server, ServerId,
-    Snapshot, Term, Time, Write, WriteId,
+    Change, Config, Configuration, Entry, Index, Message, Note, Observer, Output, Position,
+    Progress, ReadId, ReadKind, Saved, Server, ServerId, Snapshot, Time, Write, WriteId,
 };
 
 use crate::node::command::Command;
+use crate::node::state::{FollowerProgress, SnapshotProgress};
 use crate::world::action::AdminRefusal;
 use crate::world::event::RequestRefusal;
 
-/// A Raft server in the simulated cluster. Read-only outside the simulator.
+/// A server that runs the core. It dereferences to the `Server`, for reading only.
 #[derive(Clone, Debug)]
-pub struct SimNode {
+pub(crate) struct CoreNode {
     pub(super) server: Server<Command, NoteBuffer>,
     /// The latest time passed to the server.
     pub(super) latest: Time,
 }
 
-/// A leader's replication state for one follower.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct FollowerProgress {
-    /// The follower's ID.
-    pub id: ServerId,
-    /// Highest index that the follower is known to have persisted (`matchIndex`).
-    pub match_index: Index,
-    /// Index of the next entry to send (`nextIndex`).
-    pub next_index: Index,
-    /// The replication mode, such as probing or sending a snapshot.
-    pub mode: Mode,
-    /// Number of unacknowledged messages that carry entries.
-    pub messages_in_flight: usize,
-    /// The snapshot being sent to the follower, if any.
-    pub snapshot: Option<SnapshotProgress>,
+impl std::ops::Deref for CoreNode {
+    type Target = Server<Command, NoteBuffer>;
+
+    #[inline]
+    fn deref(&self) -> &Self::Target {
+        &self.server
+    }
 }
 
-/// Progress of a snapshot that is transferred in chunks.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct SnapshotProgress {
-    /// Number of bytes that the follower has received.
-    pub received_bytes: u64,
-    /// Size of the whole snapshot.
-    pub size_bytes: u64,
-}
-
-/// The state that Raft itself defines (Figure 2, §6 and §7).
-impl SimNode {
-    /// Returns the current role.
-    pub fn role(&self) -> Role {
-        self.server.role()
-    }
-
-    /// Returns whether the node considers itself leader. A later term may have another leader.
-    pub fn is_leader(&self) -> bool {
-        self.server.is_leader()
-    }
-
-    /// Returns the leader of the current term, if the node knows it.
-    pub fn leader(&self) -> Option<ServerId> {
-        self.server.leader()
-    }
-
-    /// Returns `currentTerm`.
-    pub fn term(&self) -> Term {
-        self.server.term()
-    }
-
-    /// Returns the candidate that received this node's vote in the current term.
-    pub fn voted_for(&self) -> Option<ServerId> {
-        self.server.voted_for()
-    }
-
-    /// Returns the log, including entries that are not yet durable.
-    pub fn log(&self) -> &Log<Command> {
-        self.server.log()
-    }
-
-    /// Returns the highest index that the node knows to be committed.
-    pub fn commit_index(&self) -> Index {
-        self.server.commit_index()
-    }
-
-    /// Returns the highest index that has been passed to the state machine.
-    pub fn last_applied(&self) -> Index {
-        self.server.last_applied()
-    }
-
-    /// Returns the index up to which the log is durable.
-    pub fn stable_index(&self) -> Index {
-        self.server.stable_index()
-    }
-
-    /// Returns the cluster configuration in effect, which may be uncommitted.
-    pub fn configuration(&self) -> &Configuration {
-        self.server.configuration()
-    }
-
-    /// Returns the index of the entry that holds [`SimNode::configuration`].
-    pub fn configuration_index(&self) -> Index {
-        self.server.configuration_index()
-    }
-
-    /// Returns the metadata of the latest snapshot.
-    pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
-        self.server.snapshot()
-    }
-
-    /// Returns the progress of each follower. Empty unless the node is leader.
-    pub fn followers(&self) -> impl Iterator<Item = FollowerProgress> + '_ {
+/// The getters of `SimNode` whose types differ from the server's.
+impl CoreNode {
+    pub(crate) fn followers(&self) -> impl Iterator<Item = FollowerProgress> + '_ {
         self.server.followers().iter().map(follower_progress)
     }
 
-    /// Returns the progress of follower `id`, if the node is leader and replicates to it.
-    pub fn follower(&self, id: ServerId) -> Option<FollowerProgress> {
+    pub(crate) fn follower(&self, id: ServerId) -> Option<FollowerProgress> {
         self.followers().find(|follower| follower.id == id)
     }
 
-    /// Returns whether the node is leader and considers follower `id` close enough to its log to
-    /// become a voter (dissertation §4.2.1).
-    pub fn has_caught_up(&self, id: ServerId) -> bool {
+    pub(crate) fn has_caught_up(&self, id: ServerId) -> bool {
         let mut followers = self.server.followers().iter();
         followers.any(|follower| follower.id() == id && follower.catch_up().done)
     }
 
-    /// Returns whether the node is a leader that can start a membership change: it has committed an
-    /// entry of its term, and no other change or leadership transfer is in progress.
-    pub fn accepts_membership_change(&self) -> bool {
-        self.is_leader()
-            && self.log().term_at(self.commit_index()) == Some(self.term())
-            && self.configuration_index() <= self.commit_index()
-            && !self.configuration().is_joint()
-            && self.transfer_target().is_none()
-    }
-}
-
-/// Settings and timers.
-impl SimNode {
-    /// Returns the timeouts, limits and options that the node runs with.
-    pub fn config(&self) -> &Config {
-        self.server.config()
-    }
-
-    /// Returns whether the node is eligible to start an election.
-    pub fn may_campaign(&self) -> bool {
-        self.server.may_campaign()
-    }
-
-    /// Returns whether the node stores commands. A witness stores only their terms.
-    pub fn has_commands(&self) -> bool {
-        self.server.has_commands()
-    }
-
-    /// Returns the time of the election timeout, or of the next heartbeat for a leader.
-    pub fn timer(&self) -> Option<Time> {
-        self.server.timer()
-    }
-
-    /// Returns the earliest of [`SimNode::timer`] and the timeouts of transfers and reads.
-    #[inline]
-    pub fn deadline(&self) -> Option<Time> {
-        self.server.deadline()
-    }
-}
-
-/// Operations in progress. Only views and explanations use these.
-impl SimNode {
-    /// Returns each voter that has replied to this candidate, and whether it granted its vote.
-    pub fn votes(&self) -> impl Iterator<Item = (ServerId, bool)> + '_ {
-        self.server.votes()
-    }
-
-    /// Returns the latest heartbeat round of this leader that a quorum has acknowledged.
-    pub fn confirmed_round(&self) -> raftworks_core::Round {
-        self.server.confirmed_round()
-    }
-
-    /// Returns the server to which this leader is transferring leadership.
-    pub fn transfer_target(&self) -> Option<ServerId> {
-        self.server.transfer_target()
-    }
-
-    /// Returns the time at which this leader's read lease expires.
-    pub fn lease_until(&self) -> Option<Time> {
-        self.server.lease_until()
-    }
-
-    /// Returns the progress of the snapshot that this follower is receiving.
-    pub fn incoming_snapshot(&self) -> Option<SnapshotProgress> {
+    pub(crate) fn incoming_snapshot(&self) -> Option<SnapshotProgress> {
         self.server.incoming_snapshot().map(snapshot_progress)
     }
-
-    /// Explains why the entry at `index` is or is not committed.
-    pub fn commit_status(&self, index: Index) -> CommitStatus {
-        self.server.commit_status(index)
-    }
-
-    /// Returns the number of pending reads, including those forwarded by followers.
-    pub fn pending_reads(&self) -> usize {
-        self.server.pending_reads()
-    }
-
-    /// Explains what a pending read is waiting for.
-    pub fn read_status(&self, read: ReadId) -> ReadStatus {
-        self.server.read_status(read)
-    }
 }
 
-/// An input to [`SimNode::step`].
+/// An input to [`CoreNode::step`].
 #[derive(Debug)]
 pub(crate) enum NodeInput {
-    /// The node's [deadline](SimNode::deadline) has passed.
+    /// The node's deadline has passed.
     Timer,
     /// A message from another server has arrived.
     Message(Message<Command>),
@@ -267,7 +89,7 @@ pub(crate) enum NodeInput {
     SetConfig(Config),
 }
 
-/// The immediate result of a [`NodeInput`]. All other effects come from [`SimNode::poll`].
+/// The immediate result of a [`NodeInput`]. All other effects come from [`CoreNode::poll`].
 #[derive(PartialEq, Debug)]
 pub(crate) enum NodeReply {
     /// The input was handled.
@@ -287,7 +109,7 @@ pub(crate) enum NodeReply {
 }
 
 /// Inputs and outputs, used by the simulator to run the node.
-impl SimNode {
+impl CoreNode {
     /// Starts a node from its persistent state. `initial` is the configuration to use if neither
     /// the log nor the snapshot contains one.
     pub(crate) fn start(
@@ -296,13 +118,13 @@ impl SimNode {
         saved: Saved<Command>,
         seed: u64,
         now: Time,
-    ) -> SimNode {
+    ) -> CoreNode {
         let server = Server::new(config, initial, saved, seed, now);
         let mut server: Server<Command, NoteBuffer> =
             server.expect("the settings are validated and the disk holds only what a server wrote");
         // Notes from startup, such as the first timer reset, belong to no event.
         *server.observer_mut() = NoteBuffer::new(server.id());
-        SimNode {
+        CoreNode {
             server,
             latest: now,
         }
@@ -452,7 +274,7 @@ fn snapshot_progress((snapshot, received_bytes): (&Arc<Snapshot>, u64)) -> Snaps
 
 /// An observer that buffers a server's notes until they are attached to an event.
 #[derive(Clone, Debug)]
-pub(super) struct NoteBuffer {
+pub(crate) struct NoteBuffer {
     server: ServerId,
     notes: Vec<(ServerId, Note)>,
 }
@@ -467,7 +289,7 @@ impl NoteBuffer {
 }
 
 impl Default for NoteBuffer {
-    /// Returns the placeholder that `Server::new` requires. [`SimNode::start`] replaces it.
+    /// Returns the placeholder that `Server::new` requires. [`CoreNode::start`] replaces it.
     fn default() -> NoteBuffer {
         NoteBuffer::new(ServerId(0))
     }

@@ -14,10 +14,26 @@ use crate::world::World;
 use crate::world::event::{Effect, RequestRefusal};
 use crate::world::rule::Rule;
 
+impl ResponseBody {
+    /// Returns the response to a command that was applied at `index`.
+    pub(crate) fn from_result(index: Index, result: CommandResult) -> ResponseBody {
+        match result {
+            CommandResult::Value { value } => ResponseBody::Value {
+                value,
+                applied: index,
+            },
+            outcome => ResponseBody::Done { index, outcome },
+        }
+    }
+}
+
 impl World {
     /// Handles a client request that has arrived at `server`.
     pub(crate) fn serve(&mut self, server: ServerId, request: &Request) {
         let host_index = World::host_index(server);
+        if self.external.is_some() {
+            return self.serve_external(host_index, request);
+        }
         let client = request.client;
         let command = match &request.invocation {
             Invocation::Command(command) => command.clone(),
@@ -90,11 +106,7 @@ impl World {
             let term = self.hosts[host_index].node.log().term_at(index);
             let result = pending.outcome.filter(|_| term == Some(pending.term));
             let body = match result {
-                Some(CommandResult::Value { value }) => ResponseBody::Value {
-                    value,
-                    applied: index,
-                },
-                Some(outcome) => ResponseBody::Done { index, outcome },
+                Some(result) => ResponseBody::from_result(index, result),
                 None => ResponseBody::Overwritten,
             };
             self.respond(server, pending.client, pending.sequence, body);
@@ -199,7 +211,7 @@ impl World {
         }
     }
 
-    fn respond_with_value(
+    pub(crate) fn respond_with_value(
         &mut self,
         host_index: usize,
         client: ClientId,
@@ -243,7 +255,13 @@ impl World {
         self.respond(server, client, sequence, body);
     }
 
-    fn respond(&mut self, server: ServerId, client: ClientId, sequence: u64, body: ResponseBody) {
+    pub(crate) fn respond(
+        &mut self,
+        server: ServerId,
+        client: ClientId,
+        sequence: u64,
+        body: ResponseBody,
+    ) {
         let response = Response { sequence, body };
         let (from, to) = (Address::Server(server), Address::Client(client));
         self.send_packet(from, to, Packet::Response(response));

@@ -179,8 +179,9 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
                 digest.add(u64::MAX);
             }
         }
-        // The message kind, which is already hashed, is the only content.
-        Packet::Key { .. } => {}
+        // Only the message kind, which is already hashed, is known. An external message shows in
+        // the state of its receiver.
+        Packet::Key { .. } | Packet::External(_) => {}
     }
 }
 

@@ -9,6 +9,7 @@ use std::ops::{BitOr, BitOrAssign};
 use raftworks_core::{Body, CommitReason, Note, Role, ServerId, Term, Time};
 
 use crate::client::{Invocation, ResponseBody};
+use crate::external::MessageInfo;
 use crate::fault::Fault;
 use crate::net::message::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet};
 use crate::node::host::Host;
@@ -478,6 +479,28 @@ fn summarize_message(summary: &mut EventSummary, world: &World, id: MessageId, p
             );
             (response.sequence, 0, !done)
         }
+        Packet::External(message) => match message.info {
+            MessageInfo::AppendEntries {
+                prev_log_index,
+                entries,
+                ..
+            } => (prev_log_index.saturating_add(entries), entries, false),
+            MessageInfo::AppendEntriesReply {
+                success,
+                match_index,
+                ..
+            } => (match_index.unwrap_or(0), 0, !success),
+            MessageInfo::RequestVoteReply { granted, .. }
+            | MessageInfo::RequestPreVoteReply { granted } => (0, 0, !granted),
+            MessageInfo::InstallSnapshot {
+                last_included_index,
+                ..
+            } => (last_included_index, 0, false),
+            MessageInfo::InstallSnapshotReply { match_index, .. } => {
+                (match_index.unwrap_or(0), 0, false)
+            }
+            _ => (0, 0, false),
+        },
         Packet::Key { .. } => (0, 0, false),
     };
     let index = index.min(INDEX_MASK.into()) as u32;

@@ -48,7 +48,7 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
 ];
 
 /// Message kinds.
-pub(super) const MESSAGE_KEYWORDS: [(&str, MessageKind); 15] = [
+pub(super) const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
     ("vote-request", MessageKind::RequestVote),
     ("vote-reply", MessageKind::RequestVoteReply),
     ("append", MessageKind::AppendEntries),
@@ -64,6 +64,7 @@ pub(super) const MESSAGE_KEYWORDS: [(&str, MessageKind); 15] = [
     ("response", MessageKind::Response),
     ("key-request", MessageKind::KeyRequest),
     ("key-reply", MessageKind::KeyReply),
+    ("other", MessageKind::Other),
 ];
 
 /// Keywords that start an action.

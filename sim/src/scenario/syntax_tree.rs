@@ -9,6 +9,7 @@ use raftworks_core::{Index, ServerId, Term, Time};
 use super::Translation;
 use crate::check::safety::{Property, Violation};
 use crate::client::ClientId;
+use crate::external::External;
 use crate::net::link::LinkChange;
 use crate::world::action::{Action, Selector};
 use crate::world::event::ReplyKind;
@@ -37,6 +38,9 @@ pub struct Scenario {
     pub expectations: Vec<Expectation>,
     /// Translations of the user-facing text, in source order.
     pub translations: Vec<Translation>,
+    /// The implementation that the servers run, or `None` for the core. It is not part of the
+    /// scenario's text.
+    pub implementation: Option<External>,
 }
 
 /// An override of the initial settings of some links.
@@ -438,6 +442,7 @@ impl Default for Scenario {
             steps: Vec::new(),
             expectations: Vec::new(),
             translations: Vec::new(),
+            implementation: None,
         }
     }
 }

@@ -9,7 +9,7 @@ use raftworks_core::{Body, Entry, Index, Message, Payload, Round, ServerId, Term
 use crate::client::ClientId;
 use crate::net::message::MessageKind;
 use crate::node::command::Command;
-use crate::node::raft::SimNode;
+use crate::node::state::SimNode;
 use crate::security::protection::Seal;
 use crate::world::action::{MemberChange, Selector};
 

@@ -1,9 +1,9 @@
 //! Reasons for aborting a simulation that would never finish: virtual time has stopped advancing,
-//! or messages are piling up on a link without bound.
+//! or messages are piling up on a link without bound. An external node can also fail.
 
 use std::fmt;
 
-use raftworks_core::Time;
+use raftworks_core::{ServerId, Time};
 
 use crate::net::message::Address;
 
@@ -29,6 +29,30 @@ pub enum AbortReason {
         /// The number of messages in flight on the link.
         messages: u32,
     },
+    /// An external node panicked. [`World::node_error`](crate::World::node_error) has the message.
+    Panicked {
+        /// The server that panicked.
+        server: ServerId,
+    },
+    /// An external node cannot continue, through no known fault of the Raft implementation.
+    /// [`World::node_error`](crate::World::node_error) has the reason.
+    AdapterFailed {
+        /// The server whose adapter or process failed.
+        server: ServerId,
+    },
+    /// The run is a recording and has no more events.
+    EndOfRecording,
+}
+
+impl AbortReason {
+    /// Returns whether the Raft implementation is at fault, which violates
+    /// [`Property::RunsOn`](crate::Property::RunsOn).
+    pub fn is_violation(&self) -> bool {
+        !matches!(
+            self,
+            AbortReason::AdapterFailed { .. } | AbortReason::EndOfRecording
+        )
+    }
 }
 
 impl fmt::Display for Address {
@@ -51,6 +75,11 @@ impl fmt::Display for AbortReason {
             AbortReason::LinkFlooded { from, to, messages } => {
                 write!(f, "{messages} messages are in flight from {from} to {to}")
             }
+            AbortReason::Panicked { server } => write!(f, "server {server} panicked"),
+            AbortReason::AdapterFailed { server } => {
+                write!(f, "the adapter of server {server} failed")
+            }
+            AbortReason::EndOfRecording => f.write_str("the recording ends here"),
         }
     }
 }

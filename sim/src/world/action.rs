@@ -416,6 +416,8 @@ pub enum FailedPrecondition {
     NotSigned,
     /// There are already this many servers, which is the simulator's limit.
     ServerLimit(u64),
+    /// The external implementation does not declare the feature that the action needs.
+    Unsupported,
 }
 
 /// The reason why an action was skipped. A skipped action is recorded as an event but has no

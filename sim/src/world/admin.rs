@@ -7,7 +7,7 @@ use raftworks_core::{Change, ChangeRefusal, Leave, ServerId, Term};
 
 use super::World;
 use crate::node::disk::{Disk, PendingWrite};
-use crate::node::host::{Host, initial_members};
+use crate::node::host::initial_members;
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::world::action::{AdminRefusal, MemberChange, Selector, SkipReason};
 use crate::world::settings::{MemberSettings, Setting};
@@ -104,6 +104,7 @@ impl World {
             term: Term(0),
             issued_in: self.event.number,
             removes_stale_log: false,
+            records: None,
         });
         disk.finish(|write| self.checker.on_write_completed(id, write));
         self.checker.on_forced_reconfiguration(id);
@@ -112,8 +113,11 @@ impl World {
     }
 
     pub(super) fn snapshot_now(&mut self, host_index: usize) -> bool {
-        let running = |host: &Host| host.up && !host.paused;
-        if !running(&self.hosts[host_index]) || !self.take_snapshot(host_index) {
+        let is_running = self.hosts[host_index].is_running();
+        if self.external.is_some() {
+            return is_running && self.compact_external(host_index);
+        }
+        if !is_running || !self.take_snapshot(host_index) {
             return false;
         }
         // Poll the server for the disk write that records the snapshot.
@@ -146,7 +150,7 @@ impl World {
         self.settings = Arc::new(settings);
         self.checker.on_timing_changed();
         self.init_transport_security();
-        for host in &mut self.hosts {
+        for host in self.hosts.iter_mut().filter(|_| self.external.is_none()) {
             let config = self.settings.server_config(host.id);
             let reply = host.step(self.now, NodeInput::SetConfig(config));
             debug_assert_eq!(reply, NodeReply::Accepted, "it was checked");
@@ -161,7 +165,7 @@ impl World {
         host_index: usize,
         input: NodeInput,
     ) -> Result<(), SkipReason> {
-        match self.drive(host_index, input) {
+        match self.operate(host_index, input) {
             NodeReply::Refused(refusal) => Err(SkipReason::Refused(refusal)),
             NodeReply::Ignored => Err(SkipReason::NothingToDo),
             _ => Ok(()),

@@ -221,6 +221,9 @@ impl World {
             significant.observe(self);
             self.significant = Some(significant);
         }
+        if self.external.is_some() {
+            self.stop_at_end_of_recording();
+        }
         if !self.operator.is_idle() {
             self.plan_operator_step();
         }

@@ -47,6 +47,9 @@ impl World {
     }
 
     pub(crate) fn resolve_action(&self, action: &Action) -> Result<Groups, SkipReason> {
+        if self.capabilities().is_some_and(|it| !it.supports(action)) {
+            return Err(SkipReason::NotPossible(FailedPrecondition::Unsupported));
+        }
         match action {
             Action::ForceMembers { members, on } => {
                 self.check_hosts_exist(members)?;
@@ -231,7 +234,7 @@ impl World {
         if !host.up || host.paused || host.node.is_leader() || !host.node.may_campaign() {
             return false;
         }
-        self.drive(host_index, input) == NodeReply::Accepted
+        self.operate(host_index, input) == NodeReply::Accepted
     }
 
     /// Explains why an action had no effect. Returns [`SkipReason::NothingToDo`] if no precondition

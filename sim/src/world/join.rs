@@ -145,6 +145,9 @@ impl World {
             self.link_mut(new, old).cut = !reachable.contains(&other);
             self.link_mut(old, new).cut = !reachable.contains(&other);
         }
+        if self.external.is_some() {
+            self.reset_external(World::host_index(server));
+        }
         self.operator.joins.push(Join {
             server,
             catch_up_index: None,

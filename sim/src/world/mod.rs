@@ -66,6 +66,7 @@ use crate::check::history::History;
 use crate::check::refinement::{RefinementChecker, RefinementViolation};
 use crate::check::safety::{Checker, Linearizability, PROPERTIES, Property, Suspicion, Violation};
 use crate::client::Client;
+use crate::external::ExternalCluster;
 use crate::fault::HealedQuorum;
 use crate::net::link::Link;
 use crate::net::message::{Address, InFlightMessage, MessageId};
@@ -120,6 +121,8 @@ pub struct World {
     pub(crate) security: Option<Box<TransportSecurity>>,
     /// Whether delivery events include a copy of the message's payload.
     pub(crate) records_packets: bool,
+    /// The state that is specific to an external implementation, if the servers run one.
+    pub(crate) external: Option<Box<ExternalCluster>>,
 }
 
 impl World {
@@ -183,6 +186,7 @@ impl World {
             entry_buffers: Vec::new(),
             security: None,
             records_packets: true,
+            external: None,
         };
         world.initialize();
         world
@@ -205,6 +209,9 @@ impl World {
         self.digest.add(self.rng.0);
         add_rules(&mut self.digest, &self.settings.options.rules.disabled());
         self.init_transport_security();
+        if let Some(implementation) = &scenario.implementation {
+            self.start_external_cluster(implementation);
+        }
         self.bind_names();
         self.timers.refresh_all(&self.hosts, &self.clients);
     }

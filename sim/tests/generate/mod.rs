@@ -507,6 +507,7 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                     steps: naming_steps().chain(steps).collect(),
                     expectations,
                     translations: Vec::new(),
+                    implementation: None,
                 };
                 with_translations(scenario, translate)
             },

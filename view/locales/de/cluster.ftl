@@ -17,6 +17,7 @@ label-client-request = Client-Anfrage
 label-client-reply = Client-Antwort
 label-key-request = Schlüsselaustausch-Anfrage
 label-key-reply = Schlüsselaustausch-Antwort
+label-other-message = Nachricht
 label-nothing = nil
 label-unequal = Vergleich bei Index { $index } fehlgeschlagen: Der Wert ist { $current }
 label-forgotten = veraltete Anfrage; Eintrag { $index } hatte keine Wirkung

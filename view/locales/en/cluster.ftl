@@ -17,6 +17,7 @@ label-client-request = client request
 label-client-reply = client reply
 label-key-request = key exchange request
 label-key-reply = key exchange reply
+label-other-message = message
 label-nothing = nil
 label-unequal = comparison failed at index { $index }: the value is { $current }
 label-forgotten = outdated request; entry { $index } had no effect

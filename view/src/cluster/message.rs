@@ -294,6 +294,6 @@ fn symbol(packet: &Packet, shows_commands: bool) -> Symbol {
                 Symbol::Refused
             }
         },
-        Packet::Key { .. } => Symbol::Key,
+        Packet::Key { .. } | Packet::External(_) => Symbol::Key, // WATCH
     }
 }

@@ -141,7 +141,8 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
             }
         }
         Packet::Response(response) => response_sentence(&subject(to), &response.body),
-        Packet::Key { .. } => sentence!(
+        // WATCH
+        Packet::Key { .. } | Packet::External(_) => sentence!(
             "event-agree-on-key",
             from = address(id.from),
             to = address(to)

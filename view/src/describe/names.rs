@@ -49,6 +49,7 @@ pub fn message_name(kind: MessageKind) -> &'static str {
         MessageKind::Response => t!("label-client-reply"),
         MessageKind::KeyRequest => t!("label-key-request"),
         MessageKind::KeyReply => t!("label-key-reply"),
+        MessageKind::Other => t!("label-other-message"),
     }
 }
 

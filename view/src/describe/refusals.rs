@@ -30,6 +30,7 @@ pub fn skip_reason(skipped: &SkipReason) -> String {
             FailedPrecondition::NoRequest => t!("refusal-no-pending-request").to_owned(),
             FailedPrecondition::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
             FailedPrecondition::ServerLimit(max) => t!("refusal-server-limit", max),
+            FailedPrecondition::Unsupported => t!("refusal-unsupported").to_owned(),
             FailedPrecondition::NotSigned => t!("refusal-not-signed").to_owned(),
         },
         SkipReason::CorruptDisk(id) => t!("refusal-unreadable", server = id),

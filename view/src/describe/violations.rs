@@ -40,6 +40,7 @@ pub fn detail(detail: &ViolationDetail) -> String {
         | ViolationDetail::IndexDecreased { .. } => log_detail(detail),
         ViolationDetail::FalseAck { .. }
         | ViolationDetail::MatchUnacknowledged { .. }
+        | ViolationDetail::MatchNotStored { .. }
         | ViolationDetail::MatchDecreased { .. }
         | ViolationDetail::NextOutOfRange { .. }
         | ViolationDetail::AppendFromNonLeader { .. }
@@ -48,6 +49,7 @@ pub fn detail(detail: &ViolationDetail) -> String {
         | ViolationDetail::DisjointQuorums { .. }
         | ViolationDetail::SnapshotWrong { .. } => membership_detail(detail),
         ViolationDetail::AppliedDifferently { .. }
+        | ViolationDetail::AppliedUnlikeLog { .. }
         | ViolationDetail::StatesDiffer { .. }
         | ViolationDetail::AppliedOutOfOrder { .. }
         | ViolationDetail::AppliedTwice { .. }
@@ -231,6 +233,16 @@ fn replication_detail(detail: &ViolationDetail) -> String {
             term,
             claimed,
         } => t!("violation-ack-untrue", server, leader, term, claimed),
+        ViolationDetail::MatchNotStored {
+            leader,
+            follower,
+            match_index,
+        } => t!(
+            "violation-match-not-stored",
+            leader,
+            follower,
+            index = match_index
+        ),
         ViolationDetail::MatchUnacknowledged {
             leader,
             follower,
@@ -335,6 +347,9 @@ fn membership_detail(detail: &ViolationDetail) -> String {
 
 fn client_detail(detail: &ViolationDetail) -> String {
     match detail {
+        ViolationDetail::AppliedUnlikeLog { server, index } => {
+            t!("violation-applied-unlike-log", server, index)
+        }
         ViolationDetail::AppliedDifferently { server, index } => {
             t!("violation-applied-differently", server, index)
         }
@@ -418,5 +433,8 @@ fn abort_text(reason: &AbortReason) -> String {
             let (from, to) = (address(*from), address(*to));
             t!("violation-link-flooded", messages, from, to)
         }
+        AbortReason::Panicked { server } => t!("violation-panicked", server),
+        AbortReason::AdapterFailed { server } => t!("violation-adapter-failed", server),
+        AbortReason::EndOfRecording => t!("violation-end-of-recording").to_owned(),
     }
 }

@@ -334,7 +334,7 @@ fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> Inspector
                 &describe::response_name(&response.body),
             ));
         }
-        Packet::Key { .. } => {}
+        Packet::Key { .. } | Packet::External(_) => {} // WATCH
     }
     let transit_us = in_flight.arrives_at.0.saturating_sub(in_flight.sent_at.0);
     let elapsed_us = now_us.min(in_flight.held_at.map_or(now_us, |at| at.0));

@@ -102,6 +102,7 @@ pub(super) fn short_arrow_label(summary: &EventSummary) -> String {
         MessageKind::Request if count > 0 => t!("sequence-read"),
         MessageKind::Request => t!("sequence-write"),
         MessageKind::Response => t!("sequence-done"),
+        MessageKind::Other => t!("label-other-message"),
         MessageKind::KeyRequest => t!("sequence-key"),
         MessageKind::KeyReply => return format!("{}✓", t!("sequence-key")),
     };

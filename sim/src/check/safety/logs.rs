@@ -169,7 +169,7 @@ impl Checker {
 
     /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is the
     /// server's term.
-    fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
+    pub(super) fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
         let record = &mut self.servers[server_slot(server)];
         let commit = record.observed.commit;
         let committed = self.committed.log();
@@ -197,7 +197,7 @@ impl Checker {
         record.configuration_dirty |= record.configurations.truncate_from(first);
     }
 
-    fn append(&mut self, server: ServerId, entry: &Entry<Command>) {
+    pub(super) fn append(&mut self, server: ServerId, entry: &Entry<Command>) {
         let record = &mut self.servers[server_slot(server)];
         let appended = hashed_log::append(&mut record.memory, &self.ghost_entries, entry);
         if let Payload::Configuration(configuration) = &entry.payload {
@@ -377,8 +377,22 @@ impl Checker {
             self.discard_lost_entries(origin, &durable.clone());
         }
         self.forced.on_commit(term);
+        let is_durable = self.record(server).durable.len() >= index.0;
+        self.commit_log(server, index, term, is_durable);
+    }
+
+    /// Adds a server's log up to `index` to the ghost log: the one on its disk if `is_durable`, and
+    /// otherwise the one in its memory.
+    #[inline]
+    pub(super) fn commit_log(
+        &mut self,
+        server: ServerId,
+        index: Index,
+        term: Term,
+        is_durable: bool,
+    ) {
         let record = &self.servers[server_slot(server)];
-        let (log, configurations) = if record.durable.len() >= index.0 {
+        let (log, configurations) = if is_durable {
             (&record.durable, &record.durable_configurations)
         } else {
             (&record.memory, &record.configurations)
@@ -423,6 +437,11 @@ impl Checker {
             self.record_vote(leader, term, leader);
         }
         self.check_election_quorum(leader, term);
+        self.record_election(leader, term);
+    }
+
+    /// Checks that `leader` is the only one of `term`, and has all committed entries.
+    pub(super) fn record_election(&mut self, leader: ServerId, term: Term) {
         self.record_mut(leader).leadership.begin(term);
         let election = WonElection {
             term,

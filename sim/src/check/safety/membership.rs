@@ -18,6 +18,9 @@ impl Checker {
         index: Index,
         configuration: &Configuration,
     ) {
+        if self.external.is_some() {
+            return self.on_external_configuration(leader, term, index, configuration);
+        }
         let record = self.record(leader);
         let next = QuorumConfig::new(index, configuration);
         let before = *record.configurations.at(index.previous());
@@ -55,7 +58,7 @@ impl Checker {
     ///
     /// A server's latest configuration is in use unless it is committed and a later committed one
     /// has superseded it.
-    fn check_overlap(&mut self, leader: ServerId, next: &QuorumConfig) {
+    pub(super) fn check_overlap(&mut self, leader: ServerId, next: &QuorumConfig) {
         let latest_committed = *self.committed.latest_configuration();
         for other in (1..=self.servers.len() as u64).map(ServerId) {
             let record = &self.servers[server_slot(other)];

@@ -91,7 +91,8 @@ impl Checker {
     }
 
     /// Checks a follower's claim that it has persisted the leader's log up to `claimed`.
-    fn check_acknowledgement(
+    #[inline]
+    pub(super) fn check_acknowledgement(
         &mut self,
         server: ServerId,
         leader: ServerId,
@@ -123,7 +124,8 @@ impl Checker {
     }
 
     /// Checks that an `AppendEntries` request comes from the term's leader and matches its log.
-    fn check_append_sent(
+    #[inline]
+    pub(super) fn check_append_sent(
         &mut self,
         server: ServerId,
         term: Term,

@@ -21,6 +21,7 @@
 mod clients;
 mod election_history;
 mod exactly_once;
+mod external;
 mod forced_reconfiguration;
 mod ghost_log;
 mod hashed_log;
@@ -60,6 +61,7 @@ pub(crate) use server_record::{ObservedProgress, ObservedState};
 use state_machines::AppliedEntry;
 pub use violation::{ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
 
+use crate::external::Capabilities;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::world::abort::AbortReason;
 
@@ -78,6 +80,8 @@ pub(crate) struct Checker {
     suspicions: Suspicions,
     faults: Faults,
     results: CheckResults,
+    /// What the nodes report, if they are external.
+    external: Option<Capabilities>,
 }
 
 impl Checker {
@@ -104,6 +108,7 @@ impl Checker {
             suspicions: Suspicions::default(),
             faults: Faults::default(),
             results: CheckResults::new(),
+            external: None,
         }
     }
 
@@ -139,6 +144,7 @@ impl Checker {
 
     /// Ends the current event, reporting a violation of I24 if it aborted the run.
     pub(crate) fn end_event(&mut self, abort_reason: Option<&AbortReason>) {
+        let abort_reason = abort_reason.filter(|reason| reason.is_violation());
         self.results
             .check(Property::RunsOn, abort_reason.is_none(), || {
                 ViolationDetail::Aborted(

@@ -40,7 +40,7 @@ impl Checker {
         let (server, record) = (host.id, self.record(host.id));
         let durable = record
             .memory
-            .agrees_with(&record.durable, host.node.stable_index());
+            .agrees_with(&record.durable, host.node.core().stable_index());
         let leases_apply = !self.faults.data_lost && !self.faults.timing_changed;
         let elected = leases_apply && host.monitor.was_just_elected();
         let exclusive = elected.then(|| !earlier_lease_is_valid(hosts, host, self));

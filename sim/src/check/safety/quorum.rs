@@ -101,6 +101,11 @@ impl QuorumConfig {
         self.outgoing.is_some()
     }
 
+    /// Returns whether the two configurations differ at most in their learners.
+    pub(super) fn has_same_voters(&self, other: &QuorumConfig) -> bool {
+        (self.members, self.outgoing) == (other.members, other.outgoing)
+    }
+
     /// Returns the voters of both sets.
     pub(super) fn voters(&self) -> ServerSet {
         self.sets().fold(0, |voters, set| voters | set.bits)

@@ -15,6 +15,8 @@ pub(super) struct CheckResults {
     violations: Vec<Violation>,
     warnings: Vec<Violation>,
     evaluated: [u64; PROPERTIES.len()],
+    /// The properties that cannot be checked, whose results are discarded.
+    disabled: Vec<Property>,
     event: u64,
     time: Time,
 }
@@ -25,6 +27,7 @@ impl CheckResults {
             violations: Vec::new(),
             warnings: Vec::new(),
             evaluated: [0; PROPERTIES.len()],
+            disabled: Vec::new(),
             event: 0,
             time: Time(0),
         }
@@ -52,7 +55,13 @@ impl CheckResults {
     }
 
     pub(super) fn evaluations(&self, property: Property) -> u64 {
-        self.evaluated[property.ordinal()]
+        let is_enabled = !self.disabled.contains(&property);
+        self.evaluated[property.ordinal()] * u64::from(is_enabled)
+    }
+
+    /// Discards all results for `properties`.
+    pub(super) fn disable(&mut self, properties: impl Iterator<Item = Property>) {
+        self.disabled.extend(properties);
     }
 
     /// Counts one evaluation of `property` and reports a violation unless it holds. Returns
@@ -83,9 +92,19 @@ impl CheckResults {
         self.report(property, detail);
     }
 
+    /// Reports a warning, whatever the severity of `property`.
+    pub(super) fn warn(&mut self, property: Property, detail: ViolationDetail) {
+        self.report_as(Severity::Warning, property, detail);
+    }
+
     #[cold]
     fn report(&mut self, property: Property, detail: ViolationDetail) {
-        let list = match property.severity() {
+        self.report_as(property.severity(), property, detail);
+    }
+
+    fn report_as(&mut self, severity: Severity, property: Property, detail: ViolationDetail) {
+        let list = match severity {
+            _ if self.disabled.contains(&property) => return,
             Severity::Warning => &mut self.warnings,
             Severity::Violation => &mut self.violations,
         };

@@ -3,6 +3,7 @@
 
 use raftworks_core::{HardState, Index, Position, Role, ServerId, Term};
 
+use super::external::ExternalRecord;
 use super::hashed_log::HashedLog;
 use super::quorum::{ConfigurationHistory, QuorumConfig, ServerSet, server_bit};
 use super::write_once_map::WriteOnceMap;
@@ -200,6 +201,7 @@ pub(super) struct ServerRecord {
     pub(super) leadership: LeaderRecord,
     /// Whether the configuration may have changed since it was last checked.
     pub(super) configuration_dirty: bool,
+    pub(super) external: Box<ExternalRecord>,
 }
 
 impl ServerRecord {
@@ -219,6 +221,7 @@ impl ServerRecord {
             lacks_state: false,
             leadership: LeaderRecord::new(servers),
             configuration_dirty: true,
+            external: Box::default(),
         }
     }
 

@@ -88,6 +88,13 @@ pub enum ViolationDetail {
         /// Index of the entry.
         index: Index,
     },
+    /// A server applied a different command than its own log holds at that index.
+    AppliedUnlikeLog {
+        /// Server that applied the command.
+        server: ServerId,
+        /// Index of the entry.
+        index: Index,
+    },
     /// A server voted for two candidates in the same term.
     TwoVotes {
         /// Server that voted twice.
@@ -223,6 +230,15 @@ pub enum ViolationDetail {
         match_index: Index,
         /// Highest index that the follower acknowledged.
         acknowledged: Index,
+    },
+    /// A leader's `matchIndex` names an entry that the follower has never persisted.
+    MatchNotStored {
+        /// Leader that tracks the follower.
+        leader: ServerId,
+        /// Follower being tracked.
+        follower: ServerId,
+        /// The leader's `matchIndex` for the follower.
+        match_index: Index,
     },
     /// A leader's `matchIndex` for a follower decreased.
     MatchDecreased {
@@ -467,6 +483,7 @@ impl fmt::Display for ViolationDetail {
             | ViolationDetail::IndexDecreased { .. } => fmt_log(self, f),
             ViolationDetail::FalseAck { .. }
             | ViolationDetail::MatchUnacknowledged { .. }
+            | ViolationDetail::MatchNotStored { .. }
             | ViolationDetail::MatchDecreased { .. }
             | ViolationDetail::NextOutOfRange { .. }
             | ViolationDetail::AppendFromNonLeader { .. }
@@ -475,6 +492,7 @@ impl fmt::Display for ViolationDetail {
             | ViolationDetail::DisjointQuorums { .. }
             | ViolationDetail::SnapshotWrong { .. } => fmt_membership(self, f),
             ViolationDetail::AppliedDifferently { .. }
+            | ViolationDetail::AppliedUnlikeLog { .. }
             | ViolationDetail::StatesDiffer { .. }
             | ViolationDetail::AppliedOutOfOrder { .. }
             | ViolationDetail::AppliedTwice { .. }
@@ -667,6 +685,15 @@ fn fmt_replication(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt:
             "leader {leader} has matchIndex {match_index} for server {follower}, which has only \
              acknowledged entries up to {acknowledged} in this term"
         ),
+        ViolationDetail::MatchNotStored {
+            leader,
+            follower,
+            match_index,
+        } => write!(
+            f,
+            "leader {leader} has matchIndex {match_index} for server {follower}, which has not \
+             persisted the leader's entry at that index"
+        ),
         ViolationDetail::MatchDecreased {
             leader,
             follower,
@@ -745,6 +772,10 @@ fn fmt_client(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Resu
         ViolationDetail::AppliedDifferently { server, index } => write!(
             f,
             "server {server} applied a different entry at index {index} than another server did"
+        ),
+        ViolationDetail::AppliedUnlikeLog { server, index } => write!(
+            f,
+            "server {server} applied a different command at index {index} than its log holds"
         ),
         ViolationDetail::StatesDiffer { server, index } => write!(
             f,

@@ -101,6 +101,9 @@ impl ShrinkTarget {
         match abort_reason {
             AbortReason::TimeStalled { .. } => ShrinkTarget::TimeStalled,
             AbortReason::LinkFlooded { .. } => ShrinkTarget::LinkFlooded,
+            AbortReason::Panicked { .. }
+            | AbortReason::AdapterFailed { .. }
+            | AbortReason::EndOfRecording => ShrinkTarget::Violates(Property::RunsOn),
         }
     }
 

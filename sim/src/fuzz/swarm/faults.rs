@@ -202,7 +202,7 @@ impl<'a> FaultGenerator<'a> {
     /// Returns whether a copy of the server accepts `input`.
     fn accepts(&self, host: &Host, input: NodeInput) -> bool {
         let now = host.clock.local_time(self.world.now());
-        host.node.clone().step(now, input) == NodeReply::Accepted
+        host.node.core().clone().step(now, input) == NodeReply::Accepted
     }
 
     fn crash(&mut self) -> Option<Injection> {

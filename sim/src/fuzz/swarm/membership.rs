@@ -61,7 +61,7 @@ pub(super) fn change(
     leader: &Host,
     servers: &[ServerId],
 ) -> Option<MemberChange> {
-    let mut node = leader.node.clone();
+    let mut node = leader.node.core().clone();
     let now = leader.clock.local_time(world.now());
     (0..ATTEMPTS).find_map(|_| {
         let change = candidate(rng, leader.node.configuration(), servers)?;

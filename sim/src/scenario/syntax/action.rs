@@ -579,6 +579,9 @@ impl Display for FailedPrecondition {
             FailedPrecondition::ServerLimit(max) => {
                 write!(f, "the simulator supports at most {max} servers")
             }
+            FailedPrecondition::Unsupported => {
+                f.write_str("the implementation does not support this")
+            }
             FailedPrecondition::SelfLink(id) => write!(f, "server {id} has no link to itself"),
             FailedPrecondition::NoViableQuorum => write!(
                 f,

@@ -19,7 +19,7 @@ const CRATES: &[(&str, Layers)] = &[
         &[
             &[
                 "rng", "world", "node", "net", "client", "fault", "security", "scenario", "check",
-                "replay",
+                "replay", "external",
             ],
             &["analysis"],
             &["fuzz"],

@@ -9,7 +9,7 @@ use super::leader::Unfit;
 use super::{Monitor, Promise, Step};
 use crate::check::safety::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
-use crate::node::raft::SimNode;
+use crate::node::raft::CoreNode;
 
 /// Largest factor by which exponential backoff extends a timeout.
 const MAX_BACKOFF: u64 = 64;
@@ -41,7 +41,7 @@ pub(super) struct Elections {
 }
 
 impl Elections {
-    pub(super) fn new(node: &SimNode, now: Time) -> Elections {
+    pub(super) fn new(node: &CoreNode, now: Time) -> Elections {
         let config = node.config();
         Elections {
             started_at: now,
@@ -325,11 +325,11 @@ impl Monitor {
 }
 
 /// Returns whether `server` is a voter but not a witness in the node's configuration.
-pub(super) fn can_lead(node: &SimNode, server: ServerId) -> bool {
+pub(super) fn can_lead(node: &CoreNode, server: ServerId) -> bool {
     node.configuration().is_voter(server) && !node.configuration().is_witness(server)
 }
 
 /// Returns whether the node asks to be woken at or before `time`.
-pub(super) fn wakes_by(node: &SimNode, time: Time) -> bool {
+pub(super) fn wakes_by(node: &CoreNode, time: Time) -> bool {
     node.deadline().is_some_and(|deadline| deadline <= time)
 }

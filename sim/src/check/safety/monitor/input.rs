@@ -9,7 +9,7 @@ use raftworks_core::{
 use super::snapshots::SnapshotId;
 use crate::check::safety::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
-use crate::node::raft::{NodeInput, SimNode};
+use crate::node::raft::{CoreNode, NodeInput};
 
 /// A summary of a [`NodeInput`].
 #[derive(Clone, Copy, Debug)]
@@ -42,7 +42,7 @@ pub(crate) struct MemberSets {
 }
 
 impl MemberSets {
-    pub(super) fn of(node: &SimNode) -> MemberSets {
+    pub(super) fn of(node: &CoreNode) -> MemberSets {
         let configuration = node.configuration();
         let add = |set, id| set | server_bit(id);
         let members = || configuration.all().into_iter();
@@ -130,7 +130,7 @@ pub(super) struct Append {
 
 impl Input {
     #[inline]
-    pub(super) fn of(node: &SimNode, input: &NodeInput) -> Input {
+    pub(super) fn of(node: &CoreNode, input: &NodeInput) -> Input {
         match input {
             NodeInput::Timer => Input::Timer,
             NodeInput::Message(message) => Input::Message(Received {
@@ -162,7 +162,7 @@ impl Input {
 }
 
 impl Rpc {
-    fn of(node: &SimNode, message: &Message<Command>) -> Rpc {
+    fn of(node: &CoreNode, message: &Message<Command>) -> Rpc {
         let log = node.log();
         // Compacted entries are committed, so they match the log of every later leader.
         let has =

@@ -14,7 +14,7 @@ use super::storage::STUCK_TIMEOUTS;
 use super::{Monitor, Promise, Step};
 use crate::check::safety::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
-use crate::node::raft::{NodeReply, SimNode};
+use crate::node::raft::{CoreNode, NodeReply};
 use crate::world::action::AdminRefusal;
 
 /// Number of rounds whose send times are kept. An older round counts as the oldest one kept.
@@ -504,7 +504,7 @@ impl Monitor {
 
 /// Outputs.
 impl Monitor {
-    pub(super) fn check_leader_request(&mut self, node: &SimNode, message: &Message<Command>) {
+    pub(super) fn check_leader_request(&mut self, node: &CoreNode, message: &Message<Command>) {
         if message.term != self.state.term || !self.state.leads() {
             return;
         }
@@ -563,7 +563,7 @@ impl Monitor {
 
     fn check_flow_control(
         &mut self,
-        node: &SimNode,
+        node: &CoreNode,
         to: ServerId,
         entries: &[Entry<Command>],
         last: Index,
@@ -587,7 +587,7 @@ impl Monitor {
     /// server that can lead.
     fn check_witness(
         &mut self,
-        node: &SimNode,
+        node: &CoreNode,
         to: ServerId,
         entries: &[Entry<Command>],
         last: Index,

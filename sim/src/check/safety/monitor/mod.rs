@@ -33,7 +33,7 @@ use super::Property;
 use super::quorum::QuorumConfig;
 use crate::node::command::Command;
 use crate::node::disk::Disk;
-use crate::node::raft::{NodeInput, NodeReply, SimNode};
+use crate::node::raft::{CoreNode, NodeInput, NodeReply};
 
 /// The properties that consist of promises, in order.
 pub(super) const MONITORED: [Property; 5] = [
@@ -65,7 +65,7 @@ struct State {
 }
 
 impl State {
-    fn of(node: &SimNode) -> State {
+    fn of(node: &CoreNode) -> State {
         let configuration = node.configuration();
         State {
             term: node.term(),
@@ -92,7 +92,7 @@ impl State {
 
 /// One input, with the server's state before and after it.
 struct Step<'a> {
-    node: &'a SimNode,
+    node: &'a CoreNode,
     input: Input,
     reply: &'a NodeReply,
     before: State,
@@ -156,7 +156,7 @@ pub(crate) struct Monitor {
 
 impl Monitor {
     /// Starts monitoring a node that has just started from `disk`, at `now` on its own clock.
-    pub(crate) fn new(node: &SimNode, disk: &Disk, now: Time) -> Monitor {
+    pub(crate) fn new(node: &CoreNode, disk: &Disk, now: Time) -> Monitor {
         let mut monitor = Monitor {
             config: node.config().clone(),
             now,
@@ -176,7 +176,7 @@ impl Monitor {
     }
 
     /// Like [`Monitor::new`], for a node that replaces the one monitored so far.
-    pub(crate) fn restart(&mut self, node: &SimNode, disk: &Disk, now: Time) {
+    pub(crate) fn restart(&mut self, node: &CoreNode, disk: &Disk, now: Time) {
         let old = std::mem::replace(self, Monitor::new(node, disk, now));
         self.reads = old.reads.after_restart(node.term());
         for promise in old.broken {
@@ -186,7 +186,7 @@ impl Monitor {
 
     /// Records the parts of `input` that [`Monitor::after_input`] needs.
     #[inline]
-    pub(crate) fn before_input(&mut self, node: &SimNode, input: &NodeInput) -> Input {
+    pub(crate) fn before_input(&mut self, node: &CoreNode, input: &NodeInput) -> Input {
         match input {
             NodeInput::SetConfig(config) => self.reconfigure(config),
             NodeInput::ApplyUpTo(limit) => self.storage.apply_limit = *limit,
@@ -198,7 +198,7 @@ impl Monitor {
     /// Checks the effect of an input that the node handled at `now` on its own clock.
     pub(crate) fn after_input(
         &mut self,
-        node: &SimNode,
+        node: &CoreNode,
         now: Time,
         mut input: Input,
         reply: &NodeReply,
@@ -247,7 +247,7 @@ impl Monitor {
 
     /// Checks an output or, given `None`, that the node has left nothing undone.
     #[inline]
-    pub(crate) fn after_poll(&mut self, node: &SimNode, output: Option<&Output<Command>>) {
+    pub(crate) fn after_poll(&mut self, node: &CoreNode, output: Option<&Output<Command>>) {
         match output {
             Some(Output::Send(message) | Output::SendSnapshot { message, .. }) => {
                 self.check_sent(node, message);
@@ -267,7 +267,7 @@ impl Monitor {
         }
     }
 
-    fn check_sent(&mut self, node: &SimNode, message: &Message<Command>) {
+    fn check_sent(&mut self, node: &CoreNode, message: &Message<Command>) {
         match message.body {
             Body::RequestVote { .. } | Body::RequestPreVote { .. } => {
                 self.check_vote_request(message);

@@ -8,7 +8,7 @@ use raftworks_core::{Index, ReadId, ReadKind, ReadRefusal, Round, ServerId, Term
 use super::elections::wakes_by;
 use super::input::{Input, Received, Rpc};
 use super::{Monitor, Promise, Step};
-use crate::node::raft::{NodeReply, SimNode};
+use crate::node::raft::{CoreNode, NodeReply};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Stage {
@@ -144,7 +144,7 @@ impl Monitor {
         }
     }
 
-    pub(super) fn check_read_served(&mut self, node: &SimNode, id: ReadId, index: Index) {
+    pub(super) fn check_read_served(&mut self, node: &CoreNode, id: ReadId, index: Index) {
         let read = self.reads.take(None, id);
         self.check_read_allowed(read, index);
         self.check(
@@ -183,7 +183,7 @@ impl Monitor {
     }
 
     /// Checks that an idle server has refused its expired reads and will wake up for the next one.
-    pub(super) fn check_read_timeouts(&mut self, node: &SimNode) {
+    pub(super) fn check_read_timeouts(&mut self, node: &CoreNode) {
         let (pending, leads) = (&mut self.reads.pending, self.state.leads());
         pending.retain(|read| read.follower.is_none() || (leads && !read.expired));
         if let Some(read) = pending.first().filter(|read| read.follower.is_none()) {

@@ -7,7 +7,7 @@ use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotW
 
 use super::input::Chunk;
 use super::{Monitor, Promise};
-use crate::node::raft::SimNode;
+use crate::node::raft::CoreNode;
 
 /// Number of snapshot changes without a write at which a server accepts no more.
 const MAX_QUEUED_CHANGES: usize = 64;
@@ -55,7 +55,7 @@ pub(super) struct Snapshots {
 }
 
 impl Snapshots {
-    pub(super) fn new(node: &SimNode) -> Snapshots {
+    pub(super) fn new(node: &CoreNode) -> Snapshots {
         Snapshots {
             incoming: incoming(node),
             ..Snapshots::default()
@@ -119,7 +119,7 @@ impl Snapshots {
     }
 }
 
-fn incoming(node: &SimNode) -> Option<(SnapshotId, u64)> {
+fn incoming(node: &CoreNode) -> Option<(SnapshotId, u64)> {
     let (snapshot, received) = node.partial_snapshot()?;
     Some((SnapshotId::of(snapshot), received))
 }
@@ -142,7 +142,7 @@ impl Monitor {
     /// is too busy.
     pub(super) fn check_chunk(
         &mut self,
-        node: &SimNode,
+        node: &CoreNode,
         chunk: &Chunk,
         commit: Index,
     ) -> Option<(u64, bool)> {
@@ -183,7 +183,7 @@ impl Monitor {
     /// `received` bytes in `round`.
     pub(super) fn check_chunk_ack(
         &mut self,
-        node: &SimNode,
+        node: &CoreNode,
         from: ServerId,
         round: Round,
         before: u64,
@@ -215,7 +215,7 @@ impl Monitor {
     /// Checks that a chunk belongs to a durable snapshot, fits in the window, and has a slot.
     pub(super) fn check_chunk_sent(
         &mut self,
-        node: &SimNode,
+        node: &CoreNode,
         to: ServerId,
         snapshot: &Snapshot,
         offset: u64,
@@ -254,7 +254,7 @@ impl Monitor {
 
     /// Checks that `follower` waits for a snapshot only while responsive followers hold every slot.
     /// One slot may be reserved for a follower that has waited longer.
-    pub(super) fn check_snapshot_wait(&mut self, node: &SimNode, follower: ServerId) {
+    pub(super) fn check_snapshot_wait(&mut self, node: &CoreNode, follower: ServerId) {
         let mut others = node.followers().filter(|it| it.id != follower);
         let is_reserved = others.any(|it| it.mode == Mode::Probe && self.is_responsive(it.id));
         let taken = self.slots_in_use(node, follower) + usize::from(is_reserved);
@@ -265,7 +265,7 @@ impl Monitor {
     }
 
     /// Counts the transfers that have just started or whose follower is responsive.
-    fn slots_in_use(&self, node: &SimNode, except: ServerId) -> usize {
+    fn slots_in_use(&self, node: &CoreNode, except: ServerId) -> usize {
         let followers = self.leadership.followers.iter();
         followers
             .filter(|it| it.id != except && node.outgoing_snapshot(it.id).is_some())

@@ -8,7 +8,7 @@ use raftworks_core::{HardState, Index, Install, Position, SnapshotWrite, Time, W
 use super::input::{Input, is_omitted};
 use super::{Monitor, Promise, Step};
 use crate::node::disk::Disk;
-use crate::node::raft::{NodeReply, SimNode};
+use crate::node::raft::{CoreNode, NodeReply};
 
 /// Number of pending writes at which a server stops issuing more.
 const MAX_PENDING_WRITES: usize = 256;
@@ -72,7 +72,7 @@ impl Storage {
         }
     }
 
-    pub(super) fn snapshot_installed(&mut self, node: &SimNode, kept_log: bool) {
+    pub(super) fn snapshot_installed(&mut self, node: &CoreNode, kept_log: bool) {
         let next = node.log().base().index.next();
         // Keeping a stored log that does not reach the snapshot would leave a gap.
         let keeps = kept_log && self.unwritten.is_none_or(|first| first >= next);
@@ -111,17 +111,17 @@ impl Storage {
     }
 }
 
-fn lacks_commands(node: &SimNode) -> bool {
+fn lacks_commands(node: &CoreNode) -> bool {
     let mut entries = node.log().range(Index(1), node.log().last().index);
     node.snapshot().is_some_and(|it| it.omitted) || entries.any(is_omitted)
 }
 
-fn snapshot_end(node: &SimNode) -> Position {
+fn snapshot_end(node: &CoreNode) -> Position {
     node.snapshot().map(|it| it.last).unwrap_or_default()
 }
 
 impl Monitor {
-    pub(super) fn check_recovery(&mut self, node: &SimNode, disk: &Disk) {
+    pub(super) fn check_recovery(&mut self, node: &CoreNode, disk: &Disk) {
         self.storage.lacks_commands = lacks_commands(node);
         let (state, covered) = (self.state, self.storage.snapshot);
         // The stored entries are stale unless they include or directly follow the snapshot's end.
@@ -238,7 +238,7 @@ impl Monitor {
         }
     }
 
-    pub(super) fn check_applied(&mut self, node: &SimNode, last: Index) {
+    pub(super) fn check_applied(&mut self, node: &CoreNode, last: Index) {
         self.check(
             Promise::Apply,
             last <= node.stable_index().min(self.storage.apply_limit),
@@ -247,7 +247,7 @@ impl Monitor {
 
     /// Checks that an idle server has issued all writes and, if they have completed, has applied
     /// all that it can.
-    pub(super) fn check_all_written(&mut self, node: &SimNode) {
+    pub(super) fn check_all_written(&mut self, node: &CoreNode) {
         let (storage, covered) = (&self.storage, snapshot_end(node));
         let written = storage.unwritten.is_none()
             && storage.hard_state == self.hard_state()

@@ -170,15 +170,15 @@ fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
             it.monitor.snapshots.durable = 0;
         }),
         (Promise::SnapshotDurable, |it| {
-            if let Some((sent, _)) = it.node.outgoing_snapshot(ServerId(4)) {
+            if let Some((sent, _)) = it.node.core().outgoing_snapshot(ServerId(4)) {
                 it.monitor.snapshots.on_taken(sent.last.index);
                 it.monitor
-                    .check_chunk_sent(&it.node, ServerId(4), sent, 0, Round(1));
+                    .check_chunk_sent(it.node.core(), ServerId(4), sent, 0, Round(1));
             }
         }),
         (Promise::SnapshotProgress, |it| {
             it.monitor
-                .check_chunk_ack(&it.node, ServerId(4), Round(1), 0, 1);
+                .check_chunk_ack(it.node.core(), ServerId(4), Round(1), 0, 1);
         }),
         (Promise::SnapshotSlot, |it| {
             it.monitor.config.max_snapshots_in_flight = 3;
@@ -213,7 +213,7 @@ fn unrequested_timeout_now_is_a_breach() {
     let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
     let host = &mut world.hosts[0];
     host.monitor
-        .check_sent(&host.node, &message(Body::TimeoutNow));
+        .check_sent(host.node.core(), &message(Body::TimeoutNow));
     assert_eq!(broken(&world), [Promise::Transfer]);
 }
 
@@ -222,7 +222,7 @@ fn lost_heartbeat_is_a_breach() {
     let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
     let host = &mut world.hosts[0];
     host.step(Time(200_000), crate::node::raft::NodeInput::Timer);
-    host.monitor.after_poll(&host.node, None);
+    host.monitor.after_poll(host.node.core(), None);
     assert_eq!(broken(&world), [Promise::Heartbeat]);
 }
 
@@ -258,7 +258,7 @@ fn leader_may_step_down_during_a_transfer_without_leaving_the_joint_configuratio
         at 330ms crash 2\nat 500ms transfer 2\n";
     let world = run(text, |_| {});
     assert_eq!(broken(&world), []);
-    let node = &world.hosts[0].node;
+    let node = world.hosts[0].node.core();
     assert!(!node.is_leader() && node.configuration().is_joint());
     assert!(node.configuration_index() <= node.commit_index());
 }

@@ -68,17 +68,17 @@ struct EventClass {
     name: &'static str,
     flags: u16,
     /// One bit per message kind, plus one for heartbeats.
-    messages: u16,
+    messages: u32,
     tags: u16,
 }
 
 /// The bit that represents an `AppendEntries` request without entries.
-const HEARTBEAT_BIT: u16 = 15;
+const HEARTBEAT_BIT: u16 = 16;
 
 const fn class(
     name: &'static str,
     flags: EventFlags,
-    messages: u16,
+    messages: u32,
     tags: &[EventTag],
 ) -> EventClass {
     let (mut set, mut index) = (0, 0);

@@ -22,7 +22,7 @@ const SCENARIO: &str = "servers 5\nclient pause 20ms\nclient pause 15ms\nloss 3%
 fn class_message_bits_match_message_kinds() {
     let bits = |kinds: &[MessageKind]| {
         let index = |kind: &MessageKind| MESSAGE_KINDS.iter().position(|it| it == kind).unwrap();
-        kinds.iter().fold(0_u16, |set, kind| set | 1 << index(kind))
+        kinds.iter().fold(0_u32, |set, kind| set | 1 << index(kind))
     };
     let of = |name| {
         CLASSES

@@ -1,0 +1,794 @@
+//! Checks the invariants on external nodes, as far as their reports allow.
+//!
+//! The checks for the core are stricter than Raft, and assume that a configuration takes effect
+//! when it is appended. These checks accept any safe design:
+//!
+//! - An entry enters the ghost log when a server *reports* it as committed. That report must be
+//!   justified by a quorum of the membership that the server reports before or after the step.
+//! - A commit index or match index that decreases causes only a warning.
+//! - Only the messages that make a promise need durable state: a granted vote, an acknowledgement,
+//!   and a leader's requests. The promises are checked again after a restart.
+
+use raftworks_core::{
+    Configuration, Entry, HardState, Index, Payload, Position, Role, ServerId, Term,
+};
+
+use super::hashed_log::{HashedEntry, HashedLog};
+use super::quorum::{QuorumConfig, ServerSet, server_bit};
+use super::server_record::ObservedState;
+use super::violation::{ConfigurationRule, SnapshotFault, ViolationDetail};
+use super::{ApplySummary, Checker, Property, hashed_log, server_slot};
+use crate::external::node::ExternalNode;
+use crate::external::{Capabilities, MembershipModel, MessageInfo};
+use crate::node::command::Command;
+use crate::node::disk::PendingWrite;
+
+/// What the checker tracks about an external node, beyond its `ServerRecord`.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ExternalRecord {
+    /// The node's quorums after the last finished step and in its latest report.
+    quorums: [Option<QuorumConfig>; 2],
+    /// The node's state after the last finished step.
+    finished: ObservedState,
+    /// Whether the current step has reported anything.
+    has_reported: bool,
+    /// The highest commit index since the node started.
+    highest_commit: Index,
+    /// The last entry of the node's snapshot.
+    snapshot: Position,
+    /// The match index of each follower in the latest report.
+    matched: Vec<(ServerId, Index)>,
+    /// The latest vote request from each candidate.
+    vote_requests: Vec<VoteRequest>,
+    /// Whether the node has ever reported a vote. Some libraries do not reveal it.
+    reports_votes: bool,
+    promises: Promises,
+    /// The changes that the node has appended as leader in the current step: its term, and the
+    /// configurations before and after.
+    appended: Vec<(Term, QuorumConfig, QuorumConfig)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct VoteRequest {
+    candidate: ServerId,
+    term: Term,
+    theirs: Position,
+    /// The end of the voter's log when the request arrived.
+    own: Position,
+}
+
+/// What a node's messages have promised to be durable.
+#[derive(Clone, Copy, Debug, Default)]
+struct Promises {
+    term: Term,
+    vote: Option<(Term, ServerId)>,
+    /// The latest acknowledgement: its leader, term, index and entry.
+    ack: Option<(ServerId, Term, Index, HashedEntry)>,
+}
+
+/// Starts, stops and disk writes.
+impl Checker {
+    /// Switches to the checks for external nodes.
+    pub(crate) fn set_external(&mut self, capabilities: Capabilities) {
+        self.external = Some(capabilities);
+        let unchecked = super::PROPERTIES.into_iter();
+        let unchecked = unchecked.filter(|&property| capabilities.missing_for(property).is_some());
+        self.results.disable(unchecked);
+    }
+
+    /// Records that a node has lost its memory.
+    pub(crate) fn on_external_stop(&mut self, server: ServerId) {
+        let record = self.record_mut(server);
+        record.start();
+        record.external.vote_requests.clear();
+    }
+
+    /// Records the state that a node has recovered, and checks that it keeps its promises.
+    ///
+    /// With `is_bootstrap`, the disk was empty. The state is then the library's way to start a
+    /// cluster, so what it calls committed is taken on trust.
+    pub(crate) fn on_external_start(&mut self, node: &ExternalNode, is_bootstrap: bool) {
+        let (server, base) = (node.config.id, node.log.base());
+        if is_bootstrap {
+            self.record_mut(server).wipe();
+            self.fill_log(server, base);
+        } else if base.index > Index::ZERO && self.reports_log() {
+            self.check_snapshot_base(server, base, true);
+        }
+        let record = self.record_mut(server);
+        record.memory.truncate_from(base.index.next());
+        record.configurations.truncate_from(base.index.next());
+        for entry in node.log.suffix(Index::ZERO) {
+            self.append(server, entry);
+        }
+        if is_bootstrap && self.reports_log() {
+            self.extend_committed(server, node.commit, node.term);
+        }
+        if !self.faults.data_lost {
+            self.check_promises_kept(node);
+        }
+        let record = self.record_mut(server);
+        record.durable = record.memory.clone();
+        record.durable_configurations = record.configurations.clone();
+        record.hard_state = node.hard_state();
+        record.observed = ObservedState {
+            term: node.term,
+            ..ObservedState::default()
+        };
+        *record.external = ExternalRecord {
+            finished: record.observed,
+            snapshot: base,
+            reports_votes: record.external.reports_votes,
+            promises: record.external.promises,
+            ..ExternalRecord::default()
+        };
+    }
+
+    fn check_promises_kept(&mut self, node: &ExternalNode) {
+        let (server, term) = (node.config.id, node.term);
+        let record = &self.servers[server_slot(server)];
+        let promises = record.external.promises;
+        let before = promises.term;
+        self.results
+            .check(Property::TermMonotonicity, term >= before, || {
+                ViolationDetail::TermWrong {
+                    server,
+                    term,
+                    before,
+                }
+            });
+        if let Some((_, candidate)) = promises.vote.filter(|(voted_in, _)| *voted_in == term) {
+            let is_kept = node.voted_for == Some(candidate) || !record.external.reports_votes;
+            self.results.check(Property::VoteDurable, is_kept, || {
+                ViolationDetail::VoteNotDurable {
+                    voter: server,
+                    candidate,
+                    term,
+                }
+            });
+        }
+        // Only the leader of a later term may have replaced the acknowledged entries.
+        if let Some((leader, term, claimed, entry)) = promises.ack
+            && record.observed.term == term
+        {
+            let is_kept = record.memory.get(claimed) == Some(entry);
+            self.results.check(Property::AckTruthful, is_kept, || {
+                ViolationDetail::FalseAck {
+                    server,
+                    leader,
+                    term,
+                    claimed,
+                }
+            });
+        }
+    }
+
+    /// Records that the state in `write` is durable.
+    pub(crate) fn on_external_write(&mut self, server: ServerId, write: &PendingWrite) {
+        let prefix = write.installed().map(|snapshot| snapshot.last);
+        let prefix = prefix.map(|last| self.prefix_up_to(server, last));
+        let record = &mut self.servers[server_slot(server)];
+        record.hard_state = write.hard_state.unwrap_or(record.hard_state);
+        if let Some(prefix) = prefix {
+            record.durable = prefix.unwrap_or_else(|placeholder| placeholder);
+        }
+        let Some(log) = write.log else { return };
+        record.durable.truncate_from(log.first);
+        for entry in &write.entries {
+            let hashed = hashed_log::append(&mut record.durable, &self.ghost_entries, entry);
+            self.ghost_entries.add_holder(entry.index, hashed, server);
+        }
+    }
+}
+
+/// Reports.
+impl Checker {
+    /// Checks a node's latest report. Its log has changed from index `first` on.
+    pub(crate) fn on_external_report(&mut self, node: &ExternalNode, first: Option<Index>) {
+        let (server, term) = (node.config.id, node.term);
+        let record = &mut self.servers[server_slot(server)];
+        let before = record.observed;
+        let quorums = QuorumConfig::new(Index::ZERO, &node.configuration);
+        record.external.quorums[1] = Some(quorums);
+        record.external.has_reported = true;
+        record.external.reports_votes |= node.voted_for.is_some();
+        self.results
+            .check(Property::TermMonotonicity, term >= before.term, || {
+                ViolationDetail::TermWrong {
+                    server,
+                    term,
+                    before: before.term,
+                }
+            });
+        let is_leader = node.role == Role::Leader;
+        let was_leader = (before.role, before.term) == (Role::Leader, term);
+        let base = node.log.base();
+        if self.reports_log() && base != self.record(server).external.snapshot {
+            self.check_snapshot_base(server, base, false);
+        }
+        // A leader wins with the log that it has before it appends its first entry.
+        if is_leader && !was_leader {
+            let old = first.into_iter().flat_map(|first| node.log.suffix(first));
+            let old: Vec<_> = old.take_while(|entry| entry.term < term).cloned().collect();
+            self.replace_suffix(node, first, &old, false);
+            self.on_external_elected(server, term);
+        }
+        let entries = first.into_iter().flat_map(|first| node.log.suffix(first));
+        let entries: Vec<_> = entries.cloned().collect();
+        self.replace_suffix(node, first, &entries, is_leader);
+        let record = self.record_mut(server);
+        (record.observed.term, record.observed.role) = (term, node.role);
+        record.external.snapshot = base;
+        if !was_leader {
+            record.external.matched.clear();
+        }
+        self.accept_justified_commit(node);
+    }
+
+    fn replace_suffix(
+        &mut self,
+        node: &ExternalNode,
+        first: Option<Index>,
+        entries: &[Entry<Command>],
+        is_leader: bool,
+    ) {
+        if let Some(first) = first {
+            let first = first.max(node.log.base().index.next());
+            self.on_log_changed(node.config.id, node.term, is_leader, first, entries);
+        }
+    }
+
+    fn on_external_elected(&mut self, leader: ServerId, term: Term) {
+        // A library may let a leader continue in its term after a restart.
+        if self.elections.leader(term) != Some(leader) {
+            self.record_vote(leader, term, leader);
+            let record = &self.servers[server_slot(leader)];
+            let votes = record.received_votes.in_term(term) | server_bit(leader);
+            let mut quorums = record.external.quorums.iter().flatten();
+            let elected = quorums.any(|quorums| quorums.is_election_quorum(votes));
+            self.results.check(Property::LeadershipQuorum, elected, || {
+                ViolationDetail::LeadsWithoutQuorum {
+                    leader,
+                    term,
+                    votes,
+                }
+            });
+        }
+        self.record_election(leader, term);
+    }
+
+    /// Checks the indexes of a node once all outputs of its step are performed. They may depend on
+    /// a sync in that step.
+    pub(crate) fn on_external_step_finished(&mut self, node: &ExternalNode) {
+        let server = node.config.id;
+        let record = &mut self.servers[server_slot(server)];
+        let before = record.external.finished;
+        if !std::mem::take(&mut record.external.has_reported) && node.applied == before.applied {
+            return;
+        }
+        let commit = Index(node.status.commit_index).max(node.log.base().index);
+        record.external.highest_commit = record.external.highest_commit.max(commit);
+        self.check_external_indexes(node, before.commit, commit);
+        if self.reports_log() {
+            if node.commit > before.commit {
+                self.check_external_commit(node);
+            }
+            self.check_external_progress(node);
+            self.check_external_configuration(node);
+        }
+        let record = self.record_mut(server);
+        (record.observed.commit, record.observed.applied) = (node.commit, node.applied);
+        record.external.finished = record.observed;
+        record.external.quorums[0] = record.external.quorums[1];
+    }
+
+    fn check_external_indexes(&mut self, node: &ExternalNode, from: Index, commit: Index) {
+        let (server, applied) = (node.config.id, node.applied);
+        let last = if self.reports_log() {
+            node.log.last().index
+        } else {
+            commit.max(Index(node.status.last_index))
+        };
+        let highest = self.record(server).external.highest_commit;
+        let ordered = applied <= highest && commit <= last;
+        self.results.check(Property::IndexOrder, ordered, || {
+            ViolationDetail::IndicesOutOfOrder {
+                server,
+                applied,
+                commit,
+                last,
+            }
+        });
+        if commit < from {
+            let detail = ViolationDetail::IndexDecreased {
+                server,
+                from,
+                to: commit,
+            };
+            self.results.warn(Property::IndexOrder, detail);
+        }
+    }
+
+    fn check_external_progress(&mut self, node: &ExternalNode) {
+        let leader = node.config.id;
+        let mut matched = std::mem::take(&mut self.record_mut(leader).external.matched);
+        for progress in &node.followers {
+            let (follower, match_index) = (progress.id, progress.match_index);
+            let from = matched.iter().find(|(id, _)| *id == follower);
+            let from = from.map_or(Index::ZERO, |(_, index)| *index);
+            if match_index > from {
+                let entry = self.record(leader).memory.get(match_index);
+                let stored = entry.is_some_and(|it| self.has_stored(follower, match_index, it));
+                self.results.check(Property::MatchTruthful, stored, || {
+                    ViolationDetail::MatchNotStored {
+                        leader,
+                        follower,
+                        match_index,
+                    }
+                });
+            } else if match_index < from {
+                let to = match_index;
+                let detail = ViolationDetail::MatchDecreased {
+                    leader,
+                    follower,
+                    from,
+                    to,
+                };
+                self.results.warn(Property::MatchTruthful, detail);
+            }
+        }
+        matched.clear();
+        matched.extend(node.followers.iter().map(|it| (it.id, it.match_index)));
+        self.record_mut(leader).external.matched = matched;
+    }
+
+    fn reports_log(&self) -> bool {
+        self.external
+            .is_some_and(|it| it.reports_status && it.reports_log)
+    }
+}
+
+/// Commitment.
+impl Checker {
+    /// Adds as much of a node's committed log to the ghost log as is justified already. Its
+    /// messages can tell others about it before the step is finished.
+    fn accept_justified_commit(&mut self, node: &ExternalNode) {
+        if self.reports_log() {
+            let mut new = (self.committed.last().0 + 1..=node.commit.0)
+                .rev()
+                .map(Index);
+            if let Some(index) = new.find(|&index| self.has_commit_quorum(node, index)) {
+                self.extend_committed(node.config.id, index, node.term);
+            }
+        }
+    }
+
+    fn check_external_commit(&mut self, node: &ExternalNode) {
+        let (server, commit) = (node.config.id, node.commit);
+        let is_known = self
+            .committed
+            .log()
+            .agrees_with(&self.record(server).memory, commit);
+        let justified = is_known || self.has_commit_quorum(node, commit);
+        let committed = self.committed.last();
+        self.results
+            .check(Property::CommitJustified, justified, || {
+                ViolationDetail::CommitUnjustified {
+                    server,
+                    commit,
+                    committed,
+                }
+            });
+        // Also accept an unjustified commit. The node acts on it, so later leaders must honor it.
+        if !is_known || node.role == Role::Leader {
+            self.extend_committed(server, commit, node.term);
+        }
+    }
+
+    /// Returns whether a quorum has stored the node's entry at `index`, and the entry is from the
+    /// node's term (§5.4.2). An entry that every voter has stored may be from any term.
+    fn has_commit_quorum(&self, node: &ExternalNode, index: Index) -> bool {
+        let record = self.record(node.config.id);
+        let Some(entry) = record.memory.get(index) else {
+            return false;
+        };
+        let servers = (1..=self.servers.len() as u64).map(ServerId);
+        let holders = servers.filter(|&id| self.has_stored(id, index, entry));
+        let holders: ServerSet = holders.fold(0, |set, id| set | server_bit(id));
+        let is_own_term = [node.term, record.external.finished.term].contains(&entry.term);
+        record.external.quorums.iter().flatten().any(|quorums| {
+            quorums.is_commit_quorum(holders) && (is_own_term || quorums.voters() & !holders == 0)
+        })
+    }
+
+    /// Returns whether `entry` is or once was durable on `server`.
+    fn has_stored(&self, server: ServerId, index: Index, entry: HashedEntry) -> bool {
+        self.ghost_entries.holders(index, entry) & server_bit(server) != 0
+            || self.record(server).durable.get(index) == Some(entry)
+    }
+
+    fn extend_committed(&mut self, server: ServerId, index: Index, term: Term) {
+        if index > Index::ZERO {
+            self.commit_log(server, index, term, false);
+        }
+    }
+}
+
+/// Snapshots and the state machine.
+impl Checker {
+    /// Checks that a new snapshot ends with an entry of the node's log or with a committed one. In
+    /// the second case, the snapshot replaces the log.
+    fn check_snapshot_base(&mut self, server: ServerId, last: Position, is_recovered: bool) {
+        let prefix = self.prefix_up_to(server, last);
+        self.results
+            .check(Property::SnapshotConsistency, prefix.is_ok(), || {
+                let fault = SnapshotFault::LastEntry;
+                ViolationDetail::SnapshotWrong {
+                    server,
+                    last,
+                    fault,
+                }
+            });
+        let prefix = prefix.unwrap_or_else(|placeholder| placeholder);
+        let record = self.record(server);
+        if record.memory.agrees_with(&prefix, last.index) {
+            return;
+        }
+        let mut indexes = (1..=record.memory.len()).map(Index);
+        let conflict = indexes.find(|&index| !record.memory.agrees_with(&prefix, index));
+        if let Some(first) = conflict.filter(|_| !is_recovered) {
+            self.truncate_log(server, last.term, first);
+        }
+        let quorums = *self.committed.configuration_at(last.index);
+        let record = self.record_mut(server);
+        record.memory = prefix;
+        record.configurations.reset(quorums);
+    }
+
+    /// Returns the log that a snapshot ending at `last` covers, or a placeholder of the same length
+    /// if neither the server nor the committed log has that entry.
+    fn prefix_up_to(&self, server: ServerId, last: Position) -> Result<HashedLog, HashedLog> {
+        let has_last =
+            |log: &&HashedLog| log.get(last.index).is_some_and(|it| it.term == last.term);
+        let known = [self.committed.log(), &self.record(server).memory];
+        let mut log = known.into_iter().find(has_last).cloned().ok_or_else(|| {
+            let mut log = HashedLog::default();
+            for _ in 0..last.index.0 {
+                log.append(last.term, 0);
+            }
+            log
+        })?;
+        log.truncate_from(last.index.next());
+        Ok(log)
+    }
+
+    /// Appends no-op entries up to `last`, for the snapshot that a cluster starts from.
+    fn fill_log(&mut self, server: ServerId, last: Position) {
+        for index in (1..=last.index.0).map(Index) {
+            let (term, payload) = (last.term, Payload::Noop);
+            self.append(
+                server,
+                &Entry {
+                    index,
+                    term,
+                    payload,
+                },
+            );
+        }
+    }
+
+    /// Checks an applied entry against the node's own log and the entries that others applied.
+    pub(crate) fn on_external_apply(
+        &mut self,
+        node: &ExternalNode,
+        entry: &Entry<Command>,
+        effect: ApplySummary,
+        digest: u64,
+    ) {
+        let (server, index) = (node.config.id, entry.index);
+        if let Some(logged) = node.log.get(index) {
+            let is_same = logged.command() == entry.command();
+            self.results
+                .check(Property::StateMachineSafety, is_same, || {
+                    ViolationDetail::AppliedUnlikeLog { server, index }
+                });
+        }
+        self.on_applied(server, entry, effect, digest);
+    }
+
+    /// Checks that a node restores a state that some server has had, and that is not older than its
+    /// own, which was at index `previous`.
+    pub(crate) fn on_external_restore(
+        &mut self,
+        node: &ExternalNode,
+        previous: Index,
+        index: Index,
+    ) {
+        let server = node.config.id;
+        self.record_mut(server).applied = index;
+        let fault = if index < previous {
+            Some(SnapshotFault::LowersIndices)
+        } else {
+            (index.0 > self.applied.len() as u64).then_some(SnapshotFault::State)
+        };
+        let entry = self.committed.log().get(index);
+        let term = entry.map_or(node.log.base().term, |entry| entry.term);
+        self.results
+            .check(Property::SnapshotConsistency, fault.is_none(), || {
+                let (last, fault) = (
+                    Position { term, index },
+                    fault.unwrap_or(SnapshotFault::State),
+                );
+                ViolationDetail::SnapshotWrong {
+                    server,
+                    last,
+                    fault,
+                }
+            });
+    }
+}
+
+/// Membership changes that take effect on append.
+impl Checker {
+    /// Checks a configuration entry that `leader` has just appended.
+    ///
+    /// Joint consensus is safe without an entry from the leader's own term, and a change to the
+    /// learners is always safe.
+    pub(super) fn on_external_configuration(
+        &mut self,
+        leader: ServerId,
+        term: Term,
+        index: Index,
+        configuration: &Configuration,
+    ) {
+        let record = self.record(leader);
+        let next = QuorumConfig::new(index, configuration);
+        let before = *record.configurations.at(index.previous());
+        if !self.appends_configurations() || next.has_same_voters(&before) || before.voters() == 0 {
+            return;
+        }
+        self.record_mut(leader)
+            .external
+            .appended
+            .push((term, before, next));
+    }
+
+    /// Checks the configurations that a node has appended in this step, now that its commit index
+    /// is known, and that it uses the latest one.
+    fn check_external_configuration(&mut self, node: &ExternalNode) {
+        if !self.appends_configurations() {
+            return;
+        }
+        let server = node.config.id;
+        for (term, before, next) in std::mem::take(&mut self.record_mut(server).external.appended) {
+            let rule = self.broken_change_rule(server, term, &before, &next);
+            self.check_configuration_rule(server, next.index, rule);
+            self.check_overlap(server, &next);
+        }
+        let record = self.record(server);
+        let latest = *record.configurations.latest();
+        if let Some(in_use) = record.external.quorums[1].filter(|_| latest.index > Index::ZERO) {
+            let rule = ConfigurationRule::EffectiveOnAppend;
+            let rule = (!in_use.has_same_voters(&latest)).then_some(rule);
+            self.check_configuration_rule(server, latest.index, rule);
+        }
+    }
+
+    fn broken_change_rule(
+        &self,
+        leader: ServerId,
+        term: Term,
+        before: &QuorumConfig,
+        next: &QuorumConfig,
+    ) -> Option<ConfigurationRule> {
+        let (committed, log) = (self.committed.log(), &self.record(leader).memory);
+        let own_term_committed = self
+            .elections
+            .find(term)
+            .is_none_or(|election| committed.agrees_with(log, Index(election.log.len()).next()));
+        if !committed.agrees_with(log, before.index) {
+            let is_joint = before.is_joint();
+            Some(if is_joint {
+                ConfigurationRule::JointCommitted
+            } else {
+                ConfigurationRule::OneAtATime
+            })
+        } else if before.is_joint() || next.is_joint() {
+            next.has_overlap_hazard(before)
+                .then_some(ConfigurationRule::OneVoter)
+        } else if !own_term_committed {
+            Some(ConfigurationRule::OwnTermFirst)
+        } else {
+            (!next.may_follow(before)).then_some(ConfigurationRule::OneVoter)
+        }
+    }
+
+    fn check_configuration_rule(
+        &mut self,
+        server: ServerId,
+        index: Index,
+        broken: Option<ConfigurationRule>,
+    ) {
+        match broken {
+            None => self.results.record_passes(Property::ConfigurationRules, 1),
+            Some(rule) => {
+                let detail = ViolationDetail::ConfigurationBreaksRule {
+                    server,
+                    index,
+                    rule,
+                };
+                self.results
+                    .record_failure(Property::ConfigurationRules, detail);
+            }
+        }
+    }
+
+    fn appends_configurations(&self) -> bool {
+        self.external
+            .is_some_and(|it| it.membership == MembershipModel::OnAppend)
+    }
+}
+
+/// Messages.
+impl Checker {
+    /// Records a message just before the node handles it.
+    pub(crate) fn on_external_delivery(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {
+        let record = self.record_mut(to);
+        match info {
+            MessageInfo::RequestVote {
+                term,
+                last_log_index,
+                last_log_term,
+            } => {
+                let (term, requests) = (Term(term), &mut record.external.vote_requests);
+                // A repeated request may be granted without a new comparison.
+                if !requests
+                    .iter()
+                    .any(|it| it.candidate == from && it.term >= term)
+                {
+                    requests.retain(|request| request.candidate != from);
+                    requests.push(VoteRequest {
+                        candidate: from,
+                        term,
+                        theirs: position(last_log_index, last_log_term),
+                        own: record.memory.last(),
+                    });
+                }
+            }
+            MessageInfo::RequestVoteReply {
+                term,
+                granted: true,
+            } => {
+                record.received_votes.add(Term(term), from);
+            }
+            _ => {}
+        }
+    }
+
+    /// Checks a message that a node sends.
+    pub(crate) fn on_external_send(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {
+        if !self.external.is_some_and(|it| it.reports_status) {
+            return;
+        }
+        match info {
+            MessageInfo::RequestVote { term, .. } => {
+                // A candidate's own vote binds it once that vote is durable or has elected it.
+                if self.record(from).hard_state == vote(Term(term), from) {
+                    self.record_vote(from, Term(term), from);
+                }
+            }
+            MessageInfo::RequestVoteReply {
+                term,
+                granted: true,
+            } => {
+                self.check_external_vote(from, Term(term), to);
+            }
+            MessageInfo::AppendEntries {
+                term,
+                prev_log_index,
+                prev_log_term,
+                ..
+            } => {
+                self.check_term_durable(from, Term(term));
+                let previous = position(prev_log_index, prev_log_term);
+                self.check_append_sent(from, Term(term), previous, &[]);
+            }
+            MessageInfo::Heartbeat { term } | MessageInfo::InstallSnapshot { term, .. } => {
+                self.check_term_durable(from, Term(term));
+                self.check_append_sent(from, Term(term), Position::default(), &[]);
+            }
+            MessageInfo::AppendEntriesReply {
+                term,
+                success: true,
+                match_index: Some(index),
+            }
+            | MessageInfo::InstallSnapshotReply {
+                term,
+                match_index: Some(index),
+            } => {
+                self.check_external_ack(from, to, Term(term), Index(index));
+            }
+            _ => {}
+        }
+    }
+
+    fn check_term_durable(&mut self, server: ServerId, term: Term) {
+        let record = self.record_mut(server);
+        let durable = record.hard_state.term;
+        record.external.promises.term = term.max(record.external.promises.term);
+        self.results
+            .check(Property::TermMonotonicity, term <= durable, || {
+                ViolationDetail::TermNotDurable {
+                    server,
+                    term,
+                    durable,
+                }
+            });
+    }
+
+    fn check_external_vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+        let record = &mut self.servers[server_slot(voter)];
+        let (stored, external) = (record.hard_state, &mut record.external);
+        let durable = stored.term > term
+            || stored == vote(term, candidate)
+            || (stored.term == term && !external.reports_votes);
+        external.promises.term = term.max(external.promises.term);
+        external.promises.vote = external.promises.vote.max(Some((term, candidate)));
+        self.results.check(Property::VoteDurable, durable, || {
+            ViolationDetail::VoteNotDurable {
+                voter,
+                candidate,
+                term,
+            }
+        });
+        let mut requests = external.vote_requests.iter();
+        let request = requests.find(|it| (it.candidate, it.term) == (candidate, term));
+        // A voter with entries from this term already follows the candidate.
+        if let Some(&VoteRequest { theirs, own, .. }) = request.filter(|it| it.own.term < term)
+            && record.votes.get(term).is_none()
+        {
+            let up_to_date = (theirs.term, theirs.index) >= (own.term, own.index);
+            self.results.check(Property::UpToDateVote, up_to_date, || {
+                ViolationDetail::VoteForOutdated {
+                    voter,
+                    candidate,
+                    theirs,
+                    own,
+                }
+            });
+        }
+        self.record_vote(voter, term, candidate);
+    }
+
+    fn check_external_ack(
+        &mut self,
+        server: ServerId,
+        leader: ServerId,
+        term: Term,
+        claimed: Index,
+    ) {
+        if claimed == Index::ZERO || !self.reports_log() {
+            return;
+        }
+        self.check_term_durable(server, term);
+        self.check_acknowledgement(server, leader, term, claimed);
+        let record = self.record_mut(server);
+        let promised = &mut record.external.promises.ack;
+        if promised.is_none_or(|(_, acked_in, index, _)| (term, claimed) > (acked_in, index)) {
+            *promised = record
+                .durable
+                .get(claimed)
+                .map(|entry| (leader, term, claimed, entry));
+        }
+    }
+}
+
+fn position(index: u64, term: u64) -> Position {
+    let (index, term) = (Index(index), Term(term));
+    Position { term, index }
+}
+
+fn vote(term: Term, candidate: ServerId) -> HardState {
+    let voted_for = Some(candidate);
+    HardState { term, voted_for }
+}

@@ -1,0 +1,158 @@
+//! Runs another Raft implementation in place of the core.
+//!
+//! Set [`Scenario::implementation`](crate::Scenario::implementation), and every server of the
+//! cluster runs that implementation. The network, disks, clocks, clients, state machine and
+//! checkers stay the simulator's.
+//!
+//! Only plain data crosses the boundary. The simulator passes one [`Input`] at a time to a
+//! [`Node`], which returns a [`StepResult`]: its state and the I/O to perform. A Rust library, a
+//! child process and a recording therefore all fit the same interface. Library authors implement
+//! the typed `RaftNode` trait of `raftworks-harness`, which builds on this module.
+//!
+//! - `capabilities`: what an implementation can do and report, and what can therefore be checked.
+//! - `protocol`: the inputs, outputs and state reports.
+//! - `tape`: the recorded steps of each node, which make a world cloneable and seekable.
+//! - `node` and `log`: the simulator's copy of the state that a node has reported.
+//! - `driver`: passes inputs to a node and performs its outputs.
+//! - `storage` and `requests`: the node's disk, and its clients, operator and state machine.
+//! - `notes`: derives the node's decisions from its reports.
+
+mod capabilities;
+mod driver;
+pub(crate) mod log;
+pub(crate) mod node;
+mod notes;
+mod protocol;
+mod requests;
+mod storage;
+mod tape;
+
+use std::fmt;
+use std::sync::Arc;
+
+pub use capabilities::{Capabilities, MembershipModel, Requirement};
+pub(crate) use driver::ExternalCluster;
+pub use protocol::{
+    Change, EntryInfo, EntryKind, ExternalMessage, Input, LogChange, Membership, MessageInfo,
+    NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
+};
+pub use tape::{Tape, TapeStep};
+
+/// A Raft implementation that can run in the simulator.
+pub trait Implementation: Send + Sync {
+    /// Returns the name to show in reports, such as `raft-rs 0.7.0`.
+    fn name(&self) -> &str;
+
+    /// Returns what the implementation can do and report.
+    fn capabilities(&self) -> Capabilities;
+
+    /// Starts one server from the records that are on its `disk`, oldest first.
+    ///
+    /// # Errors
+    ///
+    /// Any error ends the run.
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError>;
+
+    /// Returns the number of events after which the run ends, if this is a recording.
+    fn recorded_events(&self) -> Option<u64> {
+        None
+    }
+}
+
+/// One server, from its start until its crash. A crash drops it.
+///
+/// A node must be deterministic: the same setup, disk and inputs must give the same results.
+pub trait Node: Send {
+    /// Handles `input` at time `now_us` on the server's own clock.
+    ///
+    /// # Errors
+    ///
+    /// Any error ends the run.
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError>;
+}
+
+/// A shared handle to an [`Implementation`]. Two handles are equal if one is a clone of the other.
+#[derive(Clone)]
+pub struct External(Arc<dyn Implementation>);
+
+// A panic in a node leaves nothing behind that the handle exposes.
+impl std::panic::RefUnwindSafe for External {}
+impl std::panic::UnwindSafe for External {}
+
+impl External {
+    /// Wraps `implementation` so that a scenario can refer to it.
+    pub fn new(implementation: impl Implementation + 'static) -> External {
+        External(Arc::new(implementation))
+    }
+}
+
+impl std::ops::Deref for External {
+    type Target = dyn Implementation;
+
+    fn deref(&self) -> &Self::Target {
+        &*self.0
+    }
+}
+
+impl PartialEq for External {
+    fn eq(&self, other: &External) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Eq for External {}
+
+impl fmt::Debug for External {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("External").field(&self.name()).finish()
+    }
+}
+
+/// The reason why a node cannot continue. See [`World::node_error`](crate::World::node_error).
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+pub struct NodeError {
+    /// The category, which determines whether the error is a finding.
+    pub kind: NodeErrorKind,
+    /// An English description, such as a panic message and its location.
+    pub message: String,
+}
+
+/// The category of a [`NodeError`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
+pub enum NodeErrorKind {
+    /// The implementation panicked or threw an exception. This is a finding: it violates
+    /// [`Property::RunsOn`](crate::Property::RunsOn).
+    Panic,
+    /// The adapter broke its contract with the simulator, so the run says nothing about the
+    /// library.
+    Adapter,
+    /// The same inputs gave different results.
+    Nondeterminism,
+    /// The process that runs the implementation hung, exited or broke the protocol.
+    Process,
+    /// A recording has no result for the input.
+    NotRecorded,
+}
+
+impl NodeError {
+    /// Creates an error.
+    pub fn new(kind: NodeErrorKind, message: impl Into<String>) -> NodeError {
+        let message = message.into();
+        NodeError { kind, message }
+    }
+}
+
+impl fmt::Display for NodeError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for NodeError {}
