@@ -1,0 +1,167 @@
+//! Presents a typed [`RaftNode`] to the simulator, which deals only in plain data.
+
+use std::fmt;
+use std::sync::Arc;
+
+use raftworks_sim::external::{
+    Capabilities, EntryInfo, Implementation, Input, LogChange, Node, NodeError, NodeErrorKind,
+    Opaque, Setup, Status, StepResult,
+};
+
+use crate::{Io, RaftNode, panics};
+
+/// The number of uncommitted entries at the end of the log that are compared after every step. A
+/// faulty library can overwrite an entry and leave the later ones unchanged.
+const RECHECKED_ENTRIES: u64 = 16;
+
+type Start<N> = dyn Fn(&Setup, &[<N as RaftNode>::Record], &mut Io<N>) -> N + Send + Sync;
+
+/// The [`Implementation`] that runs nodes of type `N`.
+pub struct Adapter<N: RaftNode> {
+    start: Arc<Start<N>>,
+}
+
+impl<N: RaftNode> Adapter<N> {
+    /// Creates an adapter that starts each node with [`RaftNode::start`].
+    pub fn new() -> Adapter<N> {
+        Adapter::with_start(N::start)
+    }
+
+    /// Creates an adapter that starts each node with `start`, for example to pass it options.
+    pub fn with_start(
+        start: impl Fn(&Setup, &[N::Record], &mut Io<N>) -> N + Send + Sync + 'static,
+    ) -> Adapter<N> {
+        let start = Arc::new(start);
+        Adapter { start }
+    }
+}
+
+impl<N: RaftNode> Default for Adapter<N> {
+    fn default() -> Adapter<N> {
+        Adapter::new()
+    }
+}
+
+impl<N: RaftNode> fmt::Debug for Adapter<N> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Adapter").field(&N::NAME).finish()
+    }
+}
+
+impl<N: RaftNode> Implementation for Adapter<N> {
+    fn name(&self) -> &str {
+        N::NAME
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        N::CAPABILITIES
+    }
+
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let disk: Vec<N::Record> = disk.iter().map(unwrap).collect();
+        let mut io = Io::new(setup);
+        panics::catch(|| {
+            let mut node = Box::new(RunningNode {
+                node: (self.start)(setup, &disk, &mut io),
+                io,
+                status: Status::default(),
+                entries: Vec::new(),
+            });
+            let result = node.report()?;
+            Ok((node as Box<dyn Node>, result))
+        })?
+    }
+}
+
+/// A node, with a copy of the state that it last reported.
+struct RunningNode<N> {
+    node: N,
+    io: Io<N>,
+    status: Status,
+    /// The log after `status.snapshot_index`.
+    entries: Vec<EntryInfo>,
+}
+
+impl<N: RaftNode> Node for RunningNode<N> {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        self.io.now_us = now_us;
+        panics::catch(|| {
+            self.node.step(input.map_message(unwrap), &mut self.io);
+            self.report()
+        })?
+    }
+}
+
+impl<N: RaftNode> RunningNode<N> {
+    /// Returns the node's outputs and the changes to its state.
+    fn report(&mut self) -> Result<StepResult, NodeError> {
+        let mut result = StepResult {
+            outputs: std::mem::take(&mut self.io.outputs),
+            ..StepResult::default()
+        };
+        if N::CAPABILITIES.reports_status {
+            let status = self.node.status();
+            if N::CAPABILITIES.reports_log {
+                result.log = self.log_change(&status)?;
+            }
+            if status != self.status {
+                self.status.clone_from(&status);
+                result.status = Some(status);
+            }
+        }
+        Ok(result)
+    }
+
+    /// Updates the copy of the log, and returns the part that differs.
+    fn log_change(&mut self, status: &Status) -> Result<Option<LogChange>, NodeError> {
+        let (base, last) = (status.snapshot_index, status.last_index);
+        let old = &self.status;
+        let moved = (base, status.snapshot_term) != (old.snapshot_index, old.snapshot_term);
+        if moved {
+            // A snapshot may or may not keep the entries after it, so report them all again.
+            self.entries.clear();
+        }
+        let known = base.saturating_add(self.entries.len() as u64);
+        let common = known.min(last).max(base);
+        let recheck_after = old
+            .commit_index
+            .max(common.saturating_sub(RECHECKED_ENTRIES));
+        let mut kept = common;
+        for index in (base.saturating_add(1)..=common).rev() {
+            if self.entry(index, status)? != self.entries[(index - base - 1) as usize] {
+                kept = index - 1;
+            } else if index <= recheck_after {
+                break;
+            }
+        }
+        if kept == known && kept >= last && !moved {
+            return Ok(None);
+        }
+        let first = kept.saturating_add(1);
+        let entries = (first..=last).map(|index| self.entry(index, status));
+        let entries: Vec<EntryInfo> = entries.collect::<Result<_, _>>()?;
+        self.entries.truncate((kept - base) as usize);
+        self.entries.extend_from_slice(&entries);
+        Ok(Some(LogChange { first, entries }))
+    }
+
+    fn entry(&self, index: u64, status: &Status) -> Result<EntryInfo, NodeError> {
+        self.node.entry(index).ok_or_else(|| {
+            let message = format!(
+                "`entry({index})` returned `None`, although `snapshot_index` is {} and \
+                 `last_index` is {}",
+                status.snapshot_index, status.last_index
+            );
+            NodeError::new(NodeErrorKind::Adapter, message)
+        })
+    }
+}
+
+fn unwrap<T: Clone + 'static>(value: &Opaque) -> T {
+    let value = value.get::<T>();
+    value.expect("all servers run the same adapter").clone()
+}
