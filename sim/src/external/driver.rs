@@ -125,6 +125,13 @@ impl World {
         self.external.as_ref().map(|cluster| cluster.capabilities)
     }
 
+    /// Returns whether the nodes play a recording. Such a world cannot be changed, and a copy of it
+    /// cannot run beyond the recording's end.
+    pub fn is_recording(&self) -> bool {
+        let cluster = self.external.as_ref();
+        cluster.is_some_and(|it| it.recorded_events.is_some())
+    }
+
     /// Returns the error of an external node that ended the run, if any.
     pub fn node_error(&self) -> Option<&NodeError> {
         self.external.as_ref()?.error.as_ref()
@@ -163,6 +170,7 @@ impl World {
         if self.abort_reason.is_some() {
             self.checker.end_event(self.abort_reason.as_ref());
         }
+        self.stop_at_end_of_recording();
     }
 
     /// Replaces a host's node with an external one that has not started yet. Starts it if the host

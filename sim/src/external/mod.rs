@@ -16,6 +16,7 @@
 //! - `driver`: passes inputs to a node and performs its outputs.
 //! - `storage` and `requests`: the node's disk, and its clients, operator and state machine.
 //! - `notes`: derives the node's decisions from its reports.
+//! - `recording`: saves the tapes of a run to a file, and plays them (feature `json`).
 
 mod capabilities;
 mod driver;
@@ -23,6 +24,8 @@ pub(crate) mod log;
 pub(crate) mod node;
 mod notes;
 mod protocol;
+#[cfg(feature = "json")]
+mod recording;
 mod requests;
 mod storage;
 mod tape;
@@ -36,6 +39,8 @@ pub use protocol::{
     Change, EntryInfo, EntryKind, ExternalMessage, Input, LogChange, Membership, MessageInfo,
     NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
 };
+#[cfg(feature = "json")]
+pub use recording::{Recording, RecordingError};
 pub use tape::{Tape, TapeStep};
 
 /// A Raft implementation that can run in the simulator.

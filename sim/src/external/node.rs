@@ -303,7 +303,8 @@ impl ExternalNode {
             self.log.truncate_from(first);
             self.stable = self.stable.min(first.previous());
         }
-        self.changes.retain(|&index| index < first);
+        let kept = self.changes.partition_point(|&index| index < first);
+        self.changes.truncate(kept);
     }
 
     pub(super) fn update_configuration_index(&mut self, model: MembershipModel) {
