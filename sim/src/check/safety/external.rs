@@ -5,7 +5,8 @@
 //!
 //! - An entry enters the ghost log when a server *reports* it as committed. That report must be
 //!   justified by a quorum of the membership that the server reports before or after the step.
-//! - A commit index or match index that decreases causes only a warning.
+//! - A commit index or match index that decreases causes only a warning. So does a next index that
+//!   falls below the match index.
 //! - Only the messages that make a promise need durable state: a granted vote, an acknowledgement,
 //!   and a leader's requests. The promises are checked again after a restart.
 
@@ -94,6 +95,8 @@ impl Checker {
             self.fill_log(server, base);
         } else if base.index > Index::ZERO && self.reports_log() {
             self.check_snapshot_base(server, base, true);
+            let quorums = *self.committed.configuration_at(base.index);
+            self.record_mut(server).configurations.reset(quorums);
         }
         let record = self.record_mut(server);
         record.memory.truncate_from(base.index.next());
@@ -109,7 +112,6 @@ impl Checker {
         }
         let record = self.record_mut(server);
         record.durable = record.memory.clone();
-        record.durable_configurations = record.configurations.clone();
         record.hard_state = node.hard_state();
         record.observed = ObservedState {
             term: node.term,
@@ -337,9 +339,28 @@ impl Checker {
                 self.results.warn(Property::MatchTruthful, detail);
             }
         }
+        self.check_next_indexes(node);
         matched.clear();
         matched.extend(node.followers.iter().map(|it| (it.id, it.match_index)));
         self.record_mut(leader).external.matched = matched;
+    }
+
+    /// Warns about a next index that makes the leader resend entries that a follower has.
+    fn check_next_indexes(&mut self, node: &ExternalNode) {
+        for progress in node
+            .followers
+            .iter()
+            .filter(|it| it.next_index <= it.match_index)
+        {
+            let detail = ViolationDetail::NextOutOfRange {
+                leader: node.config.id,
+                follower: progress.id,
+                next_index: progress.next_index,
+                match_index: progress.match_index,
+                last: node.log.last().index,
+            };
+            self.results.warn(Property::MatchTruthful, detail);
+        }
     }
 
     fn reports_log(&self) -> bool {
