@@ -1,0 +1,5 @@
+//! All integration tests of the harness, in one binary so that they are linked only once.
+
+mod core_adapter;
+mod rules;
+mod simulator;

@@ -1,0 +1,99 @@
+//! Runs the scenario of each Raft rule through the adapter for our core. It must fail with the rule
+//! disabled and pass with it enabled.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use raftworks_sim::scenario::ExpectationChecker;
+use raftworks_sim::{Property, Rule, Scenario, World};
+
+use crate::core_adapter::behind_adapter;
+
+/// The rules that the trait cannot express. A node gets no input for a failed write or a corrupt
+/// record, and the state machine, sessions and clients belong to the simulator.
+const NOT_EXPRESSIBLE: [Rule; 5] = [
+    Rule::KeepUnwritten,
+    Rule::DetectCorruption,
+    Rule::ApplyOnce,
+    Rule::SessionsInSnapshot,
+    Rule::StepDownIsNoFailure,
+];
+
+/// Without this rule, a leader only resends entries. Figure 2 allows that, so it is a warning.
+const ONLY_A_WARNING: &str = "ignore-old-refusals";
+
+/// Replaces the rule's own scenario, which needs a witness. While server 2 waits for a snapshot,
+/// the leader's heartbeats verify none of its stale entries.
+const ACK_VERIFIED: &str = "
+    rule ack-verified off
+    servers 3
+    latency 10ms
+    election-timeout 10s..11s
+    heartbeat 30ms
+    log 1: 1
+    log 2: 1 1 1
+    log 3: 1
+    at 0s cut 1 -> 2
+    at 10ms timeout 1
+    at 100ms write x=1
+    at 190ms disk 1 stuck
+    at 200ms snapshot 1
+    at 300ms heal
+    until 3s";
+
+fn scenario_text(rule: &str) -> String {
+    if rule == "ack-verified" {
+        return ACK_VERIFIED.to_owned();
+    }
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios/rules");
+    std::fs::read_to_string(folder.join(rule).with_extension("raft")).unwrap()
+}
+
+/// Runs `text` through the adapter. Returns the final world and everything that failed.
+fn run(text: &str) -> (World, Vec<String>) {
+    let scenario = Arc::new(behind_adapter(Scenario::parse(text).unwrap()));
+    let mut world = World::new(Arc::clone(&scenario), scenario.seed);
+    let mut expectations = ExpectationChecker::new(Arc::clone(&scenario));
+    expectations.observe(&world);
+    while world.next_event_by(scenario.until).is_some() {
+        expectations.observe(&world);
+    }
+    let error = world.node_error().filter(|_| world.violations().is_empty());
+    assert_eq!(error, None, "{text}");
+    let violations = world.violations().iter().map(|it| it.detail.to_string());
+    let missed = expectations
+        .finish(&world)
+        .into_iter()
+        .filter(|it| !it.holds);
+    let failures = violations.chain(missed.map(|it| it.text)).collect();
+    (world, failures)
+}
+
+fn warns_about_progress(world: &World) -> bool {
+    let mut warnings = world.warnings().iter();
+    warnings.any(|it| it.property == Property::MatchTruthful)
+}
+
+#[test]
+fn each_disabled_rule_fails_through_the_adapter() {
+    let mut errors = Vec::new();
+    let rules = Rule::all()
+        .into_iter()
+        .filter(|rule| !NOT_EXPRESSIBLE.contains(rule));
+    for name in rules.map(Rule::name) {
+        let text = scenario_text(name);
+        let (world, failures) = run(&text);
+        let is_caught = match name {
+            ONLY_A_WARNING => warns_about_progress(&world),
+            _ => !failures.is_empty(),
+        };
+        if !is_caught {
+            errors.push(format!("{name}: passes without the rule"));
+        }
+        let (control, failures) = run(&text.replace(&format!("rule {name} off"), ""));
+        if !failures.is_empty() || warns_about_progress(&control) {
+            errors.push(format!("{name}: fails with the rule: {failures:?}"));
+        }
+    }
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
+}

@@ -1,0 +1,439 @@
+//! Tests the simulator's side of the adapter interface, on the plain data that crosses it.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use raftworks_harness::{Adapter, RaftNode};
+use raftworks_sim::external::{
+    Capabilities, EntryInfo, EntryKind, External, Implementation, Input, LogChange, Membership,
+    MessageInfo, Node, NodeError, NodeErrorKind, NodeRole, Opaque, Output, Setup, StepResult,
+};
+use raftworks_sim::{
+    AbortReason, Action, EventKind, FailedPrecondition, PROPERTIES, Property, Run, Scenario,
+    Selector, SkipReason, Time, ViolationDetail, World,
+};
+
+use crate::core_adapter::CoreNode;
+
+/// A run with every feature that the adapter declares.
+const EVERYTHING: &str = "
+    servers 5
+    members 1 2 3
+    option snapshots 10
+    loss 2%
+    duplicate 2%
+    client pause 5ms..20ms
+    at 600ms crash leader
+    at 900ms restart down
+    at 1200ms read x
+    at 1400ms add voter 4
+    at 1800ms isolate leader
+    at 2400ms heal
+    at 2800ms reconfigure 1 4 5
+    at 3500ms transfer follower
+    at 3700ms crash 1
+    at 3800ms restart 1
+    until 4s";
+
+type Edit = dyn Fn(&Setup, &mut StepResult) + Send + Sync;
+
+/// Our core, with other capabilities or with results that a test has altered.
+struct Altered {
+    capabilities: Capabilities,
+    edit: Arc<Edit>,
+}
+
+struct AlteredNode(Box<dyn Node>, Setup, Arc<Edit>);
+
+impl Implementation for Altered {
+    fn name(&self) -> &'static str {
+        "altered"
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        self.capabilities
+    }
+
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let (node, mut result) = Adapter::<CoreNode>::new().start(setup, disk)?;
+        (self.edit)(setup, &mut result);
+        let node = AlteredNode(node, setup.clone(), Arc::clone(&self.edit));
+        Ok((Box::new(node), result))
+    }
+}
+
+impl Node for AlteredNode {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        let mut result = self.0.step(now_us, input)?;
+        (self.2)(&self.1, &mut result);
+        Ok(result)
+    }
+}
+
+fn scenario(
+    text: &str,
+    capabilities: Capabilities,
+    edit: impl Fn(&Setup, &mut StepResult) + Send + Sync + 'static,
+) -> Arc<Scenario> {
+    let edit = Arc::new(edit);
+    Arc::new(Scenario {
+        implementation: Some(External::new(Altered { capabilities, edit })),
+        ..Scenario::parse(text).unwrap()
+    })
+}
+
+fn unaltered(text: &str) -> Arc<Scenario> {
+    scenario(text, CoreNode::CAPABILITIES, |_, _| {})
+}
+
+fn finish(mut world: World) -> World {
+    let until = world.scenario().until;
+    while world.next_event_by(until).is_some() {}
+    world
+}
+
+fn run_altered(edit: impl Fn(&Setup, &mut StepResult) + Send + Sync + 'static) -> World {
+    finish(World::new(
+        scenario(EVERYTHING, CoreNode::CAPABILITIES, edit),
+        1,
+    ))
+}
+
+fn assert_passes(world: &World) {
+    assert_eq!((world.node_error(), world.violations()), (None, &[][..]));
+    assert!(world.evaluations(Property::Linearizability) > 20);
+}
+
+fn first_violation(world: &World) -> ViolationDetail {
+    world.violations().first().expect("a violation").detail
+}
+
+/// Removes from `result` everything that `capabilities` does not declare.
+fn hide_undeclared(capabilities: Capabilities, result: &mut StepResult) {
+    result.status.take_if(|_| !capabilities.reports_status);
+    result.log.take_if(|_| !capabilities.reports_log);
+    if let Some(status) = result
+        .status
+        .as_mut()
+        .filter(|_| !capabilities.reports_progress)
+    {
+        status.followers.clear();
+    }
+    for output in &mut result.outputs {
+        if let (Output::Send { info, .. }, false) = (output, capabilities.reports_messages) {
+            *info = MessageInfo::Other;
+        }
+    }
+}
+
+#[test]
+fn exactly_the_properties_that_the_reports_allow_are_evaluated() {
+    for bits in 0..16 {
+        let capabilities = Capabilities {
+            reports_status: bits & 1 != 0,
+            reports_log: bits & 2 != 0,
+            reports_messages: bits & 4 != 0,
+            reports_progress: bits & 8 != 0,
+            ..CoreNode::CAPABILITIES
+        };
+        let edit = move |_: &Setup, result: &mut StepResult| hide_undeclared(capabilities, result);
+        let world = finish(World::new(scenario(EVERYTHING, capabilities, edit), 1));
+        assert_passes(&world);
+        // Only a truncation evaluates I12, and this run need not have one.
+        for property in PROPERTIES
+            .into_iter()
+            .filter(|&it| it != Property::NoCommittedTruncation)
+        {
+            let is_checkable = capabilities.missing_for(property).is_none();
+            assert_eq!(
+                world.evaluations(property) > 0,
+                is_checkable,
+                "{property:?}, {bits:04b}"
+            );
+        }
+    }
+}
+
+#[test]
+fn seeking_replays_the_tape_without_running_the_node() {
+    let steps = Arc::new(AtomicU64::new(0));
+    let counter = Arc::clone(&steps);
+    let count = move |_: &Setup, _: &mut StepResult| _ = counter.fetch_add(1, Ordering::Relaxed);
+    let mut run = Run::new(
+        scenario("servers 3\nclient pause 5ms", CoreNode::CAPABILITIES, count),
+        1,
+    );
+    run.seek_time(Time(2_000_000));
+    let (digest, steps_before) = (run.world().digest(), steps.load(Ordering::Relaxed));
+    run.seek_time(Time(500_000));
+    run.seek_time(Time(2_000_000));
+    assert_eq!(run.world().digest(), digest);
+    assert_eq!(steps.load(Ordering::Relaxed), steps_before);
+}
+
+/// Runs `scenario` for a second, lets a clone run ahead, and then takes a different turn.
+fn branch(scenario: Arc<Scenario>, clone_runs_ahead: bool) -> World {
+    let mut world = World::new(scenario, 1);
+    while world.next_event_by(Time(1_000_000)).is_some() {}
+    if clone_runs_ahead {
+        finish(world.clone());
+    }
+    world.act(Time(1_000_000), Action::TimeOut(Selector::Follower));
+    finish(world)
+}
+
+#[test]
+fn a_branch_continues_as_if_no_clone_had_run_ahead() {
+    let [plain, branched] = [false, true].map(|ahead| branch(unaltered(EVERYTHING), ahead));
+    assert_passes(&branched);
+    assert_eq!(branched.digest(), plain.digest());
+}
+
+#[test]
+fn a_branch_detects_nondeterminism() {
+    let counter = AtomicU64::new(0);
+    let edit = move |_: &Setup, result: &mut StepResult| {
+        let unknown_request = u64::MAX - counter.fetch_add(1, Ordering::Relaxed);
+        result.outputs.push(Output::Reject(unknown_request));
+    };
+    let world = branch(scenario(EVERYTHING, CoreNode::CAPABILITIES, edit), true);
+    assert_eq!(
+        world.node_error().map(|it| it.kind),
+        Some(NodeErrorKind::Nondeterminism)
+    );
+    assert_eq!(world.violations(), []);
+}
+
+#[test]
+fn a_sync_holds_back_later_output_and_a_crash_discards_it() {
+    let text = "servers 3\ndisk 50ms\nelection-timeout 10s..11s\nat 10ms timeout 1\nuntil 1s\n";
+    let send_after_sync = |_: &Setup, result: &mut StepResult| {
+        if result
+            .outputs
+            .iter()
+            .any(|it| matches!(it, Output::Write(_)))
+        {
+            let (message, info) = (Opaque::new(()), MessageInfo::Other);
+            result.outputs = vec![
+                Output::Sync,
+                Output::Send {
+                    to: 2,
+                    message,
+                    info,
+                },
+            ];
+        }
+    };
+    let first_send = |text: &str| {
+        let mut world = World::new(scenario(text, CoreNode::CAPABILITIES, send_after_sync), 1);
+        loop {
+            let event = world.next_event_by(Time(1_000_000))?;
+            if !event.sent.is_empty() {
+                return Some(event.time);
+            }
+        }
+    };
+    assert_eq!(first_send(text), Some(Time(60_000)));
+    assert_eq!(
+        first_send(&format!("{text}at 30ms crash 1\nat 40ms restart 1")),
+        None
+    );
+}
+
+#[test]
+fn records_that_are_flushed_but_never_written_are_missed_at_the_restart() {
+    let world =
+        run_altered(|_, result| result.outputs.retain(|it| !matches!(it, Output::Write(_))));
+    assert!(matches!(
+        first_violation(&world),
+        ViolationDetail::TermWrong { .. }
+    ));
+    assert_eq!(world.violations()[0].time, Time(900_000));
+}
+
+#[test]
+fn entries_without_a_command_need_not_be_applied() {
+    let is_noop = |output: &Output| matches!(output, Output::Apply { command: None, .. });
+    assert_passes(&run_altered(move |_, result| {
+        result.outputs.retain(|it| !is_noop(it))
+    }));
+}
+
+#[test]
+fn skipping_or_changing_a_command_is_a_violation() {
+    let alter = |command: Option<u64>| {
+        run_altered(move |_, result| {
+            for output in &mut result.outputs {
+                if let Output::Apply {
+                    index: 5,
+                    command: applied,
+                } = output
+                {
+                    *applied = command;
+                }
+            }
+        })
+    };
+    for world in [alter(None), alter(Some(1))] {
+        assert!(matches!(
+            first_violation(&world),
+            ViolationDetail::AppliedUnlikeLog { .. }
+        ));
+    }
+    let is_skipped = |output: &Output| matches!(output, Output::Apply { index: 5, .. });
+    let world = run_altered(move |_, result| result.outputs.retain(|it| !is_skipped(it)));
+    assert!(matches!(
+        first_violation(&world),
+        ViolationDetail::AppliedOutOfOrder { .. }
+    ));
+}
+
+#[test]
+fn a_commit_index_that_decreases_is_only_a_warning() {
+    let world = run_altered(|_, result| {
+        let applies = result
+            .outputs
+            .iter()
+            .any(|it| matches!(it, Output::Apply { .. }));
+        if let Some(status) = result
+            .status
+            .as_mut()
+            .filter(|it| it.role == NodeRole::Leader && !applies)
+        {
+            status.commit_index = status.commit_index.saturating_sub(1);
+        }
+    });
+    assert_passes(&world);
+    assert!(
+        world
+            .warnings()
+            .iter()
+            .any(|it| it.property == Property::IndexOrder)
+    );
+}
+
+#[test]
+fn invalid_reports_are_adapter_errors_and_no_violations() {
+    type Case = (fn(&mut StepResult), &'static str);
+    fn send(to: u64) -> Output {
+        let (message, info) = (Opaque::new(()), MessageInfo::Other);
+        Output::Send { to, message, info }
+    }
+    fn log(first: u64, kind: EntryKind) -> LogChange {
+        let entries = vec![EntryInfo { term: 1, kind }];
+        LogChange { first, entries }
+    }
+    let cases: [Case; 10] = [
+        (|it| it.outputs.push(send(0)), "named server 0"),
+        (|it| it.outputs.push(send(4)), "sent a message to itself"),
+        (
+            |it| {
+                it.outputs.push(Output::Apply {
+                    index: 0,
+                    command: None,
+                })
+            },
+            "applied index 0",
+        ),
+        (
+            |it| {
+                it.outputs.push(Output::Apply {
+                    index: 1,
+                    command: Some(7),
+                })
+            },
+            "command 7",
+        ),
+        (
+            |it| it.outputs.push(Output::Restore(u64::MAX)),
+            "snapshot data for index",
+        ),
+        (
+            |it| it.log = Some(log(2, EntryKind::Noop)),
+            "log change at index 2",
+        ),
+        (
+            |it| it.log = Some(log(1, EntryKind::Noop)),
+            "`last_index` of 0",
+        ),
+        (
+            |it| it.status.get_or_insert_default().term = u64::MAX,
+            "term or index",
+        ),
+        (
+            |it| it.status.get_or_insert_default().snapshot_index = u64::MAX,
+            "a snapshot at index",
+        ),
+        (
+            |it| {
+                let voters = vec![1, 2, 3, 4];
+                let membership = Membership {
+                    voters,
+                    ..Membership::default()
+                };
+                it.status.get_or_insert_default().membership = Some(membership);
+            },
+            "counts itself as a voter",
+        ),
+    ];
+    for (edit, expected) in cases {
+        let world = run_altered(move |setup, result| {
+            if setup.id == 4 {
+                edit(result);
+            }
+        });
+        let error = world.node_error().expect(expected);
+        assert!(
+            error.message.starts_with("server 4: ") && error.message.contains(expected),
+            "{error}"
+        );
+        assert!(matches!(
+            world.abort_reason(),
+            Some(AbortReason::AdapterFailed { .. })
+        ));
+        assert_eq!(
+            (error.kind, world.violations()),
+            (NodeErrorKind::Adapter, &[][..])
+        );
+    }
+}
+
+#[test]
+fn a_panic_is_a_violation_with_its_message_and_location() {
+    let adapter = Adapter::with_start(|setup, disk, io| {
+        assert!(setup.incarnation == 0, "cannot restart");
+        CoreNode::start(setup, disk, io)
+    });
+    let scenario = Scenario {
+        implementation: Some(External::new(adapter)),
+        ..Scenario::parse(EVERYTHING).unwrap()
+    };
+    let world = finish(World::new(Arc::new(scenario), 1));
+    assert_eq!(world.violations()[0].property, Property::RunsOn);
+    let error = world.node_error().unwrap();
+    assert_eq!(error.kind, NodeErrorKind::Panic);
+    assert!(
+        error
+            .message
+            .contains("cannot restart (harness/tests/simulator.rs:"),
+        "{error}"
+    );
+}
+
+#[test]
+fn an_action_that_needs_an_undeclared_feature_is_skipped() {
+    let capabilities = Capabilities {
+        forced_elections: false,
+        ..CoreNode::CAPABILITIES
+    };
+    let mut world = World::new(scenario("servers 3", capabilities, |_, _| {}), 1);
+    let event = world.act(Time(0), Action::TimeOut(Selector::All));
+    let unsupported = SkipReason::NotPossible(FailedPrecondition::Unsupported);
+    assert!(
+        matches!(&event.kind, EventKind::Acted { skipped: Some(it), .. } if *it == unsupported)
+    );
+}
