@@ -15,7 +15,7 @@ use crate::{Protection, Rules};
 /// new fields do not break your code.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(default))]
+#[cfg_attr(feature = "report", serde(default, deny_unknown_fields))]
 #[allow(clippy::struct_excessive_bools, reason = "independent features")]
 pub struct Capabilities {
     /// The node reports its term, role and commit index.

@@ -62,6 +62,13 @@ pub trait Implementation: Send + Sync {
         disk: &[Opaque],
     ) -> Result<(Box<dyn Node>, StepResult), NodeError>;
 
+    /// Returns a slower variant of this implementation whose nodes cannot share any state, if there
+    /// is one. Use it for the second run that confirms a failure: a different result then also
+    /// reveals state that is shared between servers or runs.
+    fn isolated(&self) -> Option<External> {
+        None
+    }
+
     /// Returns the number of events after which the run ends, if this is a recording.
     fn recorded_events(&self) -> Option<u64> {
         None

@@ -231,7 +231,7 @@ pub enum NodeRole {
 /// A node's state in memory, including changes that are not yet durable.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(default))]
+#[cfg_attr(feature = "report", serde(default, deny_unknown_fields))]
 pub struct Status {
     /// `currentTerm`.
     pub term: u64,
@@ -262,7 +262,7 @@ pub struct Status {
 /// The members of a configuration, in any order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(default))]
+#[cfg_attr(feature = "report", serde(default, deny_unknown_fields))]
 pub struct Membership {
     /// The voters, or the new voters during joint consensus. Empty if the node has not joined yet.
     pub voters: Vec<u64>,
@@ -275,6 +275,7 @@ pub struct Membership {
 /// A leader's replication progress for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "report", serde(deny_unknown_fields))]
 pub struct Progress {
     /// The follower's ID.
     pub id: u64,
@@ -322,7 +323,7 @@ pub enum EntryKind {
 /// message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(tag = "type"))]
+#[cfg_attr(feature = "report", serde(tag = "type", deny_unknown_fields))]
 #[allow(missing_docs, reason = "the fields have the names of Figure 2")]
 pub enum MessageInfo {
     /// A candidate's request for a vote.
