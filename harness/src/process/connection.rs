@@ -1,0 +1,246 @@
+//! Exchanges lines with one child process, and explains its failures.
+//!
+//! Pipes have no portable timeouts, so a thread does the blocking I/O while the caller watches the
+//! clock, the process and its standard error.
+
+use std::fmt::Write as _;
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::process::{ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::Arc;
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread;
+use std::time::Duration;
+
+use raftworks_sim::external::{NodeError, NodeErrorKind};
+
+use super::ProgramCommand;
+use super::stderr::StderrTail;
+use super::tree::ProcessTree;
+use super::wire::{self, Hello, Object, Request};
+
+const MIB: usize = 1 << 20;
+/// The maximum length of a reply.
+const MAX_REPLY_BYTES: usize = 16 * MIB;
+/// The amount of standard error, without a reply, that counts as a flood.
+const MAX_STDERR_BYTES: usize = MIB;
+/// The handshake's timeout, as a multiple of the reply timeout.
+const HANDSHAKE_FACTOR: u32 = 6;
+/// The interval at which a silent process is inspected.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// The time that a process has to exit by itself, for example to write a coverage profile.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The number of characters of a line that an error message quotes.
+const MAX_QUOTED_CHARS: usize = 500;
+
+/// A running child process.
+pub(super) struct Connection {
+    command: ProgramCommand,
+    tree: ProcessTree,
+    /// The lines to write. Dropping the sender closes the child's standard input.
+    inputs: Option<Sender<Arc<str>>>,
+    replies: Receiver<Vec<u8>>,
+    stderr: StderrTail,
+    /// The number of inputs so far.
+    seq: u64,
+    /// The number of nodes so far.
+    nodes: u64,
+    /// The dropped nodes that the process has not been told about.
+    dropped: Vec<u64>,
+    error: Option<NodeError>,
+}
+
+impl Connection {
+    /// Starts a process and performs the handshake.
+    pub(super) fn open(command: &ProgramCommand) -> Result<(Connection, Hello), NodeError> {
+        let mut connection = Connection::spawn(command).map_err(|error| {
+            let message = format!("cannot start {}: {error}", command.program.display());
+            NodeError::new(NodeErrorKind::Process, message)
+        })?;
+        let timeout = command.reply_timeout.saturating_mul(HANDSHAKE_FACTOR);
+        let hello = connection.exchange(&Request::hello(), timeout, wire::hello)?;
+        Ok((connection, hello))
+    }
+
+    fn spawn(command: &ProgramCommand) -> io::Result<Connection> {
+        let mut tree = ProcessTree::spawn(
+            Command::new(&command.program)
+                .args(&command.arguments)
+                .stdin(Stdio::piped())
+                .stdout(Stdio::piped())
+                .stderr(Stdio::piped()),
+        )?;
+        let stdin = tree.child.stdin.take().expect("it is piped");
+        let stdout = tree.child.stdout.take().expect("it is piped");
+        let stderr = tree.child.stderr.take().expect("it is piped");
+        let ((inputs, to_write), (read, replies)) = (mpsc::channel(), mpsc::channel());
+        thread::Builder::new().spawn(move || relay(stdin, stdout, &to_write, &read))?;
+        Ok(Connection {
+            command: command.clone(),
+            tree,
+            inputs: Some(inputs),
+            replies,
+            stderr: StderrTail::follow(stderr, command.on_stderr)?,
+            seq: 0,
+            nodes: 0,
+            dropped: Vec::new(),
+            error: None,
+        })
+    }
+
+    /// Returns an unused node number.
+    pub(super) fn add_node(&mut self) -> u64 {
+        self.nodes += 1;
+        self.nodes
+    }
+
+    /// Tells the process to forget `node`. That waits until the next call, which can report errors.
+    pub(super) fn drop_node(&mut self, node: u64) {
+        self.dropped.push(node);
+    }
+
+    pub(super) fn has_failed(&self) -> bool {
+        self.error.is_some()
+    }
+
+    /// Sends `request` and decodes its reply. Any error ends the process.
+    pub(super) fn call<T>(
+        &mut self,
+        request: &Request<'_>,
+        decode: impl FnOnce(Object<'_>) -> Result<T, String>,
+    ) -> Result<T, NodeError> {
+        let timeout = self.command.reply_timeout;
+        for node in std::mem::take(&mut self.dropped) {
+            self.exchange(&Request::drop(node), timeout, |_| Ok(()))?;
+        }
+        self.exchange(request, timeout, decode)
+    }
+
+    fn exchange<T>(
+        &mut self,
+        request: &Request<'_>,
+        timeout: Duration,
+        decode: impl FnOnce(Object<'_>) -> Result<T, String>,
+    ) -> Result<T, NodeError> {
+        if let Some(error) = &self.error {
+            return Err(error.clone());
+        }
+        self.seq += 1;
+        let input: Arc<str> = request.to_line(self.seq).into();
+        self.stderr.reset_count();
+        if let Some(inputs) = &self.inputs {
+            // If the thread has ended, `receive` finds out why.
+            let _ = inputs.send(Arc::clone(&input));
+        }
+        let line = self
+            .receive(timeout)
+            .map_err(|problem| self.fail(&problem, &input, b""))?;
+        let result = if line.ends_with(b"\n") {
+            wire::reply(&line, self.seq).and_then(decode)
+        } else {
+            Err(self.explain_unfinished(&line))
+        };
+        result.map_err(|problem| self.fail(&problem, &input, &line))
+    }
+
+    /// Waits for the next line, which is unfinished if it is too long or the output has ended.
+    fn receive(&mut self, timeout: Duration) -> Result<Vec<u8>, String> {
+        // Add up the intervals instead of reading the clock, which also runs during a suspension.
+        let mut waited = Duration::ZERO;
+        while waited < timeout {
+            match self.replies.recv_timeout(POLL_INTERVAL) {
+                Ok(line) => return Ok(line),
+                Err(RecvTimeoutError::Disconnected) => return Ok(Vec::new()),
+                Err(RecvTimeoutError::Timeout) => waited += POLL_INTERVAL,
+            }
+            if self.stderr.recent_bytes() > MAX_STDERR_BYTES {
+                let limit = MAX_STDERR_BYTES / MIB;
+                return Err(format!(
+                    "wrote more than {limit} MiB to standard error without replying"
+                ));
+            }
+            if self.tree.wait(Duration::ZERO).is_some() {
+                // Its descendants may be keeping the output open.
+                self.tree.kill();
+            }
+        }
+        Err(format!(
+            "did not reply within {timeout:?}; it is stuck, or did not end its line and flush it"
+        ))
+    }
+
+    fn explain_unfinished(&mut self, line: &[u8]) -> String {
+        if line.len() >= MAX_REPLY_BYTES {
+            return format!("wrote a line of more than {} MiB", MAX_REPLY_BYTES / MIB);
+        }
+        match self.tree.wait(EXIT_TIMEOUT) {
+            Some(status) => format!("exited without replying ({status})"),
+            None => "closed its standard output".to_owned(),
+        }
+    }
+
+    /// Ends the process and returns the error. `problem` continues "the program".
+    fn fail(&mut self, problem: &str, input: &str, output: &[u8]) -> NodeError {
+        self.tree.kill();
+        let mut message = format!("the program {}", quote(problem));
+        let _ = write!(message, "\n  command: {}", quote(&self.command.to_string()));
+        let _ = write!(message, "\n  last input: {}", quote(input));
+        if !output.is_empty() {
+            let output = quote(&String::from_utf8_lossy(output));
+            let _ = write!(message, "\n  output: {output}");
+        }
+        let lines = self.stderr.finish();
+        message.push_str("\n  standard error:");
+        if lines.is_empty() {
+            message.push_str(" (empty)");
+        }
+        for line in lines {
+            let _ = write!(message, "\n    {}", quote(&line));
+        }
+        let error = NodeError::new(NodeErrorKind::Process, message);
+        self.error.insert(error).clone()
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.inputs = None;
+        self.tree.wait(EXIT_TIMEOUT);
+        self.tree.kill();
+        // Let the last lines reach `on_stderr`.
+        self.stderr.finish();
+    }
+}
+
+/// Writes each of the `inputs`, and reads one line after it.
+fn relay(
+    mut stdin: ChildStdin,
+    stdout: ChildStdout,
+    inputs: &Receiver<Arc<str>>,
+    replies: &Sender<Vec<u8>>,
+) {
+    let mut stdout = BufReader::new(stdout);
+    for input in inputs {
+        // After an error, the output still shows best what has happened to the process.
+        let _ = stdin.write_all(input.as_bytes());
+        let mut line = Vec::new();
+        let mut limited = (&mut stdout).take(MAX_REPLY_BYTES as u64);
+        if limited.read_until(b'\n', &mut line).is_err() || replies.send(line).is_err() {
+            return;
+        }
+    }
+}
+
+/// Returns the start of `text` as one line that is safe to print.
+fn quote(text: &str) -> String {
+    let mut chars = text.trim_end().chars();
+    let mut quoted = String::new();
+    for c in chars.by_ref().take(MAX_QUOTED_CHARS) {
+        if c.is_control() && c != '\t' {
+            quoted.extend(c.escape_default());
+        } else {
+            quoted.push(c);
+        }
+    }
+    quoted.extend(chars.next().map(|_| '…'));
+    quoted
+}

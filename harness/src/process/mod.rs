@@ -1,0 +1,235 @@
+//! Runs a Raft implementation in any language as a child process.
+//!
+//! The protocol is specified in `docs/protocol.md`. The program is untrusted: whatever it does,
+//! each call returns in bounded time and memory.
+//!
+//! - `wire`: encodes inputs and decodes replies.
+//! - `connection`: exchanges lines with one process, and explains its failures.
+//! - `tree`: ends a process together with its descendants.
+//! - `stderr`: keeps the end of a process's standard error.
+
+mod connection;
+mod stderr;
+mod tree;
+mod wire;
+
+use std::ffi::OsString;
+use std::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread::{self, ThreadId};
+use std::time::Duration;
+
+use raftworks_sim::external::{
+    Capabilities, External, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Setup,
+    Status, StepResult,
+};
+
+use self::connection::Connection;
+use self::wire::{Hello, Request};
+
+/// The command that starts a [`Program`], and the options for running it.
+#[derive(Clone, Debug)]
+pub struct ProgramCommand {
+    program: OsString,
+    arguments: Vec<OsString>,
+    reply_timeout: Duration,
+    on_stderr: Option<fn(&str)>,
+}
+
+impl ProgramCommand {
+    /// The default for [`reply_timeout`](ProgramCommand::reply_timeout).
+    pub const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
+
+    /// Creates a command that runs `program` with `arguments`, without a shell.
+    pub fn new(
+        program: impl Into<OsString>,
+        arguments: impl IntoIterator<Item = impl Into<OsString>>,
+    ) -> ProgramCommand {
+        ProgramCommand {
+            program: program.into(),
+            arguments: arguments.into_iter().map(Into::into).collect(),
+            reply_timeout: ProgramCommand::REPLY_TIMEOUT,
+            on_stderr: None,
+        }
+    }
+
+    /// Sets the real time that the program may take for one reply. The handshake may take six times
+    /// as long, because a command such as `go run` compiles the program first.
+    #[must_use]
+    pub fn reply_timeout(mut self, timeout: Duration) -> ProgramCommand {
+        self.reply_timeout = timeout;
+        self
+    }
+
+    /// Passes each line of the program's standard error to `print`, except while a failure is being
+    /// confirmed. By default, standard error appears only in error messages.
+    #[must_use]
+    pub fn on_stderr(mut self, print: fn(&str)) -> ProgramCommand {
+        self.on_stderr = Some(print);
+        self
+    }
+
+    /// Starts the program and asks for its name and capabilities.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the program cannot be started or does not complete the handshake.
+    pub fn start(self) -> Result<Program, NodeError> {
+        let (connection, hello) = Connection::open(&self)?;
+        let first = (thread::current().id(), Arc::new(Mutex::new(connection)));
+        Ok(Program {
+            command: self,
+            hello,
+            pool: Some(Mutex::new(vec![first])),
+        })
+    }
+}
+
+impl fmt::Display for ProgramCommand {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.program.display())?;
+        let mut arguments = self.arguments.iter();
+        arguments.try_for_each(|argument| write!(f, " {}", argument.display()))
+    }
+}
+
+type SharedConnection = Arc<Mutex<Connection>>;
+
+/// The [`Implementation`] that runs nodes in child processes, one process per thread.
+///
+/// The processes and their descendants end when the program and its nodes are dropped.
+///
+/// ```no_run
+/// use raftworks_harness::ProgramCommand;
+///
+/// let program = ProgramCommand::new("python3", ["raft.py"]).start()?;
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+pub struct Program {
+    command: ProgramCommand,
+    hello: Hello,
+    /// The processes and the threads that last used them, or `None` if each node has its own.
+    pool: Option<Mutex<Vec<(ThreadId, SharedConnection)>>>,
+}
+
+impl Program {
+    /// Returns the process for a new node.
+    fn connection(&self) -> Result<SharedConnection, NodeError> {
+        let Some(pool) = &self.pool else {
+            return self.open();
+        };
+        if let Some(connection) = reuse(&mut lock(pool)) {
+            return Ok(connection);
+        }
+        let connection = self.open()?;
+        lock(pool).push((thread::current().id(), Arc::clone(&connection)));
+        Ok(connection)
+    }
+
+    fn open(&self) -> Result<SharedConnection, NodeError> {
+        let (connection, hello) = Connection::open(&self.command)?;
+        if hello != self.hello {
+            let message = format!(
+                "the program changed its name, version or capabilities during the test: it was \
+                 \"{}\" and is now \"{}\"",
+                self.hello.name, hello.name
+            );
+            return Err(NodeError::new(NodeErrorKind::Process, message));
+        }
+        Ok(Arc::new(Mutex::new(connection)))
+    }
+}
+
+/// Returns the current thread's process, or else takes over one that has no nodes.
+fn reuse(pool: &mut Vec<(ThreadId, SharedConnection)>) -> Option<SharedConnection> {
+    let thread = thread::current().id();
+    let is_idle = |connection: &SharedConnection| Arc::strong_count(connection) == 1;
+    // Do not lock a process that another thread is using, because it may be hanging.
+    pool.retain(|(user, it)| !((*user == thread || is_idle(it)) && lock(it).has_failed()));
+    let own = pool.iter().position(|(user, _)| *user == thread);
+    let index = own.or_else(|| pool.iter().position(|(_, it)| is_idle(it)))?;
+    pool[index].0 = thread;
+    Some(Arc::clone(&pool[index].1))
+}
+
+impl fmt::Debug for Program {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Program").field(&self.command).finish()
+    }
+}
+
+impl Implementation for Program {
+    fn name(&self) -> &str {
+        &self.hello.name
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        self.hello.capabilities
+    }
+
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let connection = self.connection()?;
+        let number = lock(&connection).add_node();
+        let mut node = Box::new(RemoteNode {
+            connection,
+            number,
+            capabilities: self.hello.capabilities,
+            status: Status::default(),
+        });
+        let result = node.call(&Request::start(number, setup, disk))?;
+        Ok((node, result))
+    }
+
+    /// A fresh process for the whole run would miss variables that the servers share.
+    fn isolated(&self) -> Option<External> {
+        Some(External::new(Program {
+            command: ProgramCommand {
+                on_stderr: None,
+                ..self.command.clone()
+            },
+            hello: self.hello.clone(),
+            pool: None,
+        }))
+    }
+}
+
+/// A node that lives in a child process.
+struct RemoteNode {
+    connection: SharedConnection,
+    number: u64,
+    capabilities: Capabilities,
+    status: Status,
+}
+
+impl RemoteNode {
+    fn call(&mut self, request: &Request<'_>) -> Result<StepResult, NodeError> {
+        let decode = |reply: wire::Object<'_>| wire::step_result(reply, self.capabilities);
+        let mut result = lock(&self.connection).call(request, decode)??;
+        // Programs may repeat their status in every reply, which would only fill the tapes.
+        result.status.take_if(|status| *status == self.status);
+        if let Some(status) = &result.status {
+            self.status.clone_from(status);
+        }
+        Ok(result)
+    }
+}
+
+impl Node for RemoteNode {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        self.call(&Request::step(self.number, now_us, input))
+    }
+}
+
+impl Drop for RemoteNode {
+    fn drop(&mut self) {
+        lock(&self.connection).drop_node(self.number);
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,82 @@
+//! Reads a child's standard error in the background, and keeps its last lines for error messages.
+
+use std::collections::VecDeque;
+use std::io::{self, BufRead as _, BufReader, Read as _};
+use std::process::ChildStderr;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::{self, Receiver};
+use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
+
+use super::lock;
+
+/// The number of lines that are kept.
+const KEPT_LINES: usize = 40;
+/// The length at which a line is split.
+const MAX_LINE_BYTES: u64 = 4_096;
+/// The time to wait for the end of the stream. A process that has left its group can keep it open.
+const END_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The end of a child's standard error.
+pub(super) struct StderrTail {
+    shared: Arc<Shared>,
+    /// Disconnects at the end of the stream.
+    ended: Receiver<()>,
+}
+
+#[derive(Default)]
+struct Shared {
+    lines: Mutex<VecDeque<String>>,
+    recent_bytes: AtomicUsize,
+}
+
+impl StderrTail {
+    /// Starts reading `stream`, and passes each line to `print`.
+    pub(super) fn follow(stream: ChildStderr, print: Option<fn(&str)>) -> io::Result<StderrTail> {
+        let (shared, (sender, ended)) = (Arc::<Shared>::default(), mpsc::channel());
+        let writer = Arc::clone(&shared);
+        thread::Builder::new().spawn(move || {
+            writer.read_all(stream, print);
+            drop(sender);
+        })?;
+        Ok(StderrTail { shared, ended })
+    }
+
+    /// Returns the number of bytes since the last call of [`reset_count`](Self::reset_count).
+    pub(super) fn recent_bytes(&self) -> usize {
+        self.shared.recent_bytes.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn reset_count(&self) {
+        self.shared.recent_bytes.store(0, Ordering::Relaxed);
+    }
+
+    /// Waits for the end of the stream, and returns its last lines.
+    pub(super) fn finish(&self) -> VecDeque<String> {
+        let _ = self.ended.recv_timeout(END_TIMEOUT);
+        std::mem::take(&mut lock(&self.shared.lines))
+    }
+}
+
+impl Shared {
+    fn read_all(&self, stream: ChildStderr, print: Option<fn(&str)>) {
+        let (mut stream, mut bytes) = (BufReader::new(stream), Vec::new());
+        while let Ok(1..) = (&mut stream)
+            .take(MAX_LINE_BYTES)
+            .read_until(b'\n', &mut bytes)
+        {
+            self.recent_bytes.fetch_add(bytes.len(), Ordering::Relaxed);
+            let line = String::from_utf8_lossy(bytes.trim_ascii_end()).into_owned();
+            bytes.clear();
+            if let Some(print) = print {
+                print(&line);
+            }
+            let mut lines = lock(&self.lines);
+            if lines.len() == KEPT_LINES {
+                lines.pop_front();
+            }
+            lines.push_back(line);
+        }
+    }
+}
