@@ -1,0 +1,343 @@
+//! One server: passes inputs to a `RawNode` and handles its `Ready`s.
+//!
+//! raft-rs has two ways to write, and each run uses one of them. With *blocking* writes, the server
+//! syncs and then calls `advance_append`. With *background* writes, it calls `advance_append_async`
+//! and keeps running, and calls `on_persist_ready` once the disk is done.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use protobuf::Message as _;
+use raft::eraftpb::{
+    ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState, Entry,
+    EntryType, Message, MessageType,
+};
+use raft::{INVALID_ID, RawNode, Ready, StateRole};
+use raftworks_harness::{
+    Adapter, Capabilities, Change, EntryInfo, Input, Io, Membership, MembershipModel, MessageInfo,
+    RaftNode, Setup, Status,
+};
+use slog::{Discard, Logger, o};
+
+use crate::describe::{self, decode, encode};
+use crate::store::{Record, Store};
+use crate::ticks::Ticker;
+
+/// A precaution against a bug in raft-rs. `tests/findings.rs` reproduces each bug.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Workaround {
+    /// A leader steps down when it stops being a voter.
+    StepDownWhenRemoved,
+    /// A server starts no election while it is writing entries or a snapshot.
+    PersistBeforeCampaign,
+    /// A sole voter that has elected itself syncs its term before it sends anything.
+    SyncTermBeforeLeading,
+    /// A server drops a forwarded read that it has seen before.
+    DropDuplicateReads,
+}
+
+/// A raft-rs server.
+pub struct RaftRs {
+    raw: RawNode<Store>,
+    ticker: Ticker,
+    writes_in_background: bool,
+    is_flushing: bool,
+    /// The number of each `Ready` that is not yet durable, and the messages that wait for it.
+    unpersisted: VecDeque<(u64, Vec<Message>)>,
+    forwarded_reads: BTreeSet<Vec<u8>>,
+    disabled: Option<Workaround>,
+}
+
+impl RaftNode for RaftRs {
+    type Message = Message;
+    type Record = Record;
+
+    const NAME: &'static str = crate::NAME;
+    const CAPABILITIES: Capabilities = Capabilities {
+        reports_status: true,
+        reports_log: true,
+        reports_messages: true,
+        reports_progress: true,
+        persistence: true,
+        forced_elections: true,
+        reads: true,
+        snapshots: true,
+        transfers: true,
+        pre_vote: true,
+        check_quorum: true,
+        membership: MembershipModel::OnApply,
+        learners: true,
+        joint_changes: true,
+        ..Capabilities::NONE
+    };
+
+    fn start(setup: &Setup, disk: &[Record], io: &mut Io<Self>) -> RaftRs {
+        RaftRs::with_logger(setup, disk, io, &Logger::root(Discard, o!()))
+    }
+
+    fn step(&mut self, input: Input<Message>, io: &mut Io<Self>) {
+        self.handle_input(input, io);
+        self.advance_apply();
+        while self.raw.has_ready() {
+            self.handle_ready(io);
+            self.advance_apply();
+        }
+        // One flush covers all the writes that were made during the previous one.
+        if !self.is_flushing
+            && let Some((number, _)) = self.unpersisted.back()
+        {
+            self.is_flushing = true;
+            io.flush(*number);
+        }
+    }
+
+    fn status(&self) -> Status {
+        let members = &self.raw.store().members;
+        let membership = Membership {
+            voters: members.voters.clone(),
+            outgoing_voters: members.voters_outgoing.clone(),
+            learners: [&members.learners[..], &members.learners_next].concat(),
+        };
+        describe::status(&self.raw.raft, membership)
+    }
+
+    fn entry(&self, index: u64) -> Option<EntryInfo> {
+        self.raw.store().entry(index).ok().map(describe::entry)
+    }
+
+    fn describe(message: &Message) -> MessageInfo {
+        describe::message(message)
+    }
+}
+
+/// Starting.
+impl RaftRs {
+    /// Starts a server whose library logs to `logger`.
+    pub fn with_logger(setup: &Setup, disk: &[Record], io: &mut Io<Self>, logger: &Logger) -> Self {
+        let members = ConfState::from((setup.voters.clone(), setup.learners.clone()));
+        let store = Store::recover(members, disk);
+        io.restore(store.applied);
+        let ticker = Ticker::start(setup, io);
+        let config = ticker.config(setup, store.applied);
+        RaftRs {
+            raw: RawNode::new(&config, store, logger).expect("the configuration is valid"),
+            ticker,
+            writes_in_background: setup.cluster_seed & 1 == 1,
+            is_flushing: false,
+            unpersisted: VecDeque::new(),
+            forwarded_reads: BTreeSet::new(),
+            disabled: None,
+        }
+    }
+
+    /// Returns an adapter that leaves out `workaround`, and so exposes the bug behind it.
+    pub fn without(workaround: Workaround) -> Adapter<RaftRs> {
+        Adapter::with_start(move |setup, disk, io| RaftRs {
+            disabled: Some(workaround),
+            ..RaftRs::start(setup, disk, io)
+        })
+    }
+
+    fn uses(&self, workaround: Workaround) -> bool {
+        self.disabled != Some(workaround)
+    }
+}
+
+/// Inputs.
+impl RaftRs {
+    fn handle_input(&mut self, input: Input<Message>, io: &mut Io<Self>) {
+        match input {
+            Input::Timer => {
+                self.ticker.schedule(io);
+                if self.is_leader() || self.may_campaign() {
+                    self.ticker.tick(&mut self.raw, io);
+                }
+            }
+            Input::ElectionTimeout => {
+                if self.raw.raft.promotable() && self.may_campaign() {
+                    self.raw.campaign().expect("campaigning returns no errors");
+                }
+            }
+            Input::Message { message, .. } => self.receive(message),
+            Input::Flushed(number) => {
+                self.is_flushing = false;
+                self.raw.on_persist_ready(number);
+                while self.unpersisted.front().is_some_and(|it| it.0 <= number) {
+                    send(self.unpersisted.pop_front().unwrap_or_default().1, io);
+                }
+            }
+            Input::Propose(command) => {
+                if self.raw.propose(Vec::new(), encode(command)).is_err() {
+                    io.reject(command);
+                }
+            }
+            // raft-rs silently drops a read until a leader has committed an entry in its term.
+            Input::Read(read) | Input::LeaseRead(read) => {
+                if self.raw.raft.leader_id != INVALID_ID && self.raw.raft.commit_to_current_term() {
+                    self.raw.read_index(encode(read));
+                } else {
+                    io.reject(read);
+                }
+            }
+            Input::ChangeMembership(change) => {
+                let change = conf_change(change, &self.raw.store().members);
+                // The operator retries a change that is dropped.
+                let _ = self.raw.propose_conf_change(Vec::new(), change);
+            }
+            Input::TransferLeadership(target) => self.raw.transfer_leader(target),
+            Input::Compact => self.write(Record::Compact(self.raw.store().take_snapshot()), io),
+        }
+    }
+
+    fn receive(&mut self, message: Message) {
+        let is_dropped = match message.get_msg_type() {
+            MessageType::MsgTimeoutNow => !self.may_campaign(),
+            MessageType::MsgReadIndex if self.uses(Workaround::DropDuplicateReads) => !self
+                .forwarded_reads
+                .insert(message.entries[0].data.to_vec()),
+            _ => false,
+        };
+        if !is_dropped {
+            // An error means a response from a non-member, or a dropped proposal.
+            let _ = self.raw.step(message);
+        }
+    }
+
+    fn may_campaign(&self) -> bool {
+        let log = &self.raw.raft.raft_log;
+        log.persisted == log.last_index() || !self.uses(Workaround::PersistBeforeCampaign)
+    }
+
+    fn is_leader(&self) -> bool {
+        self.raw.raft.state == StateRole::Leader
+    }
+}
+
+/// Outputs.
+impl RaftRs {
+    fn handle_ready(&mut self, io: &mut Io<Self>) {
+        let mut ready = self.raw.ready();
+        let leads_new_term =
+            self.is_leader() && self.raw.raft.term > self.raw.store().hard_state.term;
+        self.store_ready(&mut ready, io);
+        if leads_new_term && self.uses(Workaround::SyncTermBeforeLeading) {
+            io.sync();
+        }
+        // A leader replicates while it writes to its own disk (dissertation §10.2.1).
+        send(ready.take_messages(), io);
+        for read in ready.take_read_states() {
+            io.read_at(
+                decode(&read.request_ctx).expect("we encoded it"),
+                read.index,
+            );
+        }
+        let mut committed = ready.take_committed_entries();
+        if self.writes_in_background && (ready.must_sync() || !self.unpersisted.is_empty()) {
+            let messages = ready.take_persisted_messages();
+            self.unpersisted.push_back((ready.number(), messages));
+            self.raw.advance_append_async(ready);
+        } else {
+            committed.extend(self.finish_blocking_write(ready, io));
+        }
+        for entry in &committed {
+            self.apply(entry, io);
+        }
+    }
+
+    fn store_ready(&mut self, ready: &mut Ready, io: &mut Io<Self>) {
+        let snapshot = (!ready.snapshot().is_empty()).then(|| ready.snapshot().clone());
+        if let Some(snapshot) = &snapshot {
+            io.restore(snapshot.get_metadata().index);
+        }
+        let (entries, hard_state) = (ready.take_entries(), ready.hs().cloned());
+        if snapshot.is_some() || !entries.is_empty() || hard_state.is_some() {
+            self.write(
+                Record::Ready {
+                    snapshot,
+                    entries,
+                    hard_state,
+                },
+                io,
+            );
+        }
+    }
+
+    /// Waits for the disk if necessary, and returns the entries that can be applied as a result.
+    fn finish_blocking_write(&mut self, mut ready: Ready, io: &mut Io<Self>) -> Vec<Entry> {
+        if ready.must_sync() {
+            io.sync();
+        }
+        send(ready.take_persisted_messages(), io);
+        let mut light = self.raw.advance_append(ready);
+        if let Some(index) = light.commit_index() {
+            self.write(Record::Commit(index), io);
+        }
+        send(light.take_messages(), io);
+        light.take_committed_entries()
+    }
+
+    fn write(&mut self, record: Record, io: &mut Io<Self>) {
+        self.raw.mut_store().update(&record);
+        io.write(record);
+    }
+
+    fn apply(&mut self, entry: &Entry, io: &mut Io<Self>) {
+        io.apply(entry.index, describe::command(entry));
+        self.raw.mut_store().applied = entry.index;
+        if entry.entry_type != EntryType::EntryConfChangeV2 {
+            return;
+        }
+        let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("raft-rs encoded it");
+        // An invalid change, such as removing the last voter, fails on every server alike.
+        if let Ok(members) = self.raw.apply_conf_change(&change) {
+            self.raw.mut_store().members = members;
+        }
+        let is_removed = self.is_leader() && !self.raw.raft.promotable();
+        if is_removed && self.uses(Workaround::StepDownWhenRemoved) {
+            let term = self.raw.raft.term;
+            self.raw.raft.become_follower(term, INVALID_ID);
+        }
+    }
+
+    /// Reports the applied index to raft-rs, which accepts a snapshot's only once that is durable.
+    fn advance_apply(&mut self) {
+        let applied = self.raw.store().applied;
+        if applied <= self.raw.raft.raft_log.persisted {
+            self.raw.advance_apply_to(applied);
+        }
+    }
+}
+
+fn send(messages: Vec<Message>, io: &mut Io<RaftRs>) {
+    for message in messages {
+        io.send(message.to, message);
+    }
+}
+
+fn conf_change(change: Change, members: &ConfState) -> ConfChangeV2 {
+    use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
+
+    let mut conf_change = ConfChangeV2::default();
+    let steps = match change {
+        Change::AddVoter(id) => vec![(AddNode, id)],
+        Change::AddLearner(id) => vec![(AddLearnerNode, id)],
+        Change::Remove(id) => vec![(RemoveNode, id)],
+        Change::Replace { voters, learners } => {
+            conf_change.transition = ConfChangeTransition::Implicit;
+            let old = members.voters.iter().chain(&members.learners);
+            let removed = old.filter(|id| !voters.contains(id) && !learners.contains(id));
+            let steps = removed.map(|&id| (RemoveNode, id));
+            let steps = steps.chain(voters.iter().map(|&id| (AddNode, id)));
+            steps
+                .chain(learners.iter().map(|&id| (AddLearnerNode, id)))
+                .collect()
+        }
+    };
+    for (change_type, node_id) in steps {
+        conf_change.changes.push(ConfChangeSingle {
+            change_type,
+            node_id,
+            ..Default::default()
+        });
+    }
+    conf_change
+}
