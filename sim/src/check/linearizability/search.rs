@@ -11,7 +11,7 @@
 
 use super::value_counts::ValueCounts;
 use super::visited::VisitedStates;
-use super::{RegisterCall, RegisterOp, RegisterValue, SearchVerdict};
+use super::{RegisterAccess, RegisterCall, RegisterOp, RegisterValue, SearchVerdict};
 
 /// Total step limit for the diagnostic pass, as a multiple of the steps that the first pass took.
 const DIAGNOSTIC_STEP_FACTOR: u64 = 4;
@@ -28,6 +28,8 @@ struct ListNode {
     /// Index of the matching response. `NONE` if there is none, or if this event is itself a
     /// response.
     response: u32,
+    /// Index of the matching invocation, if this event is a response.
+    invocation: u32,
     is_response: bool,
     previous: u32,
     next: u32,
@@ -39,15 +41,15 @@ struct StackFrame {
     entry: u32,
     /// Value of the register before the operation.
     value: RegisterValue,
-    /// Whether the operation is read-only. Linearizing it now is as good as doing so later, so
-    /// backtracking need not try alternatives.
-    read_only: bool,
+    /// Whether backtracking need not try alternatives. Linearizing a read-only operation now is as
+    /// good as doing so later, and omitting an optional operation is the last alternative.
+    is_final: bool,
 }
 
 /// A resumable linearizability search over the history of one register.
 #[derive(Clone, Debug)]
-pub struct LinearizabilitySearch {
-    ops: Vec<RegisterOp>,
+pub struct LinearizabilitySearch<Op = RegisterOp> {
+    ops: Vec<Op>,
     /// Linked list of events. Element 0 is the head sentinel.
     entries: Vec<ListNode>,
     /// For each operation, whether it has a response, and its bit in the corresponding bit set.
@@ -62,6 +64,8 @@ pub struct LinearizabilitySearch {
     visited: VisitedStates,
     values: ValueCounts,
     longest: Vec<u32>,
+    /// Number of leading operations that `longest` is known to share with the stack.
+    shared: usize,
     /// Operation that blocked the longest partial linearization, and the register's value at that
     /// point.
     stuck: Option<(u32, RegisterValue)>,
@@ -71,14 +75,11 @@ pub struct LinearizabilitySearch {
     finished: bool,
 }
 
-impl LinearizabilitySearch {
+impl<Op: RegisterAccess> LinearizabilitySearch<Op> {
     /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
-    pub fn new(calls: &[RegisterCall]) -> LinearizabilitySearch {
+    pub fn new(calls: &[RegisterCall<Op>]) -> Self {
         // A read-only operation without a response constrains nothing.
-        let matters = |call: &RegisterCall| {
-            call.returned.is_some()
-                || !matches!(call.op, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
-        };
+        let matters = |call: &RegisterCall<Op>| call.returned.is_some() || !call.op.is_read_only();
         let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(calls.len() * 2);
         let (mut bits, mut completed_count, mut pending_count) =
             (Vec::with_capacity(calls.len()), 0, 0);
@@ -99,10 +100,8 @@ impl LinearizabilitySearch {
         }
         // At equal times, responses sort before invocations.
         events.sort_unstable();
-        let mut ops: Vec<RegisterOp> = calls.iter().map(|call| call.op).collect();
-        let values = ValueCounts::new(&mut ops, calls);
         let mut search = LinearizabilitySearch {
-            ops,
+            ops: calls.iter().map(|call| call.op).collect(),
             entries: Vec::with_capacity(events.len() + 1),
             bits,
             completed_bits: vec![0; (completed_count as usize).div_ceil(64)],
@@ -112,8 +111,9 @@ impl LinearizabilitySearch {
             value: 0,
             stack: Vec::new(),
             visited: VisitedStates::new(),
-            values,
+            values: ValueCounts::new(calls),
             longest: Vec::new(),
+            shared: 0,
             stuck: None,
             steps_done: 0,
             diagnostic_limit: None,
@@ -133,6 +133,7 @@ impl LinearizabilitySearch {
         self.entries.push(ListNode {
             operation: NONE,
             response: NONE,
+            invocation: NONE,
             is_response: false,
             previous: NONE,
             next: if events.is_empty() { NONE } else { 1 },
@@ -147,6 +148,7 @@ impl LinearizabilitySearch {
             self.entries.push(ListNode {
                 operation: operation as u32,
                 response: NONE,
+                invocation: invocations[operation],
                 is_response: !is_invocation,
                 previous: node - 1,
                 next: if node as usize == events.len() {
@@ -210,7 +212,7 @@ impl LinearizabilitySearch {
                 SearchVerdict::NotLinearizable {
                     order: to_indexes(&self.longest),
                     stuck: stuck as usize,
-                    value: self.values.original(value),
+                    value,
                 }
             }
             _ => {
@@ -247,38 +249,25 @@ impl LinearizabilitySearch {
             .filter(|e| !e.is_response)
         else {
             // Reached the response of an operation that is not linearized yet, so this branch
-            // fails.
-            self.update_longest();
-            self.backtrack();
+            // fails unless the operation is optional.
+            if !self.omit_optional() {
+                self.update_longest();
+                self.backtrack();
+            }
             return;
         };
         let before = self.value;
         let op = self.ops[entry.operation as usize];
-        let read_only = matches!(op, RegisterOp::Read(_) | RegisterOp::CasFailed(..));
+        let read_only = op.is_read_only();
         let after = op.apply(before);
         let is_pending = entry.response == NONE;
         // An operation without a response need not be linearized if it changes nothing.
         let after = after.filter(|&after| !(is_pending && after == before));
-        let after = after.filter(|&after| self.survives_pruning(op, before, after));
+        let after = after.filter(|&after| self.survives_pruning(op, !is_pending, after));
         if let Some(after) = after {
-            self.mark(entry.operation, true);
-            if self
-                .visited
-                .insert(&self.completed_bits, &self.pending_bits, after)
-            {
-                self.stack.push(StackFrame {
-                    entry: self.cursor,
-                    value: before,
-                    read_only,
-                });
-                self.value = after;
-                self.remaining -= usize::from(!is_pending);
-                self.values.remove(op, !is_pending);
-                self.unlink(self.cursor);
-                self.cursor = self.first();
+            if self.push(self.cursor, after, read_only) {
                 return;
             }
-            self.mark(entry.operation, false);
             if read_only {
                 // The read-only operation is valid here, and the resulting state has already been
                 // explored.
@@ -289,31 +278,61 @@ impl LinearizabilitySearch {
         self.cursor = entry.next;
     }
 
+    /// Linearizes the operation that is invoked at `index`, which leaves the value `after`. Returns
+    /// `false` and changes nothing if that state has been explored.
+    fn push(&mut self, index: u32, after: RegisterValue, is_final: bool) -> bool {
+        let entry = self.entries[index as usize];
+        self.mark(entry.operation, true);
+        let (completed, pending) = (&self.completed_bits, &self.pending_bits);
+        if !self.visited.insert(completed, pending, after) {
+            self.mark(entry.operation, false);
+            return false;
+        }
+        self.stack.push(StackFrame {
+            entry: index,
+            value: self.value,
+            is_final,
+        });
+        self.value = after;
+        let is_completed = entry.response != NONE;
+        self.remaining -= usize::from(is_completed);
+        let op = self.ops[entry.operation as usize];
+        self.values.remove(op, is_completed);
+        self.unlink(index);
+        self.cursor = self.first();
+        true
+    }
+
+    /// Passes the response at the cursor without applying its operation, if that is optional.
+    fn omit_optional(&mut self) -> bool {
+        let Some(&response) = self.entries.get(self.cursor as usize) else {
+            return false;
+        };
+        self.ops[response.operation as usize].is_optional()
+            && response.invocation != NONE
+            && self.push(response.invocation, self.value, true)
+    }
+
     /// Returns whether `op` survives pruning: the value it overwrites is no longer needed, or can
     /// be written again.
-    fn survives_pruning(
-        &self,
-        op: RegisterOp,
-        before: RegisterValue,
-        after: RegisterValue,
-    ) -> bool {
-        let is_reader = matches!(op, RegisterOp::CasSucceeded(..));
-        before == after
+    fn survives_pruning(&self, op: Op, is_completed: bool, after: RegisterValue) -> bool {
+        self.value == after
             || self.diagnostic_limit.is_some()
-            || self.values.can_overwrite(before, is_reader)
+            || self.values.can_overwrite(self.value, op, is_completed)
     }
 
     /// Undoes operations up to and including the latest one that has an alternative.
     fn backtrack(&mut self) {
         while let Some(frame) = self.stack.pop() {
             let entry = self.entries[frame.entry as usize];
+            self.shared = self.shared.min(self.stack.len());
             self.value = frame.value;
             self.mark(entry.operation, false);
             self.remaining += usize::from(entry.response != NONE);
             let op = self.ops[entry.operation as usize];
             self.values.add(op, entry.response != NONE);
             self.relink(frame.entry);
-            if !frame.read_only {
+            if !frame.is_final {
                 self.cursor = entry.next;
                 return;
             }
@@ -338,7 +357,11 @@ impl LinearizabilitySearch {
         if (self.stuck.is_none() || self.stack.len() > self.longest.len())
             && let Some(blocker) = blocker
         {
-            self.longest = self.order().collect();
+            self.longest.truncate(self.shared);
+            let added = self.stack[self.shared..].iter();
+            let added = added.map(|frame| self.entries[frame.entry as usize].operation);
+            self.longest.extend(added);
+            self.shared = self.stack.len();
             self.stuck = Some((blocker.operation, self.value));
         }
     }
