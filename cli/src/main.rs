@@ -4,6 +4,7 @@
 //! is in `raftworks-sim`.
 
 mod check;
+mod check_history;
 mod check_trace;
 mod diagnostic;
 mod fmt;
@@ -100,6 +101,12 @@ enum Command {
     /// Check a trace from any Raft implementation for violations
     #[command(after_help = examples!("check-trace cluster.jsonl", "check-trace - < cluster.jsonl"))]
     CheckTrace(check_trace::CheckTraceArguments),
+    /// Check a Jepsen history for linearizability
+    #[command(after_help = examples!(
+        "check-history store/latest/history.edn",
+        "check-history --initial 0 --strict-cas jepsen.log",
+    ))]
+    CheckHistory(check_history::CheckHistoryArguments),
     /// Measure simulated failover time, latency or throughput
     #[command(after_help = examples!(
         "bench scenarios/leader-crash.raft --seeds 0..100",
@@ -190,6 +197,7 @@ fn main() -> ExitCode {
         Command::Shrink(arguments) => shrink::run(&arguments),
         Command::Trace(arguments) => trace::run(&arguments),
         Command::CheckTrace(arguments) => check_trace::run(&arguments),
+        Command::CheckHistory(arguments) => check_history::run(&arguments),
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Tune(arguments) => lab::tune::run(&arguments),
         Command::LoadTest(arguments) => lab::load_test::run(&arguments),

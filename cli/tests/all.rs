@@ -7,6 +7,7 @@ mod experiments;
 mod explanations;
 mod fuzz;
 mod gallery;
+mod history;
 mod hostile;
 mod incident;
 mod lab;

@@ -18,6 +18,7 @@ const DOCUMENTS: &[&str] = &[
     "docs/threats.md",
     "docs/crdts.md",
     "docs/check-traces.md",
+    "docs/check-histories.md",
     "docs/fuzz-on-many-machines.md",
     "docs/measure.md",
     "docs/reproduce-an-outage.md",

@@ -110,6 +110,9 @@ fn no_command_passes_control_characters_to_a_terminal() {
         ("crdt bank --cluster \"$FILE\" --print-scenario", false),
         ("check broken.raft", false),
         ("check-trace \"$FILE\"", false),
+        ("check-history \"$FILE\"", false),
+        ("check-history history.edn", true),
+        ("check-history --json history.edn", true),
         ("merge \"$FILE\"", false),
         ("mdbook < \"$FILE\"", false),
         ("run \"missing$TEXT\"", false),
@@ -129,6 +132,9 @@ fn no_command_passes_control_characters_to_a_terminal() {
         let argument = text.replace('\0', "");
         let path = file(&format!("{argument}.raft"), scenario_with(text).as_bytes());
         file("broken.raft", format!("servers 3 x{text}\n").as_bytes());
+        let fields = format!(":process {0} :f :read :key {0} :value {0}", quoted(text));
+        let history = format!("{{:type :invoke {fields}}}\n{{:type :ok {fields}}}");
+        file("history.edn", history.as_bytes());
         let leaders = [text, "b"].map(|name| json!({"server": name, "role": "leader", "term": 1}));
         file(
             "observed.jsonl",
