@@ -176,10 +176,13 @@ impl World {
         let hosts = self.hosts.iter();
         let timeouts_us = hosts.map(|host| host.node.config().election_timeout_min_us);
         let max_latency_us = (timeouts_us.min().unwrap_or(0) / 100).max(1);
+        let can_restart = self.capabilities().is_none_or(|it| it.persistence);
         for &id in quorum {
             let host_index = World::host_index(id);
             self.hosts[host_index].disk.heal();
-            self.restart(host_index);
+            if can_restart {
+                self.restart(host_index);
+            }
             self.resume(host_index);
             let now = self.now;
             let host = &mut self.hosts[host_index];
@@ -230,7 +233,7 @@ impl World {
     /// raising its term, and `CheckQuorum`, which makes it step down.
     fn partition_from_quorum(&mut self, id: ServerId, quorum: &[ServerId], max_latency_us: u64) {
         let config = self.hosts[World::host_index(id)].node.config();
-        let protected = config.pre_vote && config.check_quorum;
+        let protected = config.pre_vote && config.check_quorum && self.external.is_none();
         let key = [id.0, self.events, 2, 0];
         let isolation = match self.rng.between(Purpose::Recovery, key, 0, 3) {
             0 if protected => Isolation::SendOnly,

@@ -12,6 +12,7 @@
 //!
 //! - `guarantee`: the servers that must make progress under the current faults.
 //! - `checker`: evaluates the requirements during a run.
+//! - `external`: the weaker requirements for an external implementation.
 //! - `operations`: tries writes, reads and administrative operations on the recovered cluster.
 //! - `verdict`: the requirements and their results.
 //! - `bounds`: the time limits.
@@ -19,6 +20,7 @@
 
 mod bounds;
 mod checker;
+mod external;
 mod guarantee;
 mod operations;
 mod recovery;

@@ -5,6 +5,7 @@
 //! After `settle all`, a scenario can inject lasting faults. The check then starts over with each
 //! action, and applies if the options guarantee progress despite those faults.
 
+use super::external::ExternalLiveness;
 use super::{LivenessChecker, LivenessVerdict};
 use crate::fault::{DiskFault, Fault};
 use crate::world::World;
@@ -14,9 +15,25 @@ use crate::world::event::EventKind;
 /// Watches a run from its start, and checks liveness once a quorum is healed.
 #[derive(Clone, Debug, Default)]
 pub struct RecoveryMonitor {
-    checker: Option<LivenessChecker>,
+    checker: Option<Check>,
     /// Whether the whole cluster was healed, and the check understands every fault since.
     allows_faults: bool,
+}
+
+/// The liveness check that suits the cluster's implementation.
+#[derive(Clone, Debug)]
+enum Check {
+    Core(Box<LivenessChecker>),
+    External(Box<ExternalLiveness>),
+}
+
+impl Check {
+    fn start(world: &World) -> Option<Check> {
+        Some(match world.capabilities() {
+            None => Check::Core(Box::new(LivenessChecker::new(world)?)),
+            Some(_) => Check::External(Box::new(ExternalLiveness::new(world)?)),
+        })
+    }
 }
 
 impl RecoveryMonitor {
@@ -29,22 +46,32 @@ impl RecoveryMonitor {
             skipped: None,
             ..
         }) = kind
-            && !action.is_request()
             && self.verdict().is_none_or(LivenessVerdict::holds)
         {
             self.on_action(world, action);
         }
-        if let Some(checker) = &mut self.checker {
-            checker.observe(world);
+        match &mut self.checker {
+            None => {}
+            Some(Check::Core(checker)) => {
+                checker.observe(world);
+            }
+            Some(Check::External(checker)) => checker.observe(world),
         }
     }
 
     fn on_action(&mut self, world: &World, action: &Action) {
+        if action.is_request() {
+            // The check of an external implementation waits for the writes pending at its start.
+            if matches!(self.checker, Some(Check::External(_))) {
+                self.checker = Check::start(world);
+            }
+            return;
+        }
         self.allows_faults =
             *action == Action::SettleAll || (self.allows_faults && is_understood(action));
         if self.allows_faults || *action == Action::Settle {
-            self.checker = LivenessChecker::new(world);
-        } else if self.verdict().is_none() {
+            self.checker = Check::start(world);
+        } else if self.verdict().is_none() || world.capabilities().is_some() {
             // The action may inject a new fault, which voids the guarantee.
             self.checker = None;
         }
@@ -57,7 +84,10 @@ impl RecoveryMonitor {
 
     /// Returns the verdict, if a quorum was healed and the run has continued for long enough.
     pub fn verdict(&self) -> Option<&LivenessVerdict> {
-        self.checker.as_ref().and_then(LivenessChecker::verdict)
+        match self.checker.as_ref()? {
+            Check::Core(checker) => checker.verdict(),
+            Check::External(checker) => checker.verdict(),
+        }
     }
 }
 
