@@ -3,8 +3,10 @@
 //!
 //! - [`swarm`]: generates a whole scenario from a seed.
 //! - [`fork_search`]: fuzzes forks of an existing run.
+//! - [`external`]: fuzzes another Raft implementation.
 //! - [`shrink`]: minimizes a failing scenario.
 
+pub mod external;
 pub mod fork_search;
 pub mod shrink;
 pub mod swarm;

@@ -258,6 +258,12 @@ impl World {
         &self.scenario
     }
 
+    /// Adopts the steps that the fuzzer has appended into the scenario, which now ends at `until`.
+    pub(crate) fn adopt_appended_steps(&mut self, until: Time) {
+        let scenario = self.script.scenario().clone();
+        self.scenario = Arc::new(Scenario { until, ..scenario });
+    }
+
     /// Returns the current settings, including changes made during the run.
     pub fn settings(&self) -> &ClusterSettings {
         &self.settings

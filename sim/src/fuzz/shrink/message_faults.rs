@@ -23,7 +23,8 @@ pub(super) fn make_faults_explicit(
     failure: &FailurePoint,
     cursor: usize,
 ) -> PassResult {
-    if cursor > 0 || !has_random_faults(best) {
+    // An external implementation's report should be short, and one probability is shorter.
+    if cursor > 0 || best.implementation.is_some() || !has_random_faults(best) {
         return PassResult::Exhausted;
     }
     let Some(steps) = random_faults_as_steps(best, failure) else {

@@ -7,6 +7,9 @@
 //! Every candidate is printed, parsed and run before it is accepted, so the resulting text
 //! reproduces the failure. The search needs only the scenario and runs incrementally through
 //! [`Shrinker::step`], so it also works in a web worker.
+//!
+//! A scenario with an [`implementation`](Scenario::implementation) keeps it. A candidate must then
+//! violate the same property, or panic at the same location, and cause no adapter error before.
 
 mod message_faults;
 mod passes;
@@ -22,17 +25,22 @@ use self::passes::{PASSES, PassResult};
 pub use self::target_failure::{FailurePoint, ShrinkTarget};
 use crate::client::ReadMode;
 use crate::client::workload::ClientSettings;
+use crate::fuzz::external::Filter;
 use crate::scenario::{Condition, Expectation, Scenario, TimeConstraint};
 
 /// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
 const EVENT_BUDGET_FACTOR: u64 = 2;
 /// Added to the event budget, so that short runs have some slack.
 const EVENT_BUDGET_SLACK: u64 = 2_000;
+/// The time by which a candidate may delay the failure of an external implementation.
+const DELAY_SLACK_US: u64 = 1_000_000;
 
 /// An incremental search for a smaller scenario with the same failure.
 #[derive(Clone, Debug)]
 pub struct Shrinker {
     target: ShrinkTarget,
+    /// The failures of an external implementation that do not count.
+    filter: Filter,
     best: Arc<Scenario>,
     failure: FailurePoint,
     /// Index of the current pass. `cursor` is the position within that pass.
@@ -49,12 +57,28 @@ impl Shrinker {
     /// Starts shrinking `scenario` with `seed`. Returns `None` if that run does not reproduce
     /// `target`.
     pub fn new(scenario: &Scenario, seed: u64, target: ShrinkTarget) -> Option<Shrinker> {
+        let filter = Filter {
+            only: Some(target),
+            ..Filter::default()
+        };
+        Shrinker::with_filter(scenario, seed, target, filter)
+    }
+
+    /// Like [`new`](Self::new), but with an external implementation, `target` must be the first
+    /// failure that `filter` reports.
+    pub fn with_filter(
+        scenario: &Scenario,
+        seed: u64,
+        target: ShrinkTarget,
+        filter: Filter,
+    ) -> Option<Shrinker> {
         let mut first = scenario.clone();
         first.seed = seed;
-        let best = Arc::new(Scenario::parse(&first.to_string()).ok()?);
-        let failure = target.reproduce(&best, u64::MAX)?;
+        let best = Arc::new(print_and_parse(&first)?);
+        let failure = target.reproduce(&best, &filter, u64::MAX)?;
         Some(Shrinker {
             target,
+            filter,
             best,
             failure,
             pass: 0,
@@ -154,9 +178,13 @@ impl Shrinker {
     /// Accepts `candidate` if it still fails in the same way after being printed and parsed.
     /// Returns whether it was accepted.
     fn try_candidate(&mut self, candidate: &Scenario) -> bool {
-        let Ok(candidate) = Scenario::parse(&candidate.to_string()) else {
+        let Some(mut candidate) = print_and_parse(candidate) else {
             return false;
         };
+        let is_external = candidate.implementation.is_some();
+        if is_external {
+            candidate.until = candidate.until.after_us(DELAY_SLACK_US);
+        }
         if self.failure.missed.is_some()
             && has_lease_reads_without_leases(&candidate)
             && !has_lease_reads_without_leases(&self.best)
@@ -166,18 +194,28 @@ impl Shrinker {
         self.runs += 1;
         let max_events =
             self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
-        let candidate = Arc::new(candidate);
-        let failure = self.target.reproduce(&candidate, max_events);
-        let cause = |failure: &FailurePoint| (failure.missed, failure.forced_unsafely);
-        let Some(failure) = failure.filter(|failure| cause(failure) == cause(&self.failure)) else {
+        let mut candidate = Arc::new(candidate);
+        let failure = self.target.reproduce(&candidate, &self.filter, max_events);
+        let Some(failure) = failure.filter(|it| it.has_same_cause(&self.failure)) else {
             return false;
         };
+        if is_external {
+            Arc::make_mut(&mut candidate).until = failure.time;
+        }
         self.best = candidate;
         self.failure = failure;
         self.changed = true;
         self.accepted += 1;
         true
     }
+}
+
+/// Returns the scenario that the text of `scenario` describes, with the same implementation.
+fn print_and_parse(scenario: &Scenario) -> Option<Scenario> {
+    Some(Scenario {
+        implementation: scenario.implementation.clone(),
+        ..Scenario::parse(&scenario.to_string()).ok()?
+    })
 }
 
 /// Returns whether a client uses lease reads although leases are disabled. Such reads never

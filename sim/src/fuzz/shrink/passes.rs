@@ -35,7 +35,7 @@ type Pass = fn(&Scenario, &FailurePoint, usize) -> PassResult;
 
 /// All passes, in order. Those that shorten the run come first, because they speed up all later
 /// ones.
-pub(super) const PASSES: [Pass; 12] = [
+pub(super) const PASSES: [Pass; 14] = [
     times::truncate_at_failure,
     steps::remove_text,
     steps::remove_chunk,
@@ -45,6 +45,8 @@ pub(super) const PASSES: [Pass; 12] = [
     settings::reset_setting,
     message_faults::make_faults_explicit,
     steps::remove_pair,
+    times::shorten_gap,
+    steps::remove_step_and_reseed,
     times::round_times,
     times::sort_steps,
     settings::smaller_seed,

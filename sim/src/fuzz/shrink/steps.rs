@@ -9,6 +9,10 @@ use crate::scenario::{Directive, Scenario};
 const MAX_STEPS_FOR_PAIRS: usize = 40;
 /// Maximum number of steps removed at once.
 const MAX_CHUNK_LEN: usize = 1024;
+/// Number of steps above which a scenario is worth trying with other seeds.
+const SHORT_SCENARIO_STEPS: usize = 8;
+/// Number of such attempts per round.
+const RESEED_ATTEMPTS: usize = 600;
 
 /// Proposes removing the description, expectations and captions, which do not affect the cluster.
 pub(super) fn remove_text(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
@@ -94,6 +98,25 @@ pub(super) fn remove_pair(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
         cursor -= partners;
     }
     PassResult::Exhausted
+}
+
+/// Proposes removing a step and using another seed, if the scenario is still long.
+///
+/// Many steps only nudge the timing, and another seed can have the same effect. The pass is
+/// slow, so it is used only for external implementations.
+pub(super) fn remove_step_and_reseed(
+    best: &Scenario,
+    _: &FailurePoint,
+    cursor: usize,
+) -> PassResult {
+    let count = best.steps.len();
+    if best.implementation.is_none() || count <= SHORT_SCENARIO_STEPS || cursor >= RESEED_ATTEMPTS {
+        return PassResult::Exhausted;
+    }
+    PassResult::change(best, |scenario| {
+        scenario.steps.remove(cursor % count);
+        scenario.seed = cursor as u64 + 1;
+    })
 }
 
 fn remove_range(best: &Scenario, from: usize, to: usize) -> PassResult {

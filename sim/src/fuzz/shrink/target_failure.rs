@@ -7,6 +7,7 @@ use raftworks_core::Time;
 
 use crate::check::liveness::{self, LivenessRequirement};
 use crate::check::safety::{PROPERTIES, Property, ViolationDetail};
+use crate::fuzz::external::{self, FailureKind, Filter};
 use crate::fuzz::swarm::{self, SwarmResult};
 use crate::node::host::Host;
 use crate::scenario::{Scenario, ScenarioStep};
@@ -41,6 +42,15 @@ pub struct FailurePoint {
     /// Whether a forced reconfiguration lost committed entries or left a lost server running. That
     /// can violate properties even without a bug.
     pub forced_unsafely: bool,
+    /// The kind of failure, if the servers run an external implementation.
+    pub kind: Option<FailureKind>,
+}
+
+impl FailurePoint {
+    pub(super) fn has_same_cause(&self, other: &FailurePoint) -> bool {
+        (self.missed, self.forced_unsafely, &self.kind)
+            == (other.missed, other.forced_unsafely, &other.kind)
+    }
 }
 
 impl ShrinkTarget {
@@ -114,8 +124,12 @@ impl ShrinkTarget {
     pub(super) fn reproduce(
         self,
         scenario: &Arc<Scenario>,
+        filter: &Filter,
         max_events: u64,
     ) -> Option<FailurePoint> {
+        if scenario.implementation.is_some() {
+            return self.reproduce_external(scenario, filter, max_events);
+        }
         if self == ShrinkTarget::DoesNotRecover {
             return liveness_failure(scenario, scenario.seed);
         }
@@ -131,6 +145,35 @@ impl ShrinkTarget {
             }
             world.step();
         }
+    }
+
+    fn reproduce_external(
+        self,
+        scenario: &Arc<Scenario>,
+        filter: &Filter,
+        max_events: u64,
+    ) -> Option<FailurePoint> {
+        let is_liveness = self == ShrinkTarget::DoesNotRecover;
+        if is_liveness && !has_recovery_phase(scenario) {
+            return None;
+        }
+        let outcome = external::run_until(scenario, filter, |world, recovery| {
+            if is_liveness {
+                !world.has_script() && !recovery.is_pending()
+            } else {
+                world.events() >= max_events
+            }
+        });
+        let failure = outcome.failure?;
+        let missed = outcome.liveness.as_ref().and_then(|it| it.missed());
+        (failure.kind.shrink_target() == Some(self)).then(|| FailurePoint {
+            event: failure.event,
+            time: failure.time,
+            detail: failure.to_string(),
+            missed: missed.filter(|_| is_liveness).map(|it| it.requirement),
+            forced_unsafely: false,
+            kind: Some(failure.kind),
+        })
     }
 
     /// Runs `scenario` to its end and returns the other properties that it violates.
@@ -159,6 +202,7 @@ impl ShrinkTarget {
                 detail: violation.to_string(),
                 missed: None,
                 forced_unsafely: is_forced_unsafely(world),
+                kind: None,
             });
         }
         let abort_reason = world
@@ -170,6 +214,7 @@ impl ShrinkTarget {
             detail: abort_reason.to_string(),
             missed: None,
             forced_unsafely: false,
+            kind: None,
         })
     }
 }
@@ -182,16 +227,20 @@ fn is_forced_unsafely(world: &World) -> bool {
         || details.any(|it| matches!(it, ViolationDetail::LostByForcedReconfiguration { .. }))
 }
 
-/// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in
-/// time.
-fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint> {
+fn has_recovery_phase(scenario: &Scenario) -> bool {
     let heals = |step: &ScenarioStep| {
         matches!(
             step.directive.action(),
             Some(Action::Settle | Action::SettleAll)
         )
     };
-    if !scenario.steps.iter().any(heals) {
+    scenario.steps.iter().any(heals)
+}
+
+/// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in
+/// time.
+fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint> {
+    if !has_recovery_phase(scenario) {
         return None;
     }
     let result = swarm::run_scenario(Arc::clone(scenario), seed);
@@ -202,5 +251,6 @@ fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint>
         detail: verdict.to_string(),
         missed: verdict.missed().map(|result| result.requirement),
         forced_unsafely: false,
+        kind: None,
     })
 }

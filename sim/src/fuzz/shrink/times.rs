@@ -10,6 +10,8 @@ use crate::scenario::{Scenario, ScenarioStep, Schedule};
 
 /// Rounding granularities in microseconds, coarsest first.
 const GRIDS_US: [u64; 5] = [1_000_000, 100_000, 10_000, 1_000, 100];
+/// Amounts by which to shorten the time between two steps, in microseconds.
+const SHIFTS_US: [u64; 3] = [1_000_000, 300_000, 100_000];
 
 /// Proposes ending the scenario at the failure and dropping the trailing steps after it. For a
 /// liveness failure, this can move the end later.
@@ -32,9 +34,38 @@ pub(super) fn truncate_at_failure(
     }
 }
 
+/// Proposes running a step and all later ones earlier, which shortens the recording of an external
+/// implementation.
+pub(super) fn shorten_gap(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    let (index, shift_us) = (
+        cursor / SHIFTS_US.len(),
+        SHIFTS_US[cursor % SHIFTS_US.len()],
+    );
+    if best.implementation.is_none() || index >= best.steps.len() {
+        return PassResult::Exhausted;
+    }
+    let time_us = |index: usize| match best.steps[index].when {
+        Schedule::At(time) => time.0,
+        _ => 0,
+    };
+    let previous_us = index.checked_sub(1).map_or(0, time_us);
+    if time_us(index) < previous_us + shift_us {
+        return PassResult::Skip;
+    }
+    PassResult::change(best, |scenario| {
+        for step in &mut scenario.steps[index..] {
+            if let Schedule::At(Time(us)) = &mut step.when {
+                *us = us.saturating_sub(shift_us);
+            }
+        }
+    })
+}
+
 /// Proposes rounding all times at once, then the times of each step separately.
 pub(super) fn round_times(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
-    if let Some(&grid_us) = GRIDS_US.get(cursor) {
+    // Rounding to whole seconds would undo `shorten_gap`, and the search would cycle.
+    let grids_us = &GRIDS_US[usize::from(best.implementation.is_some())..];
+    if let Some(&grid_us) = grids_us.get(cursor) {
         return PassResult::change(best, |scenario| {
             let rounded = scenario.steps.iter_mut().map(|step| round(step, grid_us));
             // Use `count`, not `any`, which would stop rounding at the first change.
@@ -42,13 +73,13 @@ pub(super) fn round_times(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
             extend_if_rounded(scenario, rounded);
         });
     }
-    let cursor = cursor - GRIDS_US.len();
-    let (index, grid) = (cursor / GRIDS_US.len(), cursor % GRIDS_US.len());
+    let cursor = cursor - grids_us.len();
+    let (index, grid) = (cursor / grids_us.len(), cursor % grids_us.len());
     if index >= best.steps.len() {
         return PassResult::Exhausted;
     }
     PassResult::change(best, |scenario| {
-        let rounded = round(&mut scenario.steps[index], GRIDS_US[grid]);
+        let rounded = round(&mut scenario.steps[index], grids_us[grid]);
         extend_if_rounded(scenario, rounded);
     })
 }

@@ -78,7 +78,7 @@ fn favor_backlogs(cluster: &mut ClusterSettings) {
     }
 }
 
-fn delay(rng: &mut SwarmRng, min_us: u64, max_us: u64) -> DelayDistribution {
+pub(super) fn delay(rng: &mut SwarmRng, min_us: u64, max_us: u64) -> DelayDistribution {
     if rng.percent(25) {
         DelayDistribution::log_normal(max_us / 8, max_us / 2)
     } else {
@@ -290,7 +290,7 @@ pub(super) fn degraded_link(rng: &mut SwarmRng) -> LinkChange {
     change
 }
 
-fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
+pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
     let pause_us = rng.choose([10_000, 30_000, 30_000, 100_000, 100_000, 400_000]);
     // Throttle open-loop clients. They could otherwise exceed the cluster's capacity and amplify
     // the load with retries, which is an overload and not a bug.

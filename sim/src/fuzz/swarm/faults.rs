@@ -199,10 +199,17 @@ impl<'a> FaultGenerator<'a> {
         Some(select(&group))
     }
 
-    /// Returns whether a copy of the server accepts `input`.
+    /// Returns whether a copy of the server accepts `input`. An external node cannot be copied, so
+    /// it gets every input that involves a voter.
     fn accepts(&self, host: &Host, input: NodeInput) -> bool {
+        let Some(core) = host.node.as_core() else {
+            return host.node.configuration().is_voter(match input {
+                NodeInput::TransferLeadership(target) => target,
+                _ => host.id,
+            });
+        };
         let now = host.clock.local_time(self.world.now());
-        host.node.core().clone().step(now, input) == NodeReply::Accepted
+        core.clone().step(now, input) == NodeReply::Accepted
     }
 
     fn crash(&mut self) -> Option<Injection> {
@@ -218,6 +225,8 @@ impl<'a> FaultGenerator<'a> {
         let pending = disk.pending().count();
         // Installing a snapshot takes the most steps, so it has the most ways to be torn.
         let install = disk.pending().position(|write| write.installed().is_some());
+        // An external node can also have records that it has not begun to sync.
+        let can_tear = pending > 0 || self.world.capabilities().is_some();
         let surviving = match install {
             Some(writes) if self.rng.percent(50) => SurvivingWrites {
                 writes: writes as u32,
@@ -225,7 +234,7 @@ impl<'a> FaultGenerator<'a> {
             },
             _ => SurvivingWrites {
                 writes: self.rng.between(0, pending.min(8) as u64) as u32,
-                torn: pending > 0 && self.rng.percent(30),
+                torn: can_tear && self.rng.percent(30),
             },
         };
         let crash = if surviving.writes > 0 || surviving.torn {
@@ -239,7 +248,7 @@ impl<'a> FaultGenerator<'a> {
     fn election(&mut self) -> Option<Action> {
         let host = self.host(|host| host.is_running() && !host.is_leader())?;
         // With PreVote, a timeout alone rarely starts a new term.
-        let (input, action) = if self.rng.percent(70) {
+        let (input, action) = if host.node.as_core().is_some() && self.rng.percent(70) {
             (NodeInput::Campaign, Action::Campaign(host.id.into()))
         } else {
             (NodeInput::TimeOut, Action::TimeOut(host.id.into()))
@@ -446,7 +455,9 @@ impl<'a> FaultGenerator<'a> {
     fn membership_change(&mut self) -> Option<Action> {
         let (leader, by) = self.leader()?;
         // Send a few requests unchecked, because a refusal must have no effect either.
-        let change = if self.rng.percent(3) {
+        let change = if let Some(capabilities) = self.world.capabilities() {
+            membership::external_change(self.rng, capabilities, leader, self.servers)
+        } else if self.rng.percent(3) {
             membership::candidate(self.rng, leader.node.configuration(), self.servers)
         } else {
             membership::change(self.rng, self.world, leader, self.servers)

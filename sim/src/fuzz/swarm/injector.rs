@@ -376,6 +376,11 @@ impl FaultInjector {
         let Some(injection) = generator.generate(kind) else {
             return;
         };
+        if let Some(capabilities) = world.capabilities()
+            && !injection.actions.iter().all(|it| capabilities.supports(it))
+        {
+            return;
+        }
         self.focus = generator.focus;
         self.faults += 1;
         self.ready.extend(injection.actions);

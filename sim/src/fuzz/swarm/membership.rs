@@ -4,10 +4,11 @@
 use raftworks_core::{Configuration, Members, Quorums, ServerId};
 
 use super::rng::SwarmRng;
+use crate::external::Capabilities;
 use crate::node::host::Host;
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::world::World;
-use crate::world::action::{MemberChange, Selector};
+use crate::world::action::{Action, MemberChange, Selector};
 use crate::world::admin::to_core_change;
 use crate::world::settings::MemberSettings;
 
@@ -72,6 +73,31 @@ pub(super) fn change(
         let request = to_core_change(&change, &target.unwrap_or_default()).ok()?;
         let reply = node.step(now, NodeInput::ChangeMembership(request));
         (!matches!(reply, NodeReply::Refused(_))).then_some(change)
+    })
+}
+
+/// Returns a supported change that would alter the configuration of an external `leader`.
+///
+/// Another change may still be in progress, in which case the leader itself must refuse.
+pub(super) fn external_change(
+    rng: &mut SwarmRng,
+    capabilities: Capabilities,
+    leader: &Host,
+    servers: &[ServerId],
+) -> Option<MemberChange> {
+    let configuration = leader.node.configuration();
+    (0..ATTEMPTS).find_map(|_| {
+        let change = candidate(rng, configuration, servers)?;
+        let has_effect = match change {
+            MemberChange::AddVoter(Selector::Server(id)) => !configuration.is_voter(id),
+            MemberChange::Remove(Selector::Server(id)) => configuration.contains(id),
+            _ => true,
+        };
+        let action = Action::Change {
+            change: change.clone(),
+            by: None,
+        };
+        (has_effect && capabilities.supports(&action)).then_some(change)
     })
 }
 

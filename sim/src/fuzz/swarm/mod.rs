@@ -15,6 +15,7 @@
 //! - `injector`: when faults are injected and repaired.
 //! - `faults`: the actions for each type of fault.
 //! - `recovery`: the recovery phase and its lasting faults.
+//! - `external`: the variant for another Raft implementation.
 //!
 //! ```
 //! use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
@@ -29,6 +30,7 @@
 //! ```
 
 mod cluster_settings;
+pub(super) mod external;
 pub(super) mod faults;
 pub(super) mod injector;
 mod membership;
@@ -159,7 +161,8 @@ pub fn generate(
     if profile.membership {
         injector.plan_loss_of_quorum(settle_at);
     }
-    let settle_at = inject_faults(&mut world, &mut injector, settle_at, target);
+    let is_over = |world: &World| world.events() >= MAX_EVENTS || has_failed(world, target);
+    let settle_at = inject_faults(&mut world, &mut injector, settle_at, is_over);
     for action in injector.settings_to_restore() {
         world.script.append(settle_at, action.clone());
     }
@@ -178,15 +181,15 @@ pub fn generate(
     (scenario, result)
 }
 
-/// Runs `world` up to `until` or its first failure, and adds the injector's actions to its script.
+/// Runs `world` up to `until` or until it `is_over`, and adds the injector's actions to its script.
 /// Returns the time at which the faults end, which is earlier if the injector runs out.
 fn inject_faults(
     world: &mut World,
     injector: &mut FaultInjector,
     mut until: Time,
-    target: Option<Property>,
+    mut is_over: impl FnMut(&World) -> bool,
 ) -> Time {
-    while world.events() < MAX_EVENTS && !has_failed(world, target) {
+    while !is_over(world) {
         if let Some((time, action)) = injector.next_action(world, until) {
             world.script.append(time, action);
         }

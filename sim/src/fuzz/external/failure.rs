@@ -1,0 +1,195 @@
+//! The failures of an external implementation, and the filter that excludes known ones.
+
+use std::fmt;
+
+use raftworks_core::Time;
+
+use crate::check::liveness;
+use crate::check::safety::{Property, Violation};
+use crate::external::{NodeError, NodeErrorKind};
+use crate::fuzz::shrink::ShrinkTarget;
+use crate::world::World;
+
+/// A failure in one run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Failure {
+    /// The category. Two failures count as the same if their kinds are equal.
+    pub kind: FailureKind,
+    /// The index of the event.
+    pub event: u64,
+    /// The time of the event.
+    pub time: Time,
+    /// An English description.
+    pub detail: String,
+}
+
+/// The category of a [`Failure`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FailureKind {
+    /// A safety property is violated.
+    Violation(Property),
+    /// A node panicked. The text is the panic's location or, if the message names none, its first
+    /// line without any numbers.
+    Panic(String),
+    /// The cluster did not recover after its faults had ended.
+    Liveness,
+    /// A node did not return from a step. Only a caller with a real clock can detect this.
+    Hang,
+    /// An `expect` line of the scenario is not met.
+    Expectation,
+    /// The scenario has a setting that the implementation does not declare.
+    Unsupported,
+    /// The adapter or its process failed, so the run says nothing about the library.
+    Error(NodeErrorKind),
+}
+
+/// Selects the failures to report.
+///
+/// A *pattern* is the key, name or number of a property, the word `liveness`, or else any part of a
+/// failure's description, such as a panic message. Adapter errors are always reported.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Filter {
+    /// Patterns of the failures that a run continues past, if it can.
+    pub ignored: Vec<String>,
+    /// Patterns of the failures that end a run without failing it, which also hides their
+    /// consequences.
+    pub set_aside: Vec<String>,
+    /// The only failure to report, or `None` for any. The others are ignored.
+    pub only: Option<ShrinkTarget>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Treatment {
+    Report,
+    Ignore,
+    SetAside,
+}
+
+impl Failure {
+    /// Creates a failure at the world's last event.
+    pub(super) fn now(world: &World, kind: FailureKind, detail: String) -> Failure {
+        Failure {
+            kind,
+            event: world.events().saturating_sub(1),
+            time: world.now(),
+            detail,
+        }
+    }
+
+    pub(super) fn from_violation(violation: &Violation, error: Option<&NodeError>) -> Failure {
+        let property = violation.property;
+        let (kind, detail) = match error.filter(|_| property == Property::RunsOn) {
+            Some(NodeError { message, .. }) => {
+                (FailureKind::Panic(origin(message)), message.clone())
+            }
+            None => (
+                FailureKind::Violation(property),
+                violation.detail.to_string(),
+            ),
+        };
+        Failure {
+            kind,
+            event: violation.event,
+            time: violation.time,
+            detail,
+        }
+    }
+
+    fn matches(&self, pattern: &str) -> bool {
+        match Property::from_name(pattern) {
+            Some(property) => self.kind.property() == Some(property),
+            None if pattern.eq_ignore_ascii_case(liveness::NAME) => {
+                self.kind == FailureKind::Liveness
+            }
+            None => !pattern.is_empty() && self.detail.contains(pattern),
+        }
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.kind.name(), self.detail)
+    }
+}
+
+impl FailureKind {
+    /// Returns the display name, such as `Election Safety` or `Adapter Error`.
+    pub fn name(&self) -> &'static str {
+        match self {
+            FailureKind::Violation(property) => property.name(),
+            FailureKind::Panic(_) | FailureKind::Error(NodeErrorKind::Panic) => "Panic",
+            FailureKind::Liveness => liveness::NAME,
+            FailureKind::Hang => "Hang",
+            FailureKind::Expectation => "Expectation",
+            FailureKind::Unsupported => "Unsupported Setting",
+            FailureKind::Error(NodeErrorKind::Nondeterminism) => "Nondeterminism",
+            FailureKind::Error(NodeErrorKind::Process) => "Process Error",
+            FailureKind::Error(_) => "Adapter Error",
+        }
+    }
+
+    /// Returns the safety property that is violated, if any.
+    pub fn property(&self) -> Option<Property> {
+        match self {
+            FailureKind::Violation(property) => Some(*property),
+            FailureKind::Panic(_) | FailureKind::Hang => Some(Property::RunsOn),
+            _ => None,
+        }
+    }
+
+    /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
+    pub fn shrink_target(&self) -> Option<ShrinkTarget> {
+        match self {
+            FailureKind::Liveness => Some(ShrinkTarget::DoesNotRecover),
+            FailureKind::Hang => None,
+            _ => self.property().map(ShrinkTarget::Violates),
+        }
+    }
+}
+
+impl Filter {
+    pub(super) fn treatment(&self, failure: &Failure) -> Treatment {
+        let matches = |patterns: &[String]| patterns.iter().any(|it| failure.matches(it));
+        match failure.kind.shrink_target() {
+            None => Treatment::Report,
+            Some(_) if matches(&self.set_aside) => Treatment::SetAside,
+            Some(target) if self.only.is_some_and(|only| only != target) => Treatment::Ignore,
+            Some(_) if matches(&self.ignored) => Treatment::Ignore,
+            Some(_) => Treatment::Report,
+        }
+    }
+}
+
+/// Returns the part of a panic message that is the same whenever the same code panics.
+fn origin(message: &str) -> String {
+    let is_location = |text: &&str| {
+        let line = text.rsplit_once(':').map(|(_, line)| line);
+        line.is_some_and(|line| line.parse::<u32>().is_ok())
+    };
+    let last = message.strip_suffix(')').and_then(|it| it.rsplit_once('('));
+    match last.map(|(_, text)| text).filter(is_location) {
+        Some(location) => location.to_owned(),
+        None => {
+            let first_line = message.lines().next().unwrap_or_default();
+            first_line.replace(|c: char| c.is_ascii_digit(), "")
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_panic_is_identified_by_its_location_or_else_its_words() {
+        assert_eq!(
+            origin("server 2: f(3) (raft/src/log.rs:71)"),
+            "raft/src/log.rs:71"
+        );
+        assert_eq!(
+            origin("server 2: bad (7)\ntrace"),
+            origin("server 1: bad (12)")
+        );
+        assert_ne!(origin("server 2: bad index"), origin("server 2: bad term"));
+    }
+}

@@ -1,0 +1,177 @@
+//! Runs scenarios against an [external](crate::external) Raft implementation, and finds the first
+//! failure of each run.
+//!
+//! [`generate`] runs the random scenario of a seed, and [`run`] runs a given one. A [`Filter`]
+//! excludes known failures. To minimize a failure, pass the scenario and the filter to
+//! [`Shrinker::with_filter`](super::shrink::Shrinker::with_filter). The `raftworks-harness` crate
+//! adds threads, files and reports.
+
+mod failure;
+
+use std::sync::Arc;
+
+pub use failure::{Failure, FailureKind, Filter};
+use raftworks_core::Time;
+
+use self::failure::Treatment;
+pub use super::swarm::external::generate;
+use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
+use crate::external::NodeErrorKind;
+use crate::scenario::{ExpectationChecker, ExpectationResult, Scenario};
+use crate::world::World;
+
+/// Event limit for a given scenario. It bounds the memory that the nodes' tapes take.
+const MAX_EVENTS: u64 = 3_000_000;
+
+/// The result of one run.
+#[derive(Debug)]
+pub struct Outcome {
+    /// The cluster at the end of the run.
+    pub world: World,
+    /// The failure that ended the run, if any.
+    pub failure: Option<Failure>,
+    /// The first failure of each kind that the filter ignored or set aside.
+    pub ignored: Vec<Failure>,
+    /// The result of the liveness check, if there was one.
+    pub liveness: Option<LivenessVerdict>,
+    /// The result of each of the scenario's expectations.
+    pub expectations: Vec<ExpectationResult>,
+    /// Whether the run was stopped because it had too many events.
+    pub hit_event_limit: bool,
+}
+
+/// Runs `scenario` with its own seed and implementation, up to the first failure that `filter`
+/// reports. The run continues past the scenario's end while the liveness check is undecided.
+pub fn run(scenario: &Arc<Scenario>, filter: &Filter) -> Outcome {
+    run_until(scenario, filter, |_, _| false)
+}
+
+/// Like [`run`], but also ends the run as soon as `stop` returns `true`.
+pub(super) fn run_until(
+    scenario: &Arc<Scenario>,
+    filter: &Filter,
+    stop: impl Fn(&World, &RecoveryMonitor) -> bool,
+) -> Outcome {
+    let mut world = World::new(Arc::clone(scenario), scenario.seed);
+    world.omit_packets();
+    let mut monitor = Monitor::new(filter, MAX_EVENTS);
+    let capabilities = world.capabilities();
+    if let Some(setting) = capabilities.and_then(|it| it.unsupported_setting(&scenario.cluster)) {
+        let detail =
+            format!("the scenario uses `{setting}`, which this implementation cannot honor");
+        monitor.report(Failure::now(&world, FailureKind::Unsupported, detail));
+        return monitor.finish(world, Vec::new());
+    }
+    let mut expectations = ExpectationChecker::new(Arc::clone(scenario));
+    monitor.observe(&world);
+    expectations.observe(&world);
+    while !stop(&world, &monitor.recovery) && monitor.step(&mut world, scenario.until) {
+        expectations.observe(&world);
+    }
+    let expectations = expectations.finish(&world);
+    monitor.finish(world, expectations)
+}
+
+/// Watches a run for failures.
+pub(super) struct Monitor<'a> {
+    filter: &'a Filter,
+    max_events: u64,
+    recovery: RecoveryMonitor,
+    /// The number of the world's violations that have been handled.
+    violations: usize,
+    failure: Option<Failure>,
+    ignored: Vec<Failure>,
+    is_over: bool,
+}
+
+impl<'a> Monitor<'a> {
+    pub(super) fn new(filter: &'a Filter, max_events: u64) -> Monitor<'a> {
+        Monitor {
+            filter,
+            max_events,
+            recovery: RecoveryMonitor::default(),
+            violations: 0,
+            failure: None,
+            ignored: Vec::new(),
+            is_over: false,
+        }
+    }
+
+    pub(super) fn is_over(&self) -> bool {
+        self.is_over
+    }
+
+    /// Simulates and inspects the next event. Returns `false` if the run has ended instead.
+    pub(super) fn step(&mut self, world: &mut World, until: Time) -> bool {
+        let is_due = |time| time <= until || self.recovery.is_pending();
+        let has_stepped =
+            !self.is_over && world.next_time().is_some_and(is_due) && world.step().is_some();
+        if has_stepped {
+            self.observe(world);
+        }
+        has_stepped
+    }
+
+    /// Inspects the cluster at its start or after an event.
+    pub(super) fn observe(&mut self, world: &World) {
+        // After an adapter error, the violations of the same event mean nothing.
+        if let Some(error) = world
+            .node_error()
+            .filter(|it| it.kind != NodeErrorKind::Panic)
+        {
+            let kind = FailureKind::Error(error.kind);
+            self.report(Failure::now(world, kind, error.message.clone()));
+        }
+        for violation in &world.violations()[self.violations..] {
+            if !world.scenario().expects_violation(violation.property) {
+                self.report(Failure::from_violation(violation, world.node_error()));
+            }
+        }
+        self.violations = world.violations().len();
+        let had_verdict = self.recovery.verdict().is_some();
+        self.recovery.observe(world);
+        if let Some(verdict) = self
+            .recovery
+            .verdict()
+            .filter(|it| !had_verdict && !it.holds())
+        {
+            self.report(Failure::now(
+                world,
+                FailureKind::Liveness,
+                verdict.to_string(),
+            ));
+        }
+        self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
+    }
+
+    fn report(&mut self, failure: Failure) {
+        if self.is_over {
+            return;
+        }
+        let treatment = self.filter.treatment(&failure);
+        self.is_over = treatment != Treatment::Ignore;
+        if treatment == Treatment::Report {
+            self.failure = Some(failure);
+        } else if self.ignored.iter().all(|known| known.kind != failure.kind) {
+            self.ignored.push(failure);
+        }
+    }
+
+    pub(super) fn finish(mut self, world: World, expectations: Vec<ExpectationResult>) -> Outcome {
+        if let Some(unmet) = expectations.iter().find(|it| !it.holds)
+            && self.failure.is_none()
+            && self.filter.only.is_none()
+        {
+            let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
+            self.failure = Some(Failure::now(&world, FailureKind::Expectation, detail));
+        }
+        Outcome {
+            hit_event_limit: world.events() >= self.max_events,
+            world,
+            failure: self.failure,
+            ignored: self.ignored,
+            liveness: self.recovery.verdict().cloned(),
+            expectations,
+        }
+    }
+}
