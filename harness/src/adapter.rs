@@ -8,7 +8,7 @@ use raftworks_sim::external::{
     Opaque, Setup, Status, StepResult,
 };
 
-use crate::{Io, RaftNode, panics};
+use crate::{Io, RaftNode, panics, watchdog};
 
 /// The number of uncommitted entries at the end of the log that are compared after every step. A
 /// faulty library can overwrite an entry and leave the later ones unchanged.
@@ -64,7 +64,7 @@ impl<N: RaftNode> Implementation for Adapter<N> {
     ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
         let disk: Vec<N::Record> = disk.iter().map(unwrap).collect();
         let mut io = Io::new(setup);
-        panics::catch(|| {
+        let start = || {
             let mut node = Box::new(RunningNode {
                 node: (self.start)(setup, &disk, &mut io),
                 io,
@@ -73,7 +73,8 @@ impl<N: RaftNode> Implementation for Adapter<N> {
             });
             let result = node.report()?;
             Ok((node as Box<dyn Node>, result))
-        })?
+        };
+        watchdog::watch(|| "`start`".to_owned(), || panics::catch(start)?)
     }
 }
 
@@ -89,10 +90,17 @@ struct RunningNode<N> {
 impl<N: RaftNode> Node for RunningNode<N> {
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
         self.io.now_us = now_us;
-        panics::catch(|| {
+        let step = || {
             self.node.step(input.map_message(unwrap), &mut self.io);
             self.report()
-        })?
+        };
+        let describe = || {
+            format!(
+                "`step` for {}",
+                crate::report::shorten(&format!("{input:?}"))
+            )
+        };
+        watchdog::watch(describe, || panics::catch(step)?)
     }
 }
 

@@ -7,6 +7,10 @@ use raftworks_sim::external::{MessageInfo, Opaque, Output, Setup};
 
 use crate::RaftNode;
 
+/// The number of outputs in one step that is taken as an endless loop. Such a loop would exhaust
+/// the memory before it is noticed as a hang.
+const MAX_OUTPUTS: usize = 100_000;
+
 /// Collects the I/O that a node requests. The simulator performs it in order, after the step.
 #[derive(Debug)]
 pub struct Io<N> {
@@ -31,6 +35,14 @@ impl<N: RaftNode> Io<N> {
         }
     }
 
+    fn push(&mut self, output: Output) {
+        assert!(
+            self.outputs.len() < MAX_OUTPUTS,
+            "one step requested more than {MAX_OUTPUTS} outputs, so it probably loops forever"
+        );
+        self.outputs.push(output);
+    }
+
     /// Sends a message to server `to`. The network may delay, reorder, duplicate or lose it.
     pub fn send(&mut self, to: u64, message: N::Message) {
         let info = if N::CAPABILITIES.reports_messages {
@@ -39,13 +51,13 @@ impl<N: RaftNode> Io<N> {
             MessageInfo::Other
         };
         let message = Opaque::new(message);
-        self.outputs.push(Output::Send { to, message, info });
+        self.push(Output::Send { to, message, info });
     }
 
     /// Appends a record to the disk. Until a later [`sync`](Io::sync) or [`flush`](Io::flush)
     /// completes, a crash may lose it, along with all later records.
     pub fn write(&mut self, record: N::Record) {
-        self.outputs.push(Output::Write(Opaque::new(record)));
+        self.push(Output::Write(Opaque::new(record)));
     }
 
     /// Makes all records durable, like a blocking `fsync`.
@@ -53,13 +65,13 @@ impl<N: RaftNode> Io<N> {
     /// The call returns at once, but the simulator holds back all later I/O and inputs until the
     /// disk is done. A crash discards what was held back.
     pub fn sync(&mut self) {
-        self.outputs.push(Output::Sync);
+        self.push(Output::Sync);
     }
 
     /// Makes all records durable in the background. The node then receives `token` in
     /// [`Input::Flushed`](crate::Input::Flushed). Flushes complete in order.
     pub fn flush(&mut self, token: u64) {
-        self.outputs.push(Output::Flush(token));
+        self.push(Output::Flush(token));
     }
 }
 
@@ -73,7 +85,7 @@ impl<N: RaftNode> Io<N> {
     /// Requests one [`Input::Timer`](crate::Input::Timer) at `time_us` on this server's clock.
     /// Replaces the previous request.
     pub fn wake_at(&mut self, time_us: u64) {
-        self.outputs.push(Output::WakeAt(time_us));
+        self.push(Output::WakeAt(time_us));
     }
 
     /// Like [`wake_at`](Io::wake_at), but relative to the current time.
@@ -104,7 +116,7 @@ impl<N: RaftNode> Io<N> {
     /// pass `None` or skip the call.
     pub fn apply(&mut self, index: u64, command: Option<u64>) {
         self.applied = index;
-        self.outputs.push(Output::Apply { index, command });
+        self.push(Output::Apply { index, command });
     }
 
     /// Returns the index of the last entry that was applied or restored.
@@ -118,18 +130,18 @@ impl<N: RaftNode> Io<N> {
     /// [`applied`](Io::applied) when it was taken, on any server.
     pub fn restore(&mut self, applied: u64) {
         self.applied = applied;
-        self.outputs.push(Output::Restore(applied));
+        self.push(Output::Restore(applied));
     }
 
     /// Answers the read with the number `read` as soon as the entry at `index` is applied. Pass 0
     /// to answer at once.
     pub fn read_at(&mut self, read: u64, index: u64) {
-        self.outputs.push(Output::ReadAt { read, index });
+        self.push(Output::ReadAt { read, index });
     }
 
     /// Refuses the proposal or read with the number `request`. Its client retries, at the leader if
     /// this server knows one. A request that is ignored instead times out.
     pub fn reject(&mut self, request: u64) {
-        self.outputs.push(Output::Reject(request));
+        self.push(Output::Reject(request));
     }
 }

@@ -1,18 +1,46 @@
 //! Tests a Raft implementation in the Raftworks simulator.
 //!
-//! Implement [`RaftNode`] for a thin wrapper around your library, called an *adapter*.
+//! Implement [`RaftNode`] for a thin wrapper around your library, called an *adapter*. Then pass it
+//! to a [`Harness`]:
+//!
+//! ```no_run
+//! # fn test<MyNode: raftworks_harness::RaftNode>() {
+//! let harness = raftworks_harness::Harness::new::<MyNode>();
+//! harness.conformance().assert_passed();
+//! harness.fuzz().assert_passed();
+//! # }
+//! ```
+//!
+//! The chapter "Test your Raft library" of the Raftworks book explains how to write an adapter.
 
 mod adapter;
+mod conformance;
+mod determinism;
+mod environment;
+mod harness;
+mod investigate;
 mod io;
 mod node;
 mod panics;
+mod pool;
 mod process;
+mod report;
+mod servers;
+mod trial;
+mod watchdog;
 
 pub use adapter::Adapter;
+pub use harness::Harness;
 pub use io::Io;
 pub use node::RaftNode;
+pub use pool::{Hang, Pool};
 pub use process::{Program, ProgramCommand};
 pub use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Membership, MembershipModel, MessageInfo,
     NodeRole, Progress, Setup, Status,
 };
+pub use raftworks_sim::fuzz::external::FailureKind;
+pub use raftworks_sim::fuzz::shrink::ShrinkTarget;
+pub use raftworks_sim::{Property, Scenario};
+pub use report::{Failure, FailureCount, Report};
+pub use trial::SeedResult;

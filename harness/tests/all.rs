@@ -2,4 +2,5 @@
 
 mod core_adapter;
 mod rules;
+mod search;
 mod simulator;

@@ -1,0 +1,331 @@
+//! The scenarios of the conformance test.
+//!
+//! Their times are generous. A library may ignore a request, and the client then needs a timeout
+//! for each server that it tries.
+
+use raftworks_sim::external::{Capabilities, MembershipModel};
+
+use super::inspect::{self, Mistake};
+use crate::trial::Trial;
+
+/// A scenario that tests one feature.
+pub(super) struct Check {
+    pub(super) name: &'static str,
+    pub(super) applies: fn(&Capabilities) -> bool,
+    pub(super) scenario: fn(&Capabilities) -> String,
+    /// Looks for mistakes in the runs that the scenario's expectations cannot show.
+    pub(super) inspect: fn(&[Trial], &Capabilities) -> Option<Mistake>,
+    /// Whether to run the scenario twice, to detect nondeterminism.
+    pub(super) repeats: bool,
+    /// The advice for a failure without a more specific cause.
+    pub(super) advice: &'static str,
+}
+
+const DEFAULT: Check = Check {
+    name: "",
+    applies: |_| true,
+    scenario: |_| String::new(),
+    inspect: |_, _| None,
+    repeats: false,
+    advice: "",
+};
+
+/// Joins the lines of a scenario for three servers.
+fn three_servers(until_s: u32, lines: &[&str]) -> String {
+    format!("servers 3\nuntil {until_s}s\n{}", lines.join("\n"))
+}
+
+/// Joins the lines of a scenario in which server 4 is a spare.
+fn with_spare(until_s: u32, lines: &[&str]) -> String {
+    format!(
+        "servers 4\nmembers 1 2 3\nuntil {until_s}s\nat 1s write x=1\n{}",
+        lines.join("\n")
+    )
+}
+
+/// All checks, each after those that it builds on.
+pub(super) const CHECKS: [Check; 16] = [
+    Check {
+        name: "timers",
+        scenario: |_| three_servers(3, &["at 0s partition 1 | 2 | 3"]),
+        inspect: inspect::timers,
+        advice: "A server that hears from no other must keep starting elections.",
+        ..DEFAULT
+    },
+    Check {
+        name: "replication",
+        scenario: |_| {
+            three_servers(
+                5,
+                &[
+                    "at 1s write x=1",
+                    "then write x=2",
+                    "expect exactly 2 reply ok from 0s to 5s",
+                    "expect x=2 on all by 5s",
+                ],
+            )
+        },
+        inspect: inspect::replication,
+        repeats: true,
+        advice: "Pass every message and proposal to the library, send all of its messages, and \
+                 call `Io::apply` on every server for each committed command.",
+        ..DEFAULT
+    },
+    Check {
+        name: "failover",
+        scenario: |_| {
+            three_servers(
+                13,
+                &[
+                    "client pause 50ms keys 1",
+                    "at 1s isolate 1",
+                    "at 3s heal",
+                    "at 4s isolate 2",
+                    "at 6s heal",
+                    "at 7s isolate 3",
+                    "at 9s heal",
+                    "then write y=1",
+                    "expect y=1 on all by 13s",
+                ],
+            )
+        },
+        repeats: true,
+        advice: "A former leader must follow the new one, and `entry` must return the entries that \
+                 replace its own.",
+        ..DEFAULT
+    },
+    Check {
+        name: "restart",
+        applies: |it| it.persistence,
+        scenario: |_| {
+            three_servers(
+                8,
+                &[
+                    "at 1s write x=1",
+                    "at 4s crash all",
+                    "then restart all",
+                    "then write y=2",
+                    "expect y=2 on all by 8s",
+                    "expect x=1 on all at 8s",
+                ],
+            )
+        },
+        advice: "`start` must recover the term, vote and log from `disk`, and apply the committed \
+                 entries again, because the state machine starts empty.",
+        ..DEFAULT
+    },
+    Check {
+        name: "forced elections",
+        applies: |it| it.forced_elections,
+        scenario: |_| three_servers(3, &["at 2s partition 1 | 2 | 3", "at 2020ms timeout all"]),
+        inspect: inspect::forced_elections,
+        advice: "`Input::ElectionTimeout` must start an election.",
+        ..DEFAULT
+    },
+    Check {
+        name: "reads",
+        applies: |it| it.reads,
+        scenario: |_| {
+            three_servers(
+                7,
+                &[
+                    "at 1s write x=1",
+                    "then read x",
+                    "expect response x=1 by 7s",
+                ],
+            )
+        },
+        advice: "The read was not answered. Call `Io::read_at` with the number from `Input::Read` \
+                 once the library has confirmed the read index.",
+        ..DEFAULT
+    },
+    Check {
+        name: "lease reads",
+        applies: |it| it.lease_reads,
+        scenario: |it| {
+            let check_quorum = if it.check_quorum {
+                "option check-quorum on"
+            } else {
+                ""
+            };
+            three_servers(
+                7,
+                &[
+                    "option lease drift 1%",
+                    check_quorum,
+                    "at 1s write x=1",
+                    "then read x lease",
+                    "expect response x=1 by 7s",
+                ],
+            )
+        },
+        advice: "The read was not answered. Call `Io::read_at` with the number from \
+                 `Input::LeaseRead`.",
+        ..DEFAULT
+    },
+    Check {
+        name: "snapshots",
+        applies: |it| it.snapshots,
+        scenario: |_| {
+            three_servers(
+                10,
+                &[
+                    "at 0s isolate 3",
+                    "at 1s write x=1",
+                    "then write y=2",
+                    "at 5s snapshot 1 2",
+                    "at 6s heal",
+                    "then write z=3",
+                    "expect z=3 on all by 10s",
+                    "expect x=1 on all at 10s",
+                ],
+            )
+        },
+        inspect: inspect::snapshots,
+        advice: "Store `Io::applied` as the data of a snapshot, and pass it to `Io::restore` on \
+                 the server that installs the snapshot.",
+        ..DEFAULT
+    },
+    Check {
+        name: "restart from a snapshot",
+        applies: |it| it.snapshots && it.persistence,
+        scenario: |_| {
+            three_servers(
+                9,
+                &[
+                    "at 1s write x=1",
+                    "at 4s snapshot all",
+                    "then write y=2",
+                    "at 5s crash all",
+                    "then restart all",
+                    "then write z=3",
+                    "expect z=3 on all by 9s",
+                    "expect x=1 on all at 9s",
+                ],
+            )
+        },
+        advice: "Write each snapshot to the disk, and pass its data to `Io::restore` in `start`.",
+        ..DEFAULT
+    },
+    Check {
+        name: "transfers",
+        applies: |it| it.transfers,
+        scenario: |_| {
+            three_servers(
+                5,
+                &[
+                    "at 1s write x=1",
+                    "at 4s name follower as next",
+                    "then transfer next",
+                    "expect leader next by 5s",
+                ],
+            )
+        },
+        advice: "`Input::TransferLeadership` must make its target the leader.",
+        ..DEFAULT
+    },
+    Check {
+        name: "PreVote",
+        applies: |it| it.pre_vote && it.reports_status,
+        scenario: |_| three_servers(5, &["option pre-vote on", "at 2s partition 1 | 2 | 3"]),
+        inspect: inspect::pre_vote,
+        advice: "Pass `Setup::pre_vote` to the library.",
+        ..DEFAULT
+    },
+    Check {
+        name: "CheckQuorum",
+        applies: |it| it.check_quorum && it.reports_status,
+        scenario: |_| {
+            three_servers(
+                5,
+                &[
+                    "option check-quorum on",
+                    "at 2s partition 1 | 2 | 3",
+                    "expect never leader from 4s to 5s",
+                ],
+            )
+        },
+        advice: "An isolated leader must step down. Pass `Setup::check_quorum` to the library.",
+        ..DEFAULT
+    },
+    Check {
+        name: "adding a voter",
+        applies: |it| it.membership != MembershipModel::Fixed,
+        scenario: |it| {
+            let learner = if it.learners {
+                "at 4s add learner 4"
+            } else {
+                ""
+            };
+            with_spare(
+                9,
+                &[
+                    learner,
+                    "at 5s every 1s add voter 4",
+                    "at 6s write y=2",
+                    "expect voters 1 2 3 4 by 9s",
+                    "expect y=2 on all by 9s",
+                ],
+            )
+        },
+        inspect: inspect::joining,
+        advice: "`Change::AddVoter` must add the server, and `Status::membership` must report the \
+                 result. The new server starts with an empty disk and is not in `Setup::voters`.",
+        ..DEFAULT
+    },
+    Check {
+        name: "removing a voter",
+        applies: |it| it.membership != MembershipModel::Fixed,
+        scenario: |_| {
+            three_servers(
+                11,
+                &[
+                    "at 0s crash 3",
+                    "at 1s write x=1",
+                    "at 5s every 1s remove 3",
+                    "at 7s write y=2",
+                    "expect voters 1 2 by 11s",
+                    "expect y=2 on 1 2 by 11s",
+                ],
+            )
+        },
+        advice: "`Change::Remove` must remove the server, and `Status::membership` must report the \
+                 result.",
+        ..DEFAULT
+    },
+    Check {
+        name: "learners",
+        applies: |it| it.learners,
+        scenario: |_| {
+            "servers 5\nmembers 1 2 3 learners 4\nuntil 10s\nat 1s write x=1\n\
+             at 5s every 1s add learner 5\nat 6s write y=2\n\
+             expect x=1 on 4 by 5s\nexpect y=2 on all by 10s\nexpect voters 1 2 3 at 10s"
+                .to_owned()
+        },
+        advice: "The servers in `Setup::learners` and those that `Change::AddLearner` adds must \
+                 receive the log without becoming voters.",
+        ..DEFAULT
+    },
+    Check {
+        name: "joint changes",
+        applies: |it| it.joint_changes,
+        scenario: |it| {
+            let learner = if it.learners {
+                "at 4s add learner 4"
+            } else {
+                ""
+            };
+            with_spare(
+                9,
+                &[
+                    learner,
+                    "at 5s every 1s reconfigure 1 2 4",
+                    "expect voters 1 2 4 by 9s",
+                ],
+            )
+        },
+        advice: "`Change::Replace` must replace the members, and the node must then leave the \
+                 joint configuration by itself.",
+        ..DEFAULT
+    },
+];

@@ -1,0 +1,186 @@
+//! The conformance test, which looks for common mistakes in an adapter.
+//!
+//! Each [check](checks::CHECKS) runs a scenario that uses one feature and that every correct Raft
+//! passes. The first failure ends the test, because later checks build on earlier ones.
+//!
+//! - `checks`: the scenarios, and the advice for each.
+//! - `inspect`: finds specific mistakes in the recorded steps of a run.
+
+mod checks;
+mod inspect;
+
+use std::sync::Arc;
+
+use raftworks_sim::external::{Capabilities, MembershipModel, NodeErrorKind};
+use raftworks_sim::fuzz::external::{self, FailureKind};
+use raftworks_sim::{Property, Scenario};
+
+use self::checks::{CHECKS, Check};
+use crate::trial::Trial;
+use crate::{Harness, Report};
+
+/// The seeds with which each scenario runs.
+const SEEDS: std::ops::Range<u64> = 1..5;
+
+/// Runs the checks that apply to the implementation, up to the first failure.
+pub(crate) fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
+    let capabilities = harness.implementation.capabilities();
+    if let Some((declared, needed)) = missing_prerequisite(&capabilities) {
+        return Err(format!(
+            "the adapter declares `{declared}`, which requires `{needed}`"
+        ));
+    }
+    let harness = harness.clone().shrink_runs(0);
+    for check in CHECKS.iter().filter(|check| (check.applies)(&capabilities)) {
+        run_check(&harness, check, report)?;
+        if !report.passed() {
+            break;
+        }
+        report.checks.push(check.name);
+    }
+    Ok(())
+}
+
+/// Returns a declared capability and the one that it lacks to have any effect.
+fn missing_prerequisite(it: &Capabilities) -> Option<(&'static str, &'static str)> {
+    let changes_members = it.membership != MembershipModel::Fixed;
+    let rules = [
+        (
+            it.reports_log,
+            "reports_log",
+            it.reports_status,
+            "reports_status",
+        ),
+        (
+            it.reports_progress,
+            "reports_progress",
+            it.reports_log,
+            "reports_log",
+        ),
+        (
+            it.transfers,
+            "transfers",
+            it.reports_status,
+            "reports_status",
+        ),
+        (
+            changes_members,
+            "membership",
+            it.reports_status,
+            "reports_status",
+        ),
+        (
+            it.joint_changes,
+            "joint_changes",
+            changes_members,
+            "membership",
+        ),
+        (it.learners, "learners", changes_members, "membership"),
+    ];
+    let mut broken = rules
+        .into_iter()
+        .filter(|&(declares, _, has, _)| declares && !has);
+    broken
+        .next()
+        .map(|(_, declared, _, needed)| (declared, needed))
+}
+
+fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<(), String> {
+    let capabilities = harness.implementation.capabilities();
+    let scenario = Scenario::parse(&(check.scenario)(&capabilities));
+    let mut scenario = harness.attach(&scenario.expect("the built-in scenarios are valid"));
+    let mut trials = Vec::new();
+    for seed in SEEDS {
+        Arc::make_mut(&mut scenario).seed = seed;
+        trials.push(harness.trial(&scenario)?);
+    }
+    let mistake = find_mistake(harness, check, &mut trials);
+    for trial in &trials {
+        report.add(&trial.result);
+    }
+    if let Some(trial) = trials.iter().find(|it| it.result.failure.is_some()) {
+        harness.investigate(trial, report);
+    }
+    if let Some(failure) = &mut report.failure {
+        let advice = mistake.unwrap_or_else(|| advice(check, &failure.kind));
+        failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
+    }
+    Ok(())
+}
+
+/// Looks for a specific mistake, fails the first trial with it, and returns the advice.
+fn find_mistake(harness: &Harness, check: &Check, trials: &mut [Trial]) -> Option<String> {
+    // A run that ended early cannot show that something never happens.
+    let failures = trials.iter().filter_map(|it| it.result.failure.as_ref());
+    if failures
+        .clone()
+        .any(|it| it.kind != FailureKind::Expectation)
+    {
+        return None;
+    }
+    let (kind, detail, advice) =
+        match (check.inspect)(trials, &harness.implementation.capabilities()) {
+            Some((detail, advice)) => (NodeErrorKind::Adapter, detail.to_owned(), advice),
+            None if check.repeats && harness.nondeterminism(&trials[0]).is_some() => {
+                let detail = "the same inputs gave different results".to_owned();
+                (
+                    NodeErrorKind::Nondeterminism,
+                    detail,
+                    "Failures can be shrunk and reproduced only if the node is deterministic.",
+                )
+            }
+            None => return None,
+        };
+    trials[0].result.failure = Some(external::Failure {
+        kind: FailureKind::Error(kind),
+        event: trials[0].result.events,
+        time: trials[0].scenario.until,
+        detail,
+    });
+    Some(advice.to_owned())
+}
+
+fn advice(check: &Check, kind: &FailureKind) -> String {
+    let cause = match kind {
+        FailureKind::Violation(property) => violation_advice(*property),
+        _ => None,
+    };
+    let Some(cause) = cause else {
+        return check.advice.to_owned();
+    };
+    format!(
+        "{cause} {} If the adapter does all this, you have found a bug in the library.",
+        check.advice
+    )
+}
+
+/// Returns the mistake in an adapter that usually makes a correct library violate `property`.
+fn violation_advice(property: Property) -> Option<&'static str> {
+    Some(match property {
+        Property::VoteDurable | Property::TermMonotonicity => {
+            "Write the term and vote, and sync them before sending the messages that depend on them."
+        }
+        Property::AckTruthful | Property::CommitJustified | Property::MatchTruthful => {
+            "Write new entries, and sync them before acknowledging or counting them. Check the \
+             reported commit and match indexes too."
+        }
+        Property::OneVotePerTerm | Property::UpToDateVote | Property::LeadershipQuorum => {
+            "Check that `describe` fills in `RequestVote` and `RequestVoteReply` correctly, and \
+             describes pre-votes as such."
+        }
+        Property::AppendsFromLeaders => {
+            "Check that `describe` fills in `AppendEntries` correctly, and uses `Heartbeat` for a \
+             message without a previous index and term."
+        }
+        Property::LogMatching | Property::LeaderAppendOnly | Property::StateMachineSafety => {
+            "Check that `entry` and `Io::apply` use the same indexes, and the number from \
+             `Input::Propose` as the command."
+        }
+        Property::IndexOrder => {
+            "Apply each committed entry once and in order, and report the current `commit_index` \
+             and `last_index`."
+        }
+        Property::RunsOn => "Set the timer to a time in the future, and send no message twice.",
+        _ => return None,
+    })
+}

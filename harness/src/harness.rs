@@ -1,0 +1,302 @@
+//! The entry point: the settings of a test, and the methods that run it.
+
+use std::ops::{ControlFlow, Range};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use raftworks_sim::Scenario;
+use raftworks_sim::external::{External, Implementation};
+use raftworks_sim::fuzz::external::{self, Filter, Outcome};
+use raftworks_sim::fuzz::shrink::ShrinkTarget;
+use raftworks_sim::scenario::MAX_TEXT_BYTES;
+
+use crate::report::Report;
+use crate::trial::{SeedResult, Trial};
+use crate::{Adapter, Pool, RaftNode, conformance, environment};
+
+/// The seeds and the time that a search uses if neither is set.
+const DEFAULT_SEEDS: Range<u64> = 0..20_000;
+const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
+
+const DEFAULT_SHRINK_RUNS: u64 = 20_000;
+
+/// Tests one Raft implementation.
+///
+/// These environment variables override the builder methods of the same names, so that one test
+/// serves for quick checks, triage and long campaigns:
+///
+/// | Variable | Example |
+/// |---|---|
+/// | `RAFTWORKS_SEEDS` | `0..100000`, or `17` for one seed. It also lifts the time limit. |
+/// | `RAFTWORKS_THREADS` | `1` |
+/// | `RAFTWORKS_IGNORE` | `liveness,ack-durable-and-truthful` |
+/// | `RAFTWORKS_SET_ASIDE` | `up-to-date-vote` |
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Harness {
+    pub(crate) implementation: External,
+    pub(crate) filter: Filter,
+    pub(crate) pool: Pool,
+    pub(crate) seeds: Option<Range<u64>>,
+    pub(crate) time_limit: Option<Duration>,
+    pub(crate) shrink_runs: u64,
+    pub(crate) output_dir: Option<PathBuf>,
+    pub(crate) run_command: Option<String>,
+    stop: Arc<AtomicBool>,
+}
+
+/// Settings.
+impl Harness {
+    /// Creates a harness for the adapter `N`.
+    pub fn new<N: RaftNode>() -> Harness {
+        Harness::with_implementation(Adapter::<N>::new())
+    }
+
+    /// Creates a harness for any implementation, such as an [`Adapter`] with options or a
+    /// [`Program`](crate::Program).
+    pub fn with_implementation(implementation: impl Implementation + 'static) -> Harness {
+        Harness {
+            implementation: External::new(implementation),
+            filter: Filter::default(),
+            pool: Pool::default(),
+            seeds: None,
+            time_limit: None,
+            shrink_runs: DEFAULT_SHRINK_RUNS,
+            output_dir: None,
+            run_command: None,
+            stop: Arc::default(),
+        }
+    }
+
+    /// Sets the seeds to search. Without this or a [time limit](Harness::time_limit), a search ends
+    /// after 20,000 seeds or 60 seconds, whichever comes first.
+    pub fn seeds(mut self, seeds: Range<u64>) -> Harness {
+        self.seeds = Some(seeds);
+        self
+    }
+
+    /// Sets the real time after which a search ends. Shrinking a failure takes extra time.
+    pub fn time_limit(mut self, limit: Duration) -> Harness {
+        self.time_limit = Some(limit);
+        self
+    }
+
+    /// Sets the number of threads. The default is one per CPU core.
+    pub fn threads(mut self, threads: usize) -> Harness {
+        self.pool.threads = threads;
+        self
+    }
+
+    /// Lets each run and the search continue past a known failure. Can be called repeatedly.
+    ///
+    /// `pattern` is a property's key, such as `log-matching`, or `liveness`, or else any part of
+    /// the failure's description, such as a panic message. A run cannot continue past a panic, but
+    /// the search does.
+    pub fn ignore(mut self, pattern: &str) -> Harness {
+        self.filter.ignored.push(pattern.to_owned());
+        self
+    }
+
+    /// Like [`ignore`](Harness::ignore), but ends each run at the known failure, so that its
+    /// consequences are not reported either.
+    pub fn set_aside(mut self, pattern: &str) -> Harness {
+        self.filter.set_aside.push(pattern.to_owned());
+        self
+    }
+
+    /// Ignores every failure of the library except `target`.
+    pub fn only(mut self, target: ShrinkTarget) -> Harness {
+        self.filter.only = Some(target);
+        self
+    }
+
+    /// Sets the directory for the scenario and the recording of a failure. The default is
+    /// `raftworks` in Cargo's target directory.
+    pub fn output_dir(mut self, directory: impl Into<PathBuf>) -> Harness {
+        self.output_dir = Some(directory.into());
+        self
+    }
+
+    /// Sets the maximum number of runs that shrinking may take. The default is 20,000, and 0 turns
+    /// shrinking off.
+    pub fn shrink_runs(mut self, runs: u64) -> Harness {
+        self.shrink_runs = runs;
+        self
+    }
+
+    /// Sets the real time after which one call of a [`RaftNode`] counts as a hang. The default is
+    /// 10 seconds.
+    pub fn step_timeout(mut self, timeout: Duration) -> Harness {
+        self.pool.step_timeout = timeout;
+        self
+    }
+
+    /// Sets the command that a report suggests for reproducing a failure. `{file}` stands for the
+    /// path of the scenario.
+    pub fn run_command(mut self, command: impl Into<String>) -> Harness {
+        self.run_command = Some(command.into());
+        self
+    }
+
+    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C.
+    pub fn stop_flag(mut self, flag: Arc<AtomicBool>) -> Harness {
+        self.stop = flag;
+        self
+    }
+}
+
+/// Tests.
+impl Harness {
+    /// Runs a random scenario for each seed, up to the lowest seed that fails. That failure is
+    /// confirmed, shrunk and recorded.
+    pub fn fuzz(&self) -> Report {
+        self.test(|harness, report| harness.search(report, true))
+    }
+
+    /// Runs all seeds, and [counts](Report::failure_counts) their failures by kind without
+    /// shrinking any.
+    pub fn count_failures(&self) -> Report {
+        self.test(|harness, report| harness.search(report, false))
+    }
+
+    /// Runs `scenario` with its own seed, and checks its expectations too. A failure is confirmed
+    /// and recorded, but not shrunk.
+    pub fn run(&self, scenario: &Scenario) -> Report {
+        self.clone().shrink_runs(0).shrink(scenario)
+    }
+
+    /// Like [`run`](Harness::run), for a scenario file.
+    pub fn run_file(&self, path: impl AsRef<Path>) -> Report {
+        match read_scenario(path.as_ref()) {
+            Ok(scenario) => self.run(&scenario),
+            Err(error) => self.test(|_, _| Err(error)),
+        }
+    }
+
+    /// Like [`run`](Harness::run), but also shrinks a failure.
+    pub fn shrink(&self, scenario: &Scenario) -> Report {
+        self.test(|harness, report| {
+            report.note_unsupported_steps(scenario);
+            let trial = harness.trial(&harness.attach(scenario))?;
+            report.add(&trial.result);
+            harness.investigate(&trial, report);
+            Ok(())
+        })
+    }
+
+    /// Runs simple scenarios, one for each declared capability, to find mistakes in the adapter.
+    /// Run this before [`fuzz`](Harness::fuzz), whose findings mean little otherwise.
+    pub fn conformance(&self) -> Report {
+        self.test(conformance::run)
+    }
+
+    /// Runs `test` with the settings from the environment.
+    fn test(&self, test: impl FnOnce(&Harness, &mut Report) -> Result<(), String>) -> Report {
+        let start = Instant::now();
+        let mut report = Report::new(&*self.implementation);
+        let result = environment::apply(self.clone()).and_then(|it| test(&it, &mut report));
+        report.error = result.err();
+        report.elapsed = start.elapsed();
+        report
+    }
+
+    fn search(&self, report: &mut Report, stops_at_failure: bool) -> Result<(), String> {
+        let (seeds, time_limit) = match (self.seeds.clone(), self.time_limit) {
+            (None, None) => (DEFAULT_SEEDS, Some(DEFAULT_TIME_LIMIT)),
+            (seeds, time_limit) => (seeds.unwrap_or(0..u64::MAX), time_limit),
+        };
+        if seeds.is_empty() {
+            return Err(format!("the seed range {seeds:?} is empty"));
+        }
+        let (harness, start, mut failed) = (self.clone(), Instant::now(), None);
+        let run = move |seed| {
+            let outcome = harness.generate(seed);
+            let is_wanted = stops_at_failure && outcome.failure.is_some();
+            (
+                SeedResult::new(&outcome),
+                is_wanted.then(|| Trial::new(&outcome)),
+            )
+        };
+        report.first_seed = Some(seeds.start);
+        let searched = self.pool.run(seeds, run, |_, (result, trial)| {
+            report.add(&result);
+            failed = trial;
+            let is_late = time_limit.is_some_and(|limit| start.elapsed() >= limit);
+            if failed.is_some() || is_late || self.is_stopped() {
+                return ControlFlow::Break(());
+            }
+            ControlFlow::Continue(())
+        });
+        if let Err(hang) = searched {
+            let harness = self.clone();
+            let trial = self.replay_hang(hang, move || harness.generate(hang.seed))?;
+            report.add(&trial.result);
+            failed = Some(trial);
+        }
+        failed.inspect(|trial| self.investigate(trial, report));
+        Ok(())
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+}
+
+/// Single runs on the current thread, for programs that keep their own results. See [`Pool`]. These
+/// methods do not read the environment.
+impl Harness {
+    /// Returns the implementation under test.
+    pub fn implementation(&self) -> &External {
+        &self.implementation
+    }
+
+    /// Runs the random scenario of `seed`.
+    pub fn run_seed(&self, seed: u64) -> SeedResult {
+        SeedResult::new(&self.generate(seed))
+    }
+
+    /// Runs `scenario` with `seed` in place of its own.
+    pub fn run_with_seed(&self, scenario: &Scenario, seed: u64) -> SeedResult {
+        let mut scenario = self.attach(scenario);
+        Arc::make_mut(&mut scenario).seed = seed;
+        SeedResult::new(&external::run(&scenario, &self.filter))
+    }
+
+    /// Returns the random scenario of `seed`, up to its failure. Generating it takes as long as
+    /// running it.
+    pub fn scenario(&self, seed: u64) -> Scenario {
+        Scenario::clone(self.generate(seed).world.scenario())
+    }
+
+    fn generate(&self, seed: u64) -> Outcome {
+        external::generate(&self.implementation, seed, &self.filter)
+    }
+
+    /// Returns `scenario` with this implementation on its servers.
+    pub(crate) fn attach(&self, scenario: &Scenario) -> Arc<Scenario> {
+        Arc::new(Scenario {
+            implementation: Some(self.implementation.clone()),
+            ..scenario.clone()
+        })
+    }
+}
+
+fn read_scenario(path: &Path) -> Result<Scenario, String> {
+    let name = path.display();
+    let read = || {
+        // One byte beyond the limit is enough for the parser to report it.
+        let mut file = std::io::Read::take(std::fs::File::open(path)?, MAX_TEXT_BYTES as u64 + 1);
+        std::io::read_to_string(&mut file)
+    };
+    let text = read().map_err(|error| format!("cannot read {name}: {error}"))?;
+    Scenario::parse(&text).map_err(|error| {
+        format!(
+            "{name}:{}:{}: {}",
+            error.line,
+            error.column,
+            error.message()
+        )
+    })
+}

@@ -1,0 +1,200 @@
+//! Turns a failing run into a finding: confirms it, shrinks it and saves it.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use raftworks_sim::Scenario;
+use raftworks_sim::external::{NodeErrorKind, Recording};
+use raftworks_sim::fuzz::external::{self, FailureKind, Outcome};
+use raftworks_sim::fuzz::shrink::Shrinker;
+
+use crate::report::{Failure, Report};
+use crate::trial::Trial;
+use crate::{Hang, Harness, determinism, environment, watchdog};
+
+impl Harness {
+    /// Runs `scenario` on a thread of its own. A hang becomes the run's failure.
+    pub(crate) fn trial(&self, scenario: &Arc<Scenario>) -> Result<Trial, String> {
+        let (seed, scenario, filter) = (scenario.seed, Arc::clone(scenario), self.filter.clone());
+        let run = move || external::run(&scenario, &filter);
+        let first = run.clone();
+        let result = self.pool.run_one(move || Trial::new(&first()));
+        result.or_else(|hang| self.replay_hang(Hang { seed, ..hang }, run))
+    }
+
+    /// Repeats a run that hung, up to the call that did not return.
+    pub(crate) fn replay_hang(
+        &self,
+        hang: Hang,
+        run: impl Fn() -> Outcome + Send + Sync + 'static,
+    ) -> Result<Trial, String> {
+        let replay = self.pool.run_one(move || {
+            watchdog::interrupt_at(hang.call);
+            Trial::new(&run())
+        });
+        let mut trial = replay.map_err(|_| hang.to_string())?;
+        let failure = trial.result.failure.as_mut();
+        let failure = failure.filter(|it| it.detail.ends_with(watchdog::DID_NOT_RETURN));
+        failure.ok_or_else(|| hang.to_string())?.kind = FailureKind::Hang;
+        Ok(trial)
+    }
+
+    /// Runs the scenario of `trial` again, and explains the difference if there is one.
+    pub(crate) fn nondeterminism(&self, trial: &Trial) -> Option<String> {
+        let mut scenario = Arc::clone(&trial.scenario);
+        if let Some(isolated) = self.implementation.isolated() {
+            Arc::make_mut(&mut scenario).implementation = Some(isolated);
+        }
+        match self.trial(&scenario) {
+            Ok(second) => determinism::difference(trial, &second),
+            Err(error) => Some(format!("A second run with the same seed differs: {error}.")),
+        }
+    }
+
+    /// Adds the failure of `trial` to `report`, if it has one.
+    pub(crate) fn investigate(&self, trial: &Trial, report: &mut Report) {
+        let Some(first) = &trial.result.failure else {
+            return;
+        };
+        // A hang has been repeated already, and a broken process would only time out again.
+        let is_repeatable = !matches!(
+            first.kind,
+            FailureKind::Hang
+                | FailureKind::Unsupported
+                | FailureKind::Error(NodeErrorKind::Process)
+        );
+        let nondeterminism = is_repeatable.then(|| self.nondeterminism(trial)).flatten();
+        let shrunk = nondeterminism
+            .is_none()
+            .then(|| self.shrunk(trial, &first.kind, report));
+        let shrunk = shrunk.flatten();
+        let shown = shrunk.as_ref().unwrap_or(trial);
+        let found = shown.result.failure.as_ref().unwrap_or(first);
+        let mut failure = Failure {
+            seed: trial.result.seed,
+            kind: found.kind.clone(),
+            detail: found.detail.clone(),
+            time_us: found.time.0,
+            scenario: Scenario {
+                implementation: None,
+                ..Scenario::clone(&shown.scenario)
+            },
+            original_steps: shrunk.as_ref().map(|_| trial.scenario.steps.len()),
+            nondeterminism,
+            scenario_path: None,
+            recording_path: None,
+            earlier: shown
+                .result
+                .ignored
+                .iter()
+                .map(|it| it.kind.name())
+                .collect(),
+            servers: shown.servers.clone(),
+            advice: None,
+        };
+        if failure.kind != FailureKind::Unsupported {
+            report
+                .notes
+                .extend(self.save(&mut failure, shown.recording.as_ref()).err());
+        }
+        report.run_command.clone_from(&self.run_command);
+        report.failure = Some(failure);
+    }
+
+    /// Returns the run of the smallest scenario that fails with `kind`, if it can be shrunk.
+    fn shrunk(&self, trial: &Trial, kind: &FailureKind, report: &mut Report) -> Option<Trial> {
+        let target = kind.shrink_target().filter(|_| self.shrink_runs > 0)?;
+        // The smallest scenario so far and whether it is final. It outlives a candidate that hangs.
+        let progress = Arc::new(Mutex::new(None));
+        let (harness, scenario, best) = (
+            self.clone(),
+            Arc::clone(&trial.scenario),
+            Arc::clone(&progress),
+        );
+        _ = self.pool.run_one(move || {
+            let filter = harness.filter.clone();
+            let mut shrinker = Shrinker::with_filter(&scenario, scenario.seed, target, filter)?;
+            while !shrinker.is_done()
+                && shrinker.runs() < harness.shrink_runs
+                && !harness.is_stopped()
+            {
+                let is_done = shrinker.step(1);
+                *best.lock().ok()? = Some((Arc::clone(shrinker.best()), is_done));
+            }
+            Some(())
+        });
+        let (best, is_done) = progress
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .take()?;
+        if !is_done {
+            report
+                .notes
+                .push("Shrinking stopped early, so the scenario may not be minimal.".to_owned());
+        }
+        let shrunk = self.trial(&best).ok()?;
+        let failure = shrunk.result.failure.as_ref();
+        failure.is_some_and(|it| it.kind == *kind).then_some(shrunk)
+    }
+
+    /// Writes the scenario and the recording of `failure`, and stores their paths in it.
+    fn save(&self, failure: &mut Failure, recording: Option<&Recording>) -> Result<(), String> {
+        let directory = self
+            .output_dir
+            .clone()
+            .unwrap_or_else(environment::default_output_dir);
+        let name = self.implementation.name();
+        let stem = file_stem(&format!("{name} {} {}", failure.kind.name(), failure.seed));
+        let summary = failure.detail.lines().next().unwrap_or_default();
+        let comment =
+            format!("{name}: {}: {summary}", failure.kind.name()).replace(char::is_control, " ");
+        let text = format!(
+            "# {}\n{}",
+            crate::report::shorten(&comment),
+            failure.scenario
+        );
+        failure.scenario_path = Some(write(&directory, &format!("{stem}.raft"), &text)?);
+        let Some(recording) = recording else {
+            return Ok(());
+        };
+        let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
+        let json = json.filter(|it| it.len() <= Recording::MAX_BYTES);
+        let json = json.ok_or("The run is too long to be recorded.")?;
+        let file = format!("{stem}.{}", Recording::EXTENSION);
+        failure.recording_path = Some(write(&directory, &file, &json)?);
+        Ok(())
+    }
+}
+
+/// Returns the words of `title` in lowercase, joined by hyphens. A program chooses its own name, so
+/// nothing else may reach the path.
+fn file_stem(title: &str) -> String {
+    let words = title.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
+    let words: Vec<&str> = words
+        .map(|it| it.trim_matches('.'))
+        .filter(|it| !it.is_empty())
+        .collect();
+    let stem = words.join("-").to_ascii_lowercase();
+    stem[stem.len().saturating_sub(120)..].to_owned()
+}
+
+fn write(directory: &Path, name: &str, text: &str) -> Result<PathBuf, String> {
+    let path = directory.join(name);
+    let result = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, text));
+    result.map_err(|error| format!("Cannot write {}: {error}.", path.display()))?;
+    Ok(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_cannot_leave_the_output_directory() {
+        assert_eq!(
+            file_stem("raft-rs 0.7.0 Log Matching 3"),
+            "raft-rs-0.7.0-log-matching-3"
+        );
+        assert_eq!(file_stem("../../etc/é Panic 3"), "etc-panic-3");
+    }
+}

@@ -1,0 +1,253 @@
+//! The result of a test. `text` formats it.
+
+mod text;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use raftworks_sim::external::{Capabilities, Implementation};
+use raftworks_sim::fuzz::external::{self, FailureKind};
+use raftworks_sim::{PROPERTIES, Property, Scenario};
+
+use crate::SeedResult;
+
+/// The number of characters of a message or other foreign text that a report quotes.
+const MAX_QUOTED_CHARS: usize = 400;
+
+/// The result of a test. `Display` prints it in full.
+#[derive(Clone)]
+#[must_use = "call `assert_passed`, or the test passes whatever happened"]
+pub struct Report {
+    name: String,
+    capabilities: Capabilities,
+    /// The start of the seed range, if this is a search.
+    pub(crate) first_seed: Option<u64>,
+    runs: u64,
+    events: u64,
+    pub(crate) elapsed: Duration,
+    evaluations: [u64; PROPERTIES.len()],
+    violated: BTreeSet<Property>,
+    checked_liveness: bool,
+    runs_at_event_limit: u64,
+    expectations: (usize, usize),
+    counts: Vec<FailureCount>,
+    ignored: Vec<FailureCount>,
+    /// The number of runs with a warning about each property, and the first warning.
+    warnings: BTreeMap<Property, (u64, String)>,
+    /// The conformance checks that have passed.
+    pub(crate) checks: Vec<&'static str>,
+    pub(crate) notes: Vec<String>,
+    pub(crate) run_command: Option<String>,
+    pub(crate) failure: Option<Failure>,
+    pub(crate) error: Option<String>,
+}
+
+/// A failure, with the means to reproduce it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Failure {
+    /// The seed with which the failure was found. The shrunk scenario may use another.
+    pub seed: u64,
+    /// The category, such as the violated property.
+    pub kind: FailureKind,
+    /// An English description, such as a panic message.
+    pub detail: String,
+    /// The virtual time of the failure, in microseconds.
+    pub time_us: u64,
+    /// The smallest known scenario that fails in this way.
+    pub scenario: Scenario,
+    /// The number of steps before shrinking, or `None` if the scenario was not shrunk.
+    pub original_steps: Option<usize>,
+    /// The way in which a second run differed. Such a failure cannot be shrunk, but its recording
+    /// is valid.
+    pub nondeterminism: Option<String>,
+    /// The path of the scenario file, unless it could not be written.
+    pub scenario_path: Option<PathBuf>,
+    /// The path of the recording, unless it could not be written.
+    pub recording_path: Option<PathBuf>,
+    /// The likely mistake in the adapter, if the conformance test failed.
+    pub advice: Option<String>,
+    /// The names of the ignored failures that came first in the same run.
+    pub(crate) earlier: Vec<&'static str>,
+    /// A description of each server at the time of the failure.
+    pub(crate) servers: Vec<String>,
+}
+
+/// The runs that had one kind of failure.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct FailureCount {
+    /// The kind of failure.
+    pub kind: FailureKind,
+    /// The number of runs.
+    pub runs: u64,
+    /// The seed of the first of these runs.
+    pub first_seed: u64,
+    /// The description of the failure in that run.
+    pub first_detail: String,
+}
+
+impl Failure {
+    /// Returns the number of steps in the [scenario](Failure::scenario).
+    pub fn steps(&self) -> usize {
+        self.scenario.steps.len()
+    }
+}
+
+impl Report {
+    /// Returns whether the test ran and found no failure. Warnings do not count.
+    pub fn passed(&self) -> bool {
+        self.failure.is_none() && self.counts.is_empty() && self.error.is_none()
+    }
+
+    /// Prints the report if the test passed.
+    ///
+    /// # Panics
+    ///
+    /// Panics with the report otherwise.
+    #[track_caller]
+    pub fn assert_passed(&self) {
+        assert!(self.passed(), "\n{self}");
+        println!("{self}");
+    }
+
+    /// Returns the failure, if one was found and investigated.
+    pub fn failure(&self) -> Option<&Failure> {
+        self.failure.as_ref()
+    }
+
+    /// Returns the reason why the test could not run, such as an unreadable scenario file.
+    pub fn error(&self) -> Option<&str> {
+        self.error.as_deref()
+    }
+
+    /// Returns the failures by kind, in the order of their first seeds.
+    pub fn failure_counts(&self) -> &[FailureCount] {
+        &self.counts
+    }
+
+    /// Returns the failures that were ignored or set aside, by kind.
+    pub fn ignored_counts(&self) -> &[FailureCount] {
+        &self.ignored
+    }
+
+    /// Returns the number of times that `property` was evaluated. If this is zero, the report says
+    /// nothing about it.
+    pub fn evaluations(&self, property: Property) -> u64 {
+        self.evaluations[property as usize]
+    }
+
+    /// Returns the number of seeds or scenarios that were run, not counting shrinking.
+    pub fn seeds(&self) -> u64 {
+        self.runs
+    }
+
+    /// Returns the number of events in those runs.
+    pub fn events(&self) -> u64 {
+        self.events
+    }
+
+    /// Returns the real time that the test took, including shrinking.
+    pub fn elapsed(&self) -> Duration {
+        self.elapsed
+    }
+
+    pub(crate) fn new(implementation: &dyn Implementation) -> Report {
+        Report {
+            name: implementation.name().to_owned(),
+            capabilities: implementation.capabilities(),
+            first_seed: None,
+            runs: 0,
+            events: 0,
+            elapsed: Duration::ZERO,
+            evaluations: [0; PROPERTIES.len()],
+            violated: BTreeSet::new(),
+            checked_liveness: false,
+            runs_at_event_limit: 0,
+            expectations: (0, 0),
+            counts: Vec::new(),
+            ignored: Vec::new(),
+            warnings: BTreeMap::new(),
+            checks: Vec::new(),
+            notes: Vec::new(),
+            run_command: None,
+            failure: None,
+            error: None,
+        }
+    }
+
+    /// Adds a run to the totals.
+    pub(crate) fn add(&mut self, result: &SeedResult) {
+        self.runs += 1;
+        self.events += result.events;
+        for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
+            *total += count;
+        }
+        // A run with a faulty adapter says nothing about the library.
+        if !matches!(&result.failure, Some(it) if matches!(it.kind, FailureKind::Error(_))) {
+            self.violated.extend(&result.violated);
+        }
+        self.checked_liveness |= result.checked_liveness;
+        self.runs_at_event_limit += u64::from(result.hit_event_limit);
+        self.expectations = result.expectations;
+        count(&mut self.counts, result.seed, result.failure.as_slice());
+        count(&mut self.ignored, result.seed, &result.ignored);
+        for (index, warning) in result.warnings.iter().enumerate() {
+            if result.warnings[..index]
+                .iter()
+                .all(|it| it.property != warning.property)
+            {
+                let first = || (0, format!("seed {}: {}", result.seed, warning.detail));
+                self.warnings
+                    .entry(warning.property)
+                    .or_insert_with(first)
+                    .0 += 1;
+            }
+        }
+    }
+
+    /// Adds a note for each step that the simulator will skip for lack of a capability.
+    pub(crate) fn note_unsupported_steps(&mut self, scenario: &Scenario) {
+        for step in &scenario.steps {
+            if let Some(action) = step.directive.action()
+                && !self.capabilities.supports(action)
+            {
+                let line = step.line;
+                self.notes.push(format!(
+                    "Line {line} is skipped, because the adapter does not support `{action}`."
+                ));
+            }
+        }
+    }
+}
+
+/// Formats the whole report, so that `unwrap` and `assert!` show it too.
+impl fmt::Debug for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}
+
+fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
+    for failure in failures {
+        match counts.iter_mut().find(|it| it.kind == failure.kind) {
+            Some(count) => count.runs += 1,
+            None => counts.push(FailureCount {
+                kind: failure.kind.clone(),
+                runs: 1,
+                first_seed: seed,
+                first_detail: failure.detail.clone(),
+            }),
+        }
+    }
+}
+
+/// Truncates `text`, which comes from the library, to a length that a report can quote.
+pub(crate) fn shorten(text: &str) -> String {
+    match text.char_indices().nth(MAX_QUOTED_CHARS) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}

@@ -1,0 +1,278 @@
+//! Formats a [`Report`] as text: the totals, the properties, the failure and the verdict.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Formatter};
+
+use raftworks_sim::check::liveness;
+use raftworks_sim::external::Requirement;
+use raftworks_sim::fuzz::external::FailureKind;
+use raftworks_sim::scenario::DisplayMicros;
+use raftworks_sim::{PROPERTIES, Property};
+
+use super::{Failure, FailureCount, Report, shorten};
+
+/// The column at which prose is wrapped.
+const WIDTH: usize = 100;
+
+const NEVER_EXERCISED: &str = "Nothing in these runs exercised them.";
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if self.runs > 0 {
+            self.write_totals(f)?;
+            self.write_properties(f)?;
+        }
+        self.write_remarks(f)?;
+        match &self.failure {
+            Some(failure) => self.write_failure(f, failure)?,
+            None => write_counts(f, "Failures", &self.counts)?,
+        }
+        write!(f, "\n{}", self.verdict())
+    }
+}
+
+impl Report {
+    fn verdict(&self) -> String {
+        let failed: u64 = self.counts.iter().map(|it| it.runs).sum();
+        match (&self.error, &self.failure) {
+            (Some(error), _) => format!("FAILED: {error}"),
+            (_, Some(failure)) => format!("FAILED: {}", failure.kind.name()),
+            _ if failed > 0 => format!("FAILED: {failed} of {}", counted(self.runs, "seed")),
+            _ if self.ignored.is_empty() => "PASSED: no failures".to_owned(),
+            _ => "PASSED: only known failures".to_owned(),
+        }
+    }
+
+    fn write_totals(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.name)?;
+        if let Some(first) = self.first_seed {
+            write!(f, ", seeds {first}..{}", first + self.runs)?;
+        }
+        let (runs, events) = (counted(self.runs, "run"), counted(self.events, "event"));
+        writeln!(f, ": {runs}, {events}, {:.1} s", self.elapsed.as_secs_f64())?;
+        if !self.checks.is_empty() {
+            return write_wrapped(f, "", &format!("Passed checks: {}", self.checks.join(", ")));
+        }
+        match self.expectations {
+            (met, total) if self.runs == 1 && total > 0 => {
+                writeln!(f, "Expectations met: {met} of {total}")
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (mut violated, mut checked) = (Vec::new(), Vec::new());
+        let mut unchecked: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+        let all = PROPERTIES.map(Some).into_iter().chain([None]);
+        for property in all {
+            let name = property.map_or(liveness::NAME, Property::name);
+            match self.reason_not_checked(property) {
+                _ if self.is_violated(property) => violated.push(name),
+                None => checked.push(name),
+                Some(reason) => unchecked.entry(reason).or_default().push(name),
+            }
+        }
+        writeln!(f)?;
+        // One name contains commas.
+        for (heading, names) in [("Violated", violated), ("Checked", checked)] {
+            if !names.is_empty() {
+                writeln!(f, "{heading}:")?;
+                write_wrapped(f, "  ", &names.join("; "))?;
+            }
+        }
+        writeln!(f, "Not checked:")?;
+        unchecked.iter().try_for_each(|(reason, names)| {
+            write_wrapped(f, "  ", &names.join("; "))?;
+            write_wrapped(f, "    ", reason)
+        })
+    }
+
+    /// Returns whether any run violated `property`, or liveness if it is `None`.
+    fn is_violated(&self, property: Option<Property>) -> bool {
+        let mut kinds = self.counts.iter().chain(&self.ignored).map(|it| &it.kind);
+        kinds.any(|kind| match property {
+            Some(_) => kind.property() == property,
+            None => *kind == FailureKind::Liveness,
+        }) || property.is_some_and(|it| self.violated.contains(&it))
+    }
+
+    fn reason_not_checked(&self, property: Option<Property>) -> Option<String> {
+        let (missing, is_exercised) = match property {
+            Some(it) => (self.capabilities.missing_for(it), self.evaluations(it) > 0),
+            None => {
+                let missing = (!self.capabilities.reports_status).then_some(Requirement::Status);
+                (missing, self.checked_liveness)
+            }
+        };
+        let unexercised = (!is_exercised).then(|| NEVER_EXERCISED.to_owned());
+        missing.map(|it| it.to_string()).or(unexercised)
+    }
+
+    fn write_remarks(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write_counts(f, "Known failures", &self.ignored)?;
+        if !self.warnings.is_empty() {
+            writeln!(f, "\nWarnings, which do not fail the test:")?;
+        }
+        for (property, (runs, first)) in &self.warnings {
+            writeln!(f, "  {} in {}", property.name(), counted(*runs, "run"))?;
+            write_wrapped(f, "    ", first)?;
+        }
+        if self.runs_at_event_limit > 0 {
+            let runs = counted(self.runs_at_event_limit, "run");
+            writeln!(
+                f,
+                "\nNote: {runs} ended early, at the limit on the number of events."
+            )?;
+        }
+        self.notes
+            .iter()
+            .try_for_each(|note| writeln!(f, "\nNote: {note}"))
+    }
+
+    fn write_failure(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+        writeln!(f, "\n{}", headline(failure))?;
+        write_indented(f, &failure.detail)?;
+        let earlier = (!failure.earlier.is_empty()).then(|| {
+            let names = failure.earlier.join("; ");
+            format!("This may be a consequence of what was ignored earlier in the run: {names}.")
+        });
+        for text in earlier
+            .iter()
+            .chain(&failure.advice)
+            .chain(&failure.nondeterminism)
+        {
+            writeln!(f)?;
+            for line in text.lines() {
+                match line.starts_with(' ') {
+                    true => writeln!(f, "{line}")?,
+                    false => write_wrapped(f, "", line)?,
+                }
+            }
+        }
+        if failure.kind == FailureKind::Unsupported {
+            return Ok(());
+        }
+        writeln!(
+            f,
+            "\nServers at that time, and their messages in the last second:"
+        )?;
+        write_indented(f, &failure.servers.join("\n"))?;
+        write_scenario(f, failure)?;
+        self.write_files(f, failure)
+    }
+
+    fn write_files(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+        let Some(path) = &failure.scenario_path else {
+            return Ok(());
+        };
+        writeln!(f, "\nScenario:  {}", path.display())?;
+        if let Some(recording) = &failure.recording_path {
+            writeln!(f, "Recording: {}", recording.display())?;
+            writeln!(
+                f,
+                "           Drop it on the playground, or draw it with `raftworks render`."
+            )?;
+        }
+        if failure.nondeterminism.is_some() {
+            return Ok(());
+        }
+        if let Some(command) = &self.run_command {
+            let command = command.replace("{file}", &path.display().to_string());
+            return writeln!(f, "Reproduce: {command}");
+        }
+        write!(f, "Reproduce: pass the scenario to `Harness::run_file`")?;
+        if self.first_seed.is_some() {
+            write!(
+                f,
+                ", or run this test with RAFTWORKS_SEEDS={}",
+                failure.seed
+            )?;
+        }
+        writeln!(f)?;
+        let pattern = match &failure.kind {
+            FailureKind::Violation(property) => property.key(),
+            FailureKind::Panic(origin) if failure.detail.contains(origin) => origin,
+            FailureKind::Liveness => "liveness",
+            _ => return Ok(()),
+        };
+        match self.first_seed {
+            Some(_) => writeln!(
+                f,
+                "Continue:  add `.set_aside({pattern:?})` to search for other failures"
+            ),
+            None => Ok(()),
+        }
+    }
+}
+
+fn headline(failure: &Failure) -> String {
+    let (seed, time) = (failure.seed, DisplayMicros(failure.time_us));
+    let what = match &failure.kind {
+        FailureKind::Violation(it) => format!("{} ({}) is violated", it.name(), it.number()),
+        FailureKind::Panic(_) => "A server panics".to_owned(),
+        FailureKind::Liveness => "The cluster has not recovered".to_owned(),
+        FailureKind::Hang => "A server hangs".to_owned(),
+        FailureKind::Expectation => return format!("An expectation is not met (seed {seed}):"),
+        FailureKind::Unsupported => return "The scenario cannot run:".to_owned(),
+        kind @ FailureKind::Error(_) => {
+            let name = kind.name();
+            return format!("{name} at {time} (seed {seed}), which is not a violation of Raft:");
+        }
+    };
+    format!("{what} at {time} (found with seed {seed}):")
+}
+
+fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+    /// The number of steps above which only the file has the scenario.
+    const MAX_STEPS: usize = 40;
+    let steps = counted(failure.steps() as u64, "step");
+    match failure.original_steps {
+        _ if failure.steps() > MAX_STEPS && failure.scenario_path.is_some() => {
+            return writeln!(f, "\nThe scenario has {steps}.");
+        }
+        Some(original) => writeln!(f, "\nScenario, shrunk from {original} to {steps}:")?,
+        None => writeln!(f, "\nScenario:")?,
+    }
+    write_indented(f, &failure.scenario.to_string())
+}
+
+fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -> fmt::Result {
+    if !counts.is_empty() {
+        writeln!(f, "\n{heading}:")?;
+    }
+    counts.iter().try_for_each(|count| {
+        writeln!(
+            f,
+            "  {} in {}",
+            count.kind.name(),
+            counted(count.runs, "run")
+        )?;
+        let detail = shorten(&count.first_detail);
+        write_wrapped(f, "    ", &format!("seed {}: {detail}", count.first_seed))
+    })
+}
+
+fn write_indented(f: &mut Formatter<'_>, text: &str) -> fmt::Result {
+    let mut lines = text.lines().filter(|line| !line.is_empty());
+    lines.try_for_each(|line| writeln!(f, "  {line}"))
+}
+
+/// Writes `text` in lines that fit the width and start with `indent`. A list is broken only after a
+/// semicolon, so that each name stays in one piece.
+fn write_wrapped(f: &mut Formatter<'_>, indent: &str, text: &str) -> fmt::Result {
+    let is_list = text.contains("; ") && text.split("; ").all(|item| item.len() < WIDTH / 2);
+    let mut line = String::new();
+    for piece in text.split_inclusive(if is_list { "; " } else { " " }) {
+        if !line.is_empty() && indent.len() + line.len() + piece.trim_end().len() > WIDTH {
+            writeln!(f, "{indent}{}", line.trim_end())?;
+            line.clear();
+        }
+        line.push_str(piece);
+    }
+    writeln!(f, "{indent}{line}")
+}
+
+fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}

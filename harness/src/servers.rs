@@ -1,0 +1,78 @@
+//! Describes the state of each server at a failure.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use raftworks_sim::external::Output;
+use raftworks_sim::{Host, ServerId, World};
+
+use crate::trial::{Life, outputs};
+
+/// The period before the failure whose messages are listed, in microseconds.
+const RECENT_US: u64 = 1_000_000;
+
+/// Returns one line per server. A cluster that is stuck shows its cause in who still sends what.
+pub(crate) fn describe(world: &World, lives: &[Life]) -> Vec<String> {
+    let describe = |host: &Host| {
+        let id = host.id();
+        if !host.is_up() {
+            return format!("{id}: down");
+        }
+        let now_us = host.clock().local_time(world.now()).0;
+        let life = lives.iter().rfind(|life| life.setup.id == id.0);
+        let sent = life.map_or(String::new(), |life| recent_messages(life, now_us));
+        format!("{id}: {}{sent}", state(world, host))
+    };
+    world.hosts().iter().map(describe).collect()
+}
+
+fn state(world: &World, host: &Host) -> String {
+    let (node, capabilities) = (host.node(), world.capabilities().unwrap_or_default());
+    let mut parts = Vec::new();
+    parts.extend(host.is_paused().then(|| "paused".to_owned()));
+    if capabilities.reports_status {
+        parts.push(format!("{} in term {}", node.role(), node.term()));
+        if capabilities.reports_log {
+            let last = node.log().last();
+            parts.push(format!("last entry {} (term {})", last.index, last.term));
+        }
+        parts.push(format!("committed {}", node.commit_index()));
+    }
+    parts.push(format!("applied {}", node.last_applied()));
+    let configuration = node.configuration();
+    if configuration.voters().len() != world.hosts().len() || configuration.is_joint() {
+        let mut voters = format!("voters {}", list(configuration.voters()));
+        if let Some(outgoing) = configuration.outgoing() {
+            _ = write!(voters, " (joint with {})", list(outgoing.voters()));
+        }
+        parts.push(voters);
+    }
+    parts.join(", ")
+}
+
+fn list(servers: &[ServerId]) -> String {
+    if servers.is_empty() {
+        return "none".to_owned();
+    }
+    let ids: Vec<String> = servers.iter().map(ToString::to_string).collect();
+    ids.join(" ")
+}
+
+fn recent_messages(life: &Life, now_us: u64) -> String {
+    let steps = life.steps.iter();
+    let recent = steps.filter(|step| step.now_us.saturating_add(RECENT_US) >= now_us);
+    let mut counts = BTreeMap::new();
+    for output in recent.flat_map(outputs) {
+        if let Output::Send { info, .. } = output {
+            *counts.entry(info.kind()).or_insert(0_u64) += 1;
+        }
+    }
+    let counts: Vec<String> = counts
+        .iter()
+        .map(|(kind, count)| format!("{count} {kind:?}"))
+        .collect();
+    if counts.is_empty() {
+        return "; sent nothing".to_owned();
+    }
+    format!("; sent {}", counts.join(", "))
+}

@@ -1,0 +1,104 @@
+//! The result of one run, in a form that can leave the thread on which its nodes ran.
+
+use std::sync::Arc;
+
+use raftworks_sim::external::{Output, Recording, Setup, TapeStep};
+use raftworks_sim::fuzz::external::{self, Outcome};
+use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, Violation, World};
+
+use crate::servers;
+
+/// The summary of one run. See [`Harness::run_seed`](crate::Harness::run_seed).
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct SeedResult {
+    /// The seed of the run.
+    pub seed: u64,
+    /// The number of events.
+    pub events: u64,
+    /// The hash of all events.
+    pub digest: u64,
+    /// How often each message, fault and check occurred.
+    pub coverage: Coverage,
+    /// The failure that ended the run, if any.
+    pub failure: Option<external::Failure>,
+    /// The first failure of each kind that was ignored or set aside.
+    pub ignored: Vec<external::Failure>,
+    /// The violated properties, including those that the scenario expects.
+    pub(crate) violated: Vec<Property>,
+    pub(crate) warnings: Vec<Violation>,
+    pub(crate) evaluations: [u64; PROPERTIES.len()],
+    pub(crate) checked_liveness: bool,
+    pub(crate) hit_event_limit: bool,
+    /// The number of expectations that were met, and of all expectations.
+    pub(crate) expectations: (usize, usize),
+}
+
+/// A run with everything that a report needs to know about it.
+pub(crate) struct Trial {
+    pub(crate) result: SeedResult,
+    pub(crate) scenario: Arc<Scenario>,
+    pub(crate) lives: Vec<Life>,
+    pub(crate) recording: Option<Recording>,
+    /// A description of each server at the end.
+    pub(crate) servers: Vec<String>,
+}
+
+/// The steps of one server from a start to the next crash.
+pub(crate) struct Life {
+    pub(crate) setup: Setup,
+    pub(crate) steps: Vec<TapeStep>,
+}
+
+impl SeedResult {
+    pub(crate) fn new(outcome: &Outcome) -> SeedResult {
+        let (world, expectations) = (&outcome.world, &outcome.expectations);
+        let met = expectations.iter().filter(|it| it.holds).count();
+        SeedResult {
+            seed: world.seed(),
+            events: world.events(),
+            digest: world.digest().value(),
+            coverage: world.coverage(),
+            failure: outcome.failure.clone(),
+            ignored: outcome.ignored.clone(),
+            violated: world.violations().iter().map(|it| it.property).collect(),
+            warnings: world.warnings().to_vec(),
+            evaluations: PROPERTIES.map(|property| world.evaluations(property)),
+            checked_liveness: outcome.liveness.as_ref().is_some_and(|it| it.guaranteed),
+            hit_event_limit: outcome.hit_event_limit,
+            expectations: (met, expectations.len()),
+        }
+    }
+}
+
+impl Trial {
+    pub(crate) fn new(outcome: &Outcome) -> Trial {
+        let world = &outcome.world;
+        let lives = Life::all(world);
+        Trial {
+            result: SeedResult::new(outcome),
+            scenario: Arc::clone(world.scenario()),
+            recording: outcome
+                .failure
+                .as_ref()
+                .and_then(|_| Recording::from_world(world)),
+            servers: servers::describe(world, &lives),
+            lives,
+        }
+    }
+}
+
+impl Life {
+    pub(crate) fn all(world: &World) -> Vec<Life> {
+        let lives = world.tapes().map(|tape| Life {
+            setup: tape.setup().clone(),
+            steps: tape.steps(),
+        });
+        lives.collect()
+    }
+}
+
+/// Returns the outputs of `step`, which has none if it failed.
+pub(crate) fn outputs(step: &TapeStep) -> &[Output] {
+    step.result.as_ref().map_or(&[], |result| &result.outputs)
+}
