@@ -1,12 +1,13 @@
 //! `raftworks fuzz`: searches for failures by simulating many random seeds in parallel. Results are
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
-//! `run_seed` runs one seed, `result_file` defines the result format, and `threads` manages the threads.
+//! `run_seed` runs one seed, `result_file` defines the result format, and `chunks` groups
+//! the results.
 
+mod chunks;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
-mod threads;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -38,7 +39,7 @@ pub(crate) struct FuzzArguments {
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
-    /// Number of seeds per unit of work and per line of --json-lines
+    /// Number of seeds per line of --json-lines
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..))]
     chunk: u64,
     /// Write results to a JSON Lines file, for merge and --resume
@@ -70,10 +71,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     }
     totals.warn_of_seeds_outside(arguments.seeds);
     let completed = totals.seeds;
-    let chunks = arguments
-        .seeds
-        .without(&totals.ranges())
-        .chunks(arguments.chunk);
+    let remaining = arguments.seeds.without(&totals.ranges());
     let mut writer = match &arguments.json_lines {
         Some(path) => Some(LineWriter::open(path, arguments.resume)?),
         None => None,
@@ -82,20 +80,20 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let threads = arguments.threads.map_or_else(cpu_count, usize::from);
     let bar = bar(arguments.seeds.count(), completed);
     let start = Instant::now();
-    let pool = threads::FuzzPool::new(&source, chunks, &stop);
     let events_before = totals.events;
-    pool.run(threads, |message| match message {
-        threads::WorkerMessage::Progress(seeds) => {
-            bar.inc(seeds);
-            Ok(())
+    let search = chunks::Search {
+        source: &source,
+        threads,
+        chunk_size: arguments.chunk,
+        stop: &stop,
+        bar: &bar,
+    };
+    search.run(remaining, |record| {
+        bar.set_message(failure_count(totals.failures.len() + record.failures.len()));
+        if let Some(writer) = &mut writer {
+            writer.write(&record.to_json())?;
         }
-        threads::WorkerMessage::Done(record) => {
-            bar.set_message(failure_count(totals.failures.len() + record.failures.len()));
-            if let Some(writer) = &mut writer {
-                writer.write(&record.to_json())?;
-            }
-            totals.add(&record, "this run")
-        }
+        totals.add(record, "this run")
     })?;
     bar.finish_and_clear();
     let throughput = Throughput {
@@ -127,7 +125,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
 
 /// Returns the number of CPU cores.
 pub(crate) fn cpu_count() -> usize {
-    std::thread::available_parallelism().map_or(1, usize::from)
+    raftworks_harness::Pool::default().threads
 }
 
 /// Returns a flag that the first Ctrl-C sets. A second Ctrl-C exits immediately.
@@ -178,10 +176,11 @@ fn shrink_all(
         let target = ShrinkTarget::from_name(&failure.property);
         let Some(shrunk) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)
         else {
-            let seed = failure.seed;
-            warning(&format!(
-                "cannot shrink seed {seed}: it violates no property"
-            ));
+            let reason = match target {
+                Some(_) => "its scenario does not reproduce the failure when saved as text",
+                None => "it violates no property",
+            };
+            warning(&format!("cannot shrink seed {}: {reason}", failure.seed));
             continue;
         };
         let kind = failure

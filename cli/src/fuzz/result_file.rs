@@ -254,7 +254,7 @@ impl FuzzTotals {
 
     /// Returns the parts of `range` that have no results.
     pub(crate) fn missing(&self, range: SeedRange) -> Vec<SeedRange> {
-        range.without(&self.ranges()).0
+        range.without(&self.ranges())
     }
 
     pub(crate) fn to_json(&self, range: SeedRange, passed: bool, coverage: bool) -> Value {

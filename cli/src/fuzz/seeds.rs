@@ -36,7 +36,7 @@ impl SeedRange {
     }
 
     /// Subtracts the sorted ranges in `done`.
-    pub(crate) fn without(self, done: &[SeedRange]) -> SeedRanges {
+    pub(crate) fn without(self, done: &[SeedRange]) -> Vec<SeedRange> {
         let mut remaining = Vec::new();
         let mut from = self.from;
         for range in done {
@@ -49,28 +49,7 @@ impl SeedRange {
         if from < self.to {
             remaining.push(SeedRange { from, to: self.to });
         }
-        SeedRanges(remaining)
-    }
-}
-
-/// Sorted, non-overlapping seed ranges.
-pub(crate) struct SeedRanges(pub(crate) Vec<SeedRange>);
-
-impl SeedRanges {
-    /// Splits the ranges at multiples of `size`.
-    pub(crate) fn chunks(self, size: u64) -> impl Iterator<Item = SeedRange> + Send {
-        self.0.into_iter().flat_map(move |range| {
-            let mut from = range.from;
-            std::iter::from_fn(move || {
-                if from >= range.to {
-                    return None;
-                }
-                let to = (from - from % size).saturating_add(size).min(range.to);
-                let chunk = SeedRange { from, to };
-                from = to;
-                Some(chunk)
-            })
-        })
+        remaining
     }
 }
 
@@ -83,22 +62,13 @@ mod tests {
     }
 
     #[test]
-    fn subtracts_ranges_and_aligns_chunks() {
+    fn subtracts_ranges() {
         let all = seeds(5, 30);
         let done = [seeds(0, 7), seeds(10, 12), seeds(28, 40)];
         let remaining = all.without(&done);
-        assert_eq!(remaining.0, [seeds(7, 10), seeds(12, 28)]);
-        let chunks: Vec<SeedRange> = remaining.chunks(10).collect();
-        assert_eq!(chunks, [seeds(7, 10), seeds(12, 20), seeds(20, 28)]);
-        assert_eq!(all.without(&[seeds(0, 100)]).0, []);
-        assert_eq!(all.without(&[]).0, [all]);
-    }
-
-    #[test]
-    fn chunking_does_not_overflow_at_u64_max() {
-        let last = seeds(u64::MAX - 3, u64::MAX);
-        let chunks: Vec<SeedRange> = last.without(&[]).chunks(1000).collect();
-        assert_eq!(chunks, [last]);
+        assert_eq!(remaining, [seeds(7, 10), seeds(12, 28)]);
+        assert_eq!(all.without(&[seeds(0, 100)]), []);
+        assert_eq!(all.without(&[]), [all]);
     }
 
     #[test]
