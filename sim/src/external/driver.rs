@@ -164,6 +164,7 @@ impl World {
         let cluster = ExternalCluster::new(implementation.clone());
         self.checker.set_external(cluster.capabilities);
         self.external = Some(Box::new(cluster));
+        self.event.is_external = true;
         for host_index in 0..self.hosts.len() {
             self.reset_external(host_index);
         }
@@ -176,6 +177,7 @@ impl World {
     /// Replaces a host's node with an external one that has not started yet. Starts it if the host
     /// is up.
     pub(crate) fn reset_external(&mut self, host_index: usize) {
+        let capabilities = self.cluster().capabilities;
         let host = &mut self.hosts[host_index];
         let old = host.node.external();
         let tape = old.and_then(|node| node.io.tape.clone());
@@ -184,7 +186,8 @@ impl World {
         let shown = old.filter(|_| !host.up && host.disk.records().next().is_some());
         let configuration = shown.map_or(initial, |node| Configuration::clone(&node.configuration));
         let config = self.settings.server_config(host.id);
-        host.node = SimNode::from(ExternalNode::stopped(config, configuration, &host.disk));
+        let node = ExternalNode::stopped(config, capabilities, configuration, &host.disk);
+        host.node = SimNode::from(node);
         host.store = Store::default();
         self.checker.on_external_stop(host.id);
         if let Some(tape) = tape {

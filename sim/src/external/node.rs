@@ -13,8 +13,8 @@ use raftworks_core::{
 use super::driver::{ExternalCluster, NodeIo};
 use super::log::ReportedLog;
 use super::{
-    EntryInfo, EntryKind, LogChange, Membership, MembershipModel, NodeError, NodeErrorKind,
-    NodeRole, Status,
+    Capabilities, EntryInfo, EntryKind, LogChange, Membership, MembershipModel, NodeError,
+    NodeErrorKind, NodeRole, Status,
 };
 use crate::node::command::Command;
 use crate::node::disk::Disk;
@@ -28,6 +28,7 @@ pub(super) const MAX_NUMBER: u64 = 1 << 48;
 pub(crate) struct ExternalNode {
     /// The settings that the node was asked to run with.
     pub(crate) config: Config,
+    pub(crate) capabilities: Capabilities,
     pub(crate) role: Role,
     pub(crate) term: Term,
     pub(crate) voted_for: Option<ServerId>,
@@ -66,6 +67,7 @@ impl ExternalNode {
     /// starts and reports its own.
     pub(super) fn stopped(
         config: Config,
+        capabilities: Capabilities,
         configuration: Configuration,
         disk: &Disk,
     ) -> ExternalNode {
@@ -78,6 +80,7 @@ impl ExternalNode {
         let HardState { term, voted_for } = disk.hard_state();
         ExternalNode {
             config,
+            capabilities,
             role: Role::Follower,
             term,
             voted_for,

@@ -167,6 +167,30 @@ impl Packet {
         }
     }
 
+    /// Returns the first and last index of the log entries that the packet carries, if any.
+    pub fn entry_range(&self) -> Option<(u64, u64)> {
+        let (previous, count) = match self {
+            Packet::Raft(Message {
+                body:
+                    Body::AppendEntries {
+                        previous, entries, ..
+                    },
+                ..
+            }) => (previous.index.0, entries.len() as u64),
+            Packet::External(message) => match message.info {
+                MessageInfo::AppendEntries {
+                    prev_log_index,
+                    entries,
+                    ..
+                } => (prev_log_index, entries),
+                _ => return None,
+            },
+            _ => return None,
+        };
+        let last = previous.checked_add(count).filter(|_| count > 0)?;
+        Some((previous + 1, last))
+    }
+
     /// Returns the approximate size on the wire, in bytes.
     pub fn size_bytes(&self) -> u64 {
         const FRAME_BYTES: u64 = 40;

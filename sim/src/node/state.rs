@@ -225,6 +225,42 @@ impl SimNode {
     }
 }
 
+/// The limits of what is known. Where an external node reports nothing, the other getters return
+/// defaults, which views must not present as facts.
+impl SimNode {
+    /// Returns whether the node runs an external implementation instead of the core.
+    pub fn is_external(&self) -> bool {
+        self.external().is_some()
+    }
+
+    /// Returns whether the role, term and commit index are known.
+    pub fn reports_status(&self) -> bool {
+        self.external()
+            .is_none_or(|it| it.capabilities.reports_status)
+    }
+
+    /// Returns whether the log is known.
+    pub fn reports_log(&self) -> bool {
+        self.external().is_none_or(|it| it.capabilities.reports_log)
+    }
+
+    /// Returns whether [`SimNode::votes`] is known.
+    pub fn reports_votes(&self) -> bool {
+        self.external()
+            .is_none_or(|it| it.capabilities.reports_messages && it.role != Role::PreCandidate)
+    }
+
+    /// Returns this leader's `nextIndex` for follower `id`, if it is known.
+    pub fn next_index(&self, id: ServerId) -> Option<Index> {
+        let is_reported = self.external().is_none_or(|node| {
+            let mut followers = node.status.followers.iter();
+            followers.any(|it| it.id == id.0 && it.next_index.is_some())
+        });
+        let follower = self.follower(id).filter(|_| is_reported)?;
+        Some(follower.next_index)
+    }
+}
+
 /// Settings and timers.
 impl SimNode {
     /// Returns the timeouts, limits and options that the node runs with.
@@ -255,6 +291,7 @@ impl SimNode {
     pub fn timer(&self) -> Option<Time> {
         match &self.0 {
             Backend::Core(node) => node.timer(),
+            Backend::External(node) if node.role == Role::Leader => None,
             Backend::External(node) => node.status.election_deadline_us.map(Time),
         }
     }

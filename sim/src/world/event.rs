@@ -31,6 +31,9 @@ pub struct Event {
     pub sent: Vec<MessageId>,
     /// The effects on clients and state machines.
     pub effects: Vec<Effect>,
+    /// Whether the servers run an [external](crate::external) implementation. The reasons in its
+    /// notes are inferred, and hold only if it follows the paper.
+    pub is_external: bool,
 }
 
 impl Event {
@@ -44,6 +47,7 @@ impl Event {
             notes: Vec::new(),
             sent: Vec::new(),
             effects: Vec::new(),
+            is_external: false,
         }
     }
 }

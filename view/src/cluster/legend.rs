@@ -110,7 +110,7 @@ impl Crop {
 fn servers(layout: &ClusterLayout) -> Vec<LegendEntry> {
     let plain = ServerShape {
         id: RIGHT,
-        term: TERM,
+        term: Some(TERM),
         role: Some(Role::Follower),
         membership: MemberRole::Voter,
         is_paused: false,

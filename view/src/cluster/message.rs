@@ -1,5 +1,6 @@
 //! Draws the in-flight messages in the cluster view.
 
+use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Address, Body, CommandKind, DeliveryOutcome, Host, InFlightMessage, Invocation, MessageId,
     MessageKind, Packet, ResponseBody, World,
@@ -32,6 +33,8 @@ pub(super) enum Symbol {
     Succeeded,
     Redirect,
     Key,
+    /// A message of an external implementation whose meaning is not reported.
+    Other,
 }
 
 impl Symbol {
@@ -51,6 +54,7 @@ impl Symbol {
             Symbol::Succeeded => "✓",
             Symbol::Redirect => "→",
             Symbol::Key => "K",
+            Symbol::Other => "…",
         }
     }
 }
@@ -211,7 +215,7 @@ pub(super) fn messages(
 ) -> Vec<MessageMarker> {
     let is_write = |in_flight: &&InFlightMessage| match in_flight.id.to {
         Address::Server(id) => {
-            carries_entries(in_flight) && world.host(id).is_some_and(Host::is_up)
+            in_flight.packet.entry_range().is_some() && world.host(id).is_some_and(Host::is_up)
         }
         Address::Client(_) => false,
     };
@@ -241,16 +245,6 @@ pub(super) fn messages(
         )
     };
     messages.map(view).collect()
-}
-
-fn carries_entries(in_flight: &InFlightMessage) -> bool {
-    match &in_flight.packet {
-        raftworks_sim::Packet::Raft(message) => match &message.body {
-            raftworks_sim::Body::AppendEntries { entries, .. } => !entries.is_empty(),
-            _ => false,
-        },
-        _ => false,
-    }
 }
 
 /// Returns the symbol for a packet.
@@ -294,6 +288,34 @@ fn symbol(packet: &Packet, shows_commands: bool) -> Symbol {
                 Symbol::Refused
             }
         },
-        Packet::Key { .. } | Packet::External(_) => Symbol::Key, // WATCH
+        Packet::External(message) => external_symbol(message.info),
+        Packet::Key { .. } => Symbol::Key,
+    }
+}
+
+fn external_symbol(info: MessageInfo) -> Symbol {
+    match info {
+        MessageInfo::RequestVote { .. } => Symbol::RequestVote,
+        MessageInfo::RequestPreVote => Symbol::RequestPreVote,
+        MessageInfo::AppendEntries { entries: 0, .. }
+        | MessageInfo::Heartbeat { .. }
+        | MessageInfo::HeartbeatReply => Symbol::Heartbeat,
+        MessageInfo::AppendEntries { entries, .. } => Symbol::Entries(entries.to_string()),
+        MessageInfo::RequestVoteReply { granted: true, .. }
+        | MessageInfo::RequestPreVoteReply { granted: true }
+        | MessageInfo::AppendEntriesReply { success: true, .. }
+        | MessageInfo::InstallSnapshotReply {
+            match_index: Some(_),
+            ..
+        } => Symbol::Accepted,
+        MessageInfo::RequestVoteReply { .. }
+        | MessageInfo::RequestPreVoteReply { .. }
+        | MessageInfo::AppendEntriesReply { .. } => Symbol::Refused,
+        MessageInfo::InstallSnapshot { .. } | MessageInfo::InstallSnapshotReply { .. } => {
+            Symbol::InstallSnapshot
+        }
+        MessageInfo::TimeoutNow => Symbol::TimeoutNow,
+        MessageInfo::ReadIndex | MessageInfo::ReadIndexReply => Symbol::Read,
+        MessageInfo::Other => Symbol::Other,
     }
 }

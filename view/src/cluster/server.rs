@@ -4,9 +4,8 @@
 //! election timeout. A label beside the server shows its role, the end of its log and, during an
 //! election, its votes. While the caption is about values, they replace the role.
 
-use raftworks_sim::{
-    Body, DeliveryOutcome, Host, Index, Message, Packet, Role, ServerId, Term, World,
-};
+use raftworks_sim::external::MessageInfo;
+use raftworks_sim::{Body, DeliveryOutcome, Host, Message, Packet, Role, ServerId, Term, World};
 
 use super::cells::CellStyle;
 use super::layout::{ClusterLayout, LabelPosition, LabelSide};
@@ -67,7 +66,8 @@ pub(super) fn draw_votes(
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ServerShape {
     pub(super) id: ServerId,
-    pub(super) term: Term,
+    /// The term, or `None` if the server does not report it.
+    pub(super) term: Option<Term>,
     /// The role, or `None` if the server is down.
     pub(super) role: Option<Role>,
     pub(super) membership: MemberRole,
@@ -89,7 +89,8 @@ impl ServerShape {
             (self.membership == MemberRole::NonMember, " outside"),
             (self.is_violator, " wrong"),
         ];
-        super::with_states(["server ", &term_class(self.term)].concat(), &states)
+        let term = term_class(self.term.unwrap_or_default());
+        super::with_states(["server ", &term].concat(), &states)
     }
 
     pub(super) fn draw(self, drawing: &mut Drawing, layout: &ClusterLayout) {
@@ -119,7 +120,7 @@ impl ServerShape {
 
     fn draw_name(self, drawing: &mut Drawing, layout: &ClusterLayout, at: Point) {
         let (k, name) = (layout.scale, format!("S{}", self.id));
-        if !layout.has_terms() {
+        let Some(term) = self.term.filter(|_| layout.has_terms()) else {
             let size = (layout.radius * 0.8).clamp(11.0, 16.0);
             return drawing.text(
                 "name",
@@ -128,7 +129,7 @@ impl ServerShape {
                 Anchor::Middle,
                 name,
             );
-        }
+        };
         let (name_size, term_size) = ((21.0 * k).max(16.0), (12.0 * k).max(11.0));
         let lift = if layout.narrow { 2.0 } else { 3.0 };
         drawing.text(
@@ -139,7 +140,7 @@ impl ServerShape {
             name,
         );
         let below = at.offset(0.0, 8.0 * k + term_size * 0.82);
-        let term = t!("drawing-term", term = self.term);
+        let term = t!("drawing-term", term);
         drawing.text("term", below, term_size, Anchor::Middle, term);
     }
 }
@@ -160,17 +161,11 @@ pub(super) fn servers(
             options,
             max_last_index: max_last_index.unwrap_or(0),
         };
-        let (id, node) = (host.id(), host.node());
-        let log = (node.log().last().index, host.committed());
+        let id = host.id();
         super::SvgPart {
             key: format!("server-{id}"),
             class: drawer.class(),
-            accessible_name: accessible_name(
-                id,
-                (node.role(), node.term()),
-                &drawer.role_label(),
-                log,
-            ),
+            accessible_name: accessible_name(host, &drawer.role_label()),
             selection: selection::Selection::Server(id),
             hover_target: HoverTarget::server(lane_of(id)).to_string(),
             markup: drawer.draw(),
@@ -191,16 +186,19 @@ struct ServerDrawer<'a> {
 }
 
 /// Returns the status of each voter's vote for `host`, in the order of the configuration. The
-/// result is empty unless `host` is a running candidate or pre-candidate.
+/// result is empty unless `host` is a running candidate or pre-candidate whose votes are known.
 pub fn votes(world: &World, host: &Host) -> Vec<VoteStatus> {
     let node = host.node();
-    if !matches!(node.role(), Role::Candidate | Role::PreCandidate) || !host.is_up() {
+    let is_candidate = matches!(node.role(), Role::Candidate | Role::PreCandidate);
+    if !is_candidate || !host.is_up() || !node.reports_votes() {
         return Vec::new();
     }
     let voters = node.configuration().voters().iter();
     let vote = |&voter: &ServerId| match node.votes().find(|(id, _)| *id == voter) {
         Some((_, true)) => VoteStatus::Received,
         Some((_, false)) => VoteStatus::Refused,
+        // An external candidate's own vote is not a message.
+        None if node.is_external() && voter == host.id() => VoteStatus::Received,
         None if is_vote_on_its_way(world, voter, host) => VoteStatus::InFlight,
         None => VoteStatus::Pending,
     };
@@ -231,18 +229,28 @@ fn is_vote_on_its_way(world: &World, voter: ServerId, candidate: &Host) -> bool 
     world.host(voter).is_some_and(is_persisting)
         || world.in_flight_messages().any(|in_flight| {
             in_flight.outcome == DeliveryOutcome::Arrives
-                && matches!(&in_flight.packet, Packet::Raft(message) if is_vote(message))
+                && match &in_flight.packet {
+                    Packet::Raft(message) => is_vote(message),
+                    Packet::External(message) => {
+                        let (term, granted) = (node.term().0, true);
+                        in_flight.id.servers() == Some((voter, id))
+                            && message.info == MessageInfo::RequestVoteReply { term, granted }
+                    }
+                    _ => false,
+                }
         })
 }
 
 impl ServerDrawer<'_> {
     fn shape(&self) -> ServerShape {
         let (id, node) = (self.host.id(), self.host.node());
-        let has_ring = self.is_up() && !self.is_leader() && self.options.what_if.is_none();
+        let is_timer_known = !node.is_external() || node.timer().is_some();
+        let has_ring =
+            self.is_up() && !self.is_leader() && self.options.what_if.is_none() && is_timer_known;
         let is_about_timers = self.options.topic == Some(CaptionTopic::ElectionTimer);
         ServerShape {
             id,
-            term: node.term(),
+            term: node.reports_status().then(|| node.term()),
             role: self.is_up().then_some(self.role()),
             membership: effective_configuration(self.world)
                 .map_or(MemberRole::Voter, |it| member_role(it, id)),
@@ -312,6 +320,9 @@ impl ServerDrawer<'_> {
         if host.is_paused() {
             return t!("drawing-paused").to_owned();
         }
+        if !node.reports_status() {
+            return String::new();
+        }
         if is_regressed(self.world, host.id()) {
             return t!("drawing-forgot").to_owned();
         }
@@ -355,11 +366,8 @@ impl ServerDrawer<'_> {
         let mut label = layout.label(id);
         let size = (14.5 * layout.scale).max(13.0);
         let is_beside = matches!(side, LabelSide::Left | LabelSide::Right);
-        if self
-            .options
-            .what_if
-            .is_none_or(|overlay| overlay.shows_logs)
-        {
+        let overlay = self.options.what_if;
+        if overlay.is_none_or(|it| it.shows_logs) && self.host.node().reports_log() {
             self.draw_log(drawing, label.log);
         } else {
             label.text.y = match side {
@@ -401,9 +409,10 @@ impl ServerDrawer<'_> {
         if self.options.topic == Some(CaptionTopic::Progress)
             && let Some(leader) = self.world.leader().and_then(|id| self.world.host(id))
             && let Some(progress) = leader.node().follower(self.host.id())
+            && let Some(next) = leader.node().next_index(progress.id)
             && !in_lab
         {
-            let (next, matched) = (progress.next_index.0, progress.match_index.0);
+            let (next, matched) = (next.0, progress.match_index.0);
             return self.draw_progress(drawing, label, size, (next, matched));
         }
         let class = if self.violation_label().is_some() {
@@ -502,25 +511,28 @@ impl ServerDrawer<'_> {
 }
 
 /// Returns the accessible name of a server: its role, term and status, and the last and committed
-/// indexes of its log.
-fn accessible_name(
-    id: ServerId,
-    (role, term): (Role, Term),
-    status: &str,
-    (last, committed): (Index, Index),
-) -> String {
-    let role = role_name(role);
+/// indexes of its log, as far as they are known.
+fn accessible_name(host: &Host, status: &str) -> String {
+    let (server, node) = (host.id(), host.node());
+    let (role, term) = (role_name(node.role()), node.term());
     // The status may begin with the role.
     let rest = status.strip_prefix(role).unwrap_or(status);
     let rest = rest.trim_start_matches(", ");
-    let rest = if rest.is_empty() { "" } else { ", " }.to_owned() + rest;
-    t!(
-        "cluster-server",
-        server = id,
-        role,
-        term,
-        status = rest,
-        last,
-        committed
-    )
+    let status = if rest.is_empty() { "" } else { ", " }.to_owned() + rest;
+    let (last, committed) = (node.log().last().index, host.committed());
+    if node.reports_log() {
+        t!(
+            "cluster-server",
+            server,
+            role,
+            term,
+            status,
+            last,
+            committed
+        )
+    } else if node.reports_status() {
+        t!("external-server", server, role, term, status)
+    } else {
+        t!("event-one-server", server) + &status
+    }
 }

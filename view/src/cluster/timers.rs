@@ -37,10 +37,13 @@ impl ElectionTimers {
     /// a leader and for a server that is down.
     pub fn left(&self, host: &Host, now_us: u64) -> f64 {
         let node = host.node();
-        let Some(deadline) = node
-            .deadline()
-            .filter(|_| host.is_up() && !node.is_leader())
-        else {
+        // An external node may wake up for many reasons, such as a periodic tick.
+        let deadline = if node.is_external() {
+            node.timer()
+        } else {
+            node.deadline()
+        };
+        let Some(deadline) = deadline.filter(|_| host.is_up() && !node.is_leader()) else {
             return 0.0;
         };
         // The deadline is on the server's local clock, so convert the time to that clock too.

@@ -303,6 +303,7 @@ fn common_value<T: ToString>(mut values: impl Iterator<Item = T>) -> String {
 pub fn controls(run: &Run, selection: Selection, scope: LinkScope) -> Vec<ControlGroup> {
     let world = run.world();
     match selection {
+        _ if world.is_recording() => Vec::new(),
         Selection::Nothing => Vec::new(),
         Selection::Server(id) => match world.host(id) {
             Some(host) => server::groups(world, host),

@@ -134,7 +134,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     }
 }
 
-fn entry_range(first: u64, last: u64) -> String {
+pub(super) fn entry_range(first: u64, last: u64) -> String {
     if first == last {
         t!("note-one-entry", index = first)
     } else {

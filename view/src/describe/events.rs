@@ -9,6 +9,7 @@ use raftworks_sim::{
 use super::Sentence;
 use super::actions::action_sentence;
 use super::decisions::{note_sentence, weight};
+use super::external::{observed_delivery, observed_event, observed_note};
 use super::names::{command, message_name, read_of, value_or_nothing};
 use super::refusals::request_refusal;
 use super::sentence::sentence;
@@ -21,8 +22,11 @@ pub fn initial_sentence() -> Sentence {
 
 /// Describes the latest event in `world`, or says that nothing has happened yet.
 pub fn last_event_text(world: &World) -> String {
-    let last = world.last_event();
-    last.map_or_else(initial_sentence, event_sentence).text
+    match world.last_event() {
+        Some(event) => event_sentence(event).text,
+        None if world.capabilities().is_some() => t!("external-start").to_owned(),
+        None => initial_sentence().text,
+    }
 }
 
 /// Describes an event. If it led to several decisions, the sentence covers the most important one.
@@ -31,7 +35,16 @@ pub fn event_sentence(event: &Event) -> Sentence {
     if let Some((server, note)) = main_note
         && weight(note) > 0
     {
-        return note_sentence(*server, note);
+        return if event.is_external {
+            observed_note(*server, note)
+        } else {
+            note_sentence(*server, note)
+        };
+    }
+    if event.is_external
+        && let Some(sentence) = observed_event(event)
+    {
+        return sentence;
     }
     match &event.kind {
         // The packet is missing only after `World::omit_packets`, which is for bulk runs.
@@ -141,8 +154,8 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
             }
         }
         Packet::Response(response) => response_sentence(&subject(to), &response.body),
-        // WATCH
-        Packet::Key { .. } | Packet::External(_) => sentence!(
+        Packet::External(message) => observed_delivery(id, packet, message.info),
+        Packet::Key { .. } => sentence!(
             "event-agree-on-key",
             from = address(id.from),
             to = address(to)
@@ -178,7 +191,7 @@ fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
 
 /// Prepends the indefinite article, as in "An `AppendEntries`" or "A `RequestVote`". A language may
 /// leave the article empty.
-fn with_article(name: &str) -> String {
+pub(super) fn with_article(name: &str) -> String {
     let article = if name.starts_with(['A', 'I']) {
         t!("event-article-before-vowel")
     } else {

@@ -5,6 +5,7 @@
 //! arguments. Text that only one feature needs lives with that feature.
 //!
 //! - `events`, `decisions`, `actions`, `refusals`: what happened in an event, and why.
+//! - `external`: what was observed in an event of another implementation.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
 //! - `names`: roles, messages, log entries and lanes.
 //! - `properties`, `violations`, `expectations`: what is checked, and how a check failed.
@@ -17,6 +18,7 @@ mod commands;
 mod decisions;
 mod events;
 mod expectations;
+mod external;
 mod faults;
 mod names;
 mod parse_errors;

@@ -121,6 +121,10 @@ pub fn payload(payload: &Payload<Command>) -> String {
     match payload {
         Payload::Noop => t!("label-noop").to_owned(),
         Payload::Command(command) => self::command(command),
+        // An external node need not report the members in an entry.
+        Payload::Configuration(next) if next.members().is_none() => {
+            t!("external-membership-change").to_owned()
+        }
         Payload::Configuration(next) => t!("label-voters", configuration = configuration(next)),
         Payload::Omitted => t!("label-omitted").to_owned(),
     }

@@ -29,7 +29,9 @@ pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
     let is_intervention = |it: &RunAction| {
         !it.action.is_request() && it.action != Action::TakeOver && it.number < run.moment()
     };
-    let last = actions.iter().rposition(is_intervention)?;
+    // The report measures outages, whose end an external leader does not report.
+    let last = actions.iter().rposition(is_intervention);
+    let last = last.filter(|_| world.capabilities().is_none())?;
     let prefix = actions.get(..=last)?;
     let mut cache = reporter.0.borrow_mut();
     cache.take_if(|(seed, actions, _)| *seed != run.seed() || actions != prefix);

@@ -113,7 +113,8 @@ fn is_at_risk(world: &World, (index, term): (Index, Term)) -> bool {
 /// assert!(preflight(&run, &[parse_action("restart 3").unwrap()]).is_none());
 /// ```
 pub fn preflight(run: &Run, actions: &[Action]) -> Option<PreflightWarning> {
-    if actions.iter().all(Action::is_request) {
+    // The warnings assume that the servers follow the core's rules.
+    if actions.iter().all(Action::is_request) || run.world().capabilities().is_some() {
         return None;
     }
     let world = run.world();

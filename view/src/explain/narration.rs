@@ -13,7 +13,7 @@ use raftworks_sim::{EventKind, Run, Term, World};
 
 use crate::describe::Sentence;
 use crate::explain::news;
-use crate::explain::status::{Suggestion, cluster_status};
+use crate::explain::status::{Suggestion, cluster_status, observed_status};
 use crate::i18n::{localize, localize_marked};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
@@ -130,7 +130,13 @@ pub fn narration(
                 )];
             }
         }
-        _ if !is_stepping || is_user_action => {
+        _ if world.capabilities().is_some() && (!is_stepping || last.is_none()) => {
+            let (headline, details) = observed_status(world);
+            narration.source = CaptionSource::Status;
+            narration.headline = headline;
+            narration.details = vec![CaptionPiece::Text(details)];
+        }
+        _ if world.capabilities().is_none() && (!is_stepping || is_user_action) => {
             let status = cluster_status(world, diagnoser.diagnose(world));
             narration.source = CaptionSource::Status;
             let (headline, details) = news::caption(world, &status);

@@ -53,6 +53,8 @@ impl PartialEq for WhyAnswer {
 /// Returns the questions that can be asked about `selection`.
 pub fn questions(run: &Run, selection: Selection) -> Vec<CausalQuery> {
     match selection {
+        // The answers rely on the reasons that only the core gives for its decisions.
+        _ if run.world().capabilities().is_some() => Vec::new(),
         Selection::Server(id) => {
             let mut questions = server_queries(run, id);
             // For a follower, also offer the question of how its leader was elected.

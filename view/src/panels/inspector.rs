@@ -3,15 +3,20 @@
 
 use std::borrow::Cow;
 
+use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Body, Command, DeliveryOutcome, Host, InFlightMessage, Index, Invocation, Packet, Role,
     ServerId, Time, World,
 };
 
 use super::upcoming::is_receiver_down;
+use crate::markup::shorten;
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
 use crate::{describe, i18n, t};
+
+/// Maximum length of an external message's own text, in characters.
+const MAX_MESSAGE_CHARS: usize = 240;
 
 /// A named value in the inspector.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -142,10 +147,15 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
     }
 }
 
-fn server(host: &Host, now_us: u64) -> InspectorView {
+/// Returns the fields that every server has, except those that an external one does not report.
+fn state_fields(host: &Host) -> Vec<InspectorField> {
     let node = host.node();
-    let or_none =
-        |id: Option<ServerId>| id.map_or(t!("inspector-none").to_owned(), |id| id.to_string());
+    let (has_status, has_log) = (node.reports_status(), node.reports_log());
+    // A library may not reveal its vote or its leader.
+    let server = |name, id: Option<ServerId>| match id {
+        Some(id) => Some(field(name, &id)),
+        None => (!node.is_external()).then(|| field(name, t!("inspector-none"))),
+    };
     // Volatile state is lost in a crash.
     let in_memory = |index: Index| {
         if host.is_up() {
@@ -155,33 +165,39 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
         }
     };
     let last = node.log().last();
-    let mut fields = vec![
-        field("currentTerm", &node.term()),
-        field("votedFor", &or_none(node.voted_for())),
-        field(t!("inspector-leader"), &or_none(node.leader())),
-        field(
-            t!("inspector-log"),
-            &t!("inspector-position", index = last.index, term = last.term),
-        ),
-        field("commitIndex", &in_memory(node.commit_index())),
-        field("lastApplied", &in_memory(node.last_applied())),
-        field(
-            t!("inspector-on-disk"),
-            &t!("inspector-to-index", index = node.stable_index()),
-        ),
-        field(t!("inspector-pending"), &host.disk().pending().count()),
-        field(t!("inspector-starts"), &(host.incarnation() + 1)),
-        field(
-            t!("inspector-voters"),
-            &describe::configuration(node.configuration()),
-        ),
+    let log = t!("inspector-position", index = last.index, term = last.term);
+    let on_disk = t!("inspector-to-index", index = node.stable_index());
+    let voters = describe::configuration(node.configuration());
+    let fields = [
+        has_status.then(|| field("currentTerm", &node.term())),
+        server("votedFor", node.voted_for()),
+        server(t!("inspector-leader"), node.leader()),
+        has_log.then(|| field(t!("inspector-log"), &log)),
+        has_status.then(|| field("commitIndex", &in_memory(node.commit_index()))),
+        Some(field("lastApplied", &in_memory(node.last_applied()))),
+        // The contents of an external node's disk are opaque.
+        (!node.is_external()).then(|| field(t!("inspector-on-disk"), &on_disk)),
+        Some(field(
+            t!("inspector-pending"),
+            &host.disk().pending().count(),
+        )),
+        Some(field(t!("inspector-starts"), &(host.incarnation() + 1))),
+        has_status.then(|| field(t!("inspector-voters"), &voters)),
     ];
+    fields.into_iter().flatten().collect()
+}
+
+fn server(host: &Host, now_us: u64) -> InspectorView {
+    let node = host.node();
+    let mut fields = state_fields(host);
     if let Some(snapshot) = node.snapshot() {
         let (last, size) = (snapshot.last.index, snapshot.size_bytes);
-        fields.push(field(
-            t!("inspector-snapshot"),
-            &&t!("inspector-snapshot-to", last, size),
-        ));
+        let value = if node.is_external() {
+            t!("inspector-to-index", index = last)
+        } else {
+            t!("inspector-snapshot-to", last, size)
+        };
+        fields.push(field(t!("inspector-snapshot"), &value));
     }
     if let Some(snapshot) = node.incoming_snapshot() {
         let (received, size) = (snapshot.received_bytes, snapshot.size_bytes);
@@ -211,19 +227,20 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     }
     if node.role() == Role::Leader && host.is_up() {
         for progress in node.followers() {
+            let (match_index, mode) = (progress.match_index, describe::replication_mode(&progress));
             fields.push(InspectorField {
                 name: t!("inspector-server", server = progress.id).into(),
-                value: t!(
-                    "inspector-progress",
-                    match_index = progress.match_index,
-                    next_index = progress.next_index,
-                    mode = describe::replication_mode(&progress)
-                ),
+                value: match node.next_index(progress.id) {
+                    Some(next_index) => t!("inspector-progress", match_index, next_index, mode),
+                    None => format!("match {match_index}"),
+                },
             });
         }
     }
     let state = match (host.is_up(), host.is_paused()) {
         (false, _) => t!("inspector-down").to_owned(),
+        (true, true) if !node.reports_status() => t!("drawing-paused").to_owned(),
+        (true, false) if !node.reports_status() => t!("external-running").to_owned(),
         (true, true) => t!("inspector-paused", role = describe::role_name(node.role())),
         (true, false) => t!(
             "inspector-in-term",
@@ -334,7 +351,12 @@ fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> Inspector
                 &describe::response_name(&response.body),
             ));
         }
-        Packet::Key { .. } | Packet::External(_) => {} // WATCH
+        Packet::External(message) => {
+            fields.extend(external_fields(message.info));
+            let text = shorten(&format!("{:?}", message.payload), MAX_MESSAGE_CHARS);
+            fields.push(field(t!("external-contents"), &text));
+        }
+        Packet::Key { .. } => {}
     }
     let transit_us = in_flight.arrives_at.0.saturating_sub(in_flight.sent_at.0);
     let elapsed_us = now_us.min(in_flight.held_at.map_or(now_us, |at| at.0));
@@ -493,6 +515,69 @@ fn extension_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             fields.push(field("readIndex", &index));
         }
         _ => {}
+    }
+}
+
+/// Returns the fields that the adapter of an external implementation has reported for a message.
+fn external_fields(info: MessageInfo) -> Vec<InspectorField> {
+    let term = |term: u64| field(t!("inspector-term"), &term);
+    let matched = |index: Option<u64>| index.map(|index| field("matchIndex", &index));
+    match info {
+        MessageInfo::RequestVote {
+            term: number,
+            last_log_index,
+            last_log_term,
+        } => vec![
+            term(number),
+            field("lastLogIndex", &last_log_index),
+            field("lastLogTerm", &last_log_term),
+        ],
+        MessageInfo::RequestVoteReply {
+            term: number,
+            granted,
+        } => vec![term(number), field("voteGranted", yes_or_no(granted))],
+        MessageInfo::RequestPreVoteReply { granted } => {
+            vec![field("voteGranted", yes_or_no(granted))]
+        }
+        MessageInfo::AppendEntries {
+            term: number,
+            prev_log_index,
+            prev_log_term,
+            entries,
+            leader_commit,
+        } => vec![
+            term(number),
+            field("prevLogIndex", &prev_log_index),
+            field("prevLogTerm", &prev_log_term),
+            field(t!("inspector-entries"), &entries),
+            field("leaderCommit", &leader_commit),
+        ],
+        MessageInfo::AppendEntriesReply {
+            term: number,
+            success,
+            match_index,
+        } => {
+            let success = field(t!("inspector-success"), yes_or_no(success));
+            let fields = [term(number), success].into_iter();
+            fields.chain(matched(match_index)).collect()
+        }
+        MessageInfo::Heartbeat { term: number } => vec![term(number)],
+        MessageInfo::InstallSnapshot {
+            term: number,
+            last_included_index,
+            last_included_term,
+        } => vec![
+            term(number),
+            field("lastIncludedIndex", &last_included_index),
+            field("lastIncludedTerm", &last_included_term),
+        ],
+        MessageInfo::InstallSnapshotReply {
+            term: number,
+            match_index,
+        } => std::iter::once(term(number))
+            .chain(matched(match_index))
+            .collect(),
+        _ => Vec::new(),
     }
 }
 

@@ -195,6 +195,11 @@ pub(crate) fn shown_leader(world: &World, selection: Selection) -> Option<&Host>
 }
 
 fn note(world: &World, leader: Option<&Host>) -> String {
+    match world.capabilities() {
+        Some(it) if !it.reports_log => return t!("external-no-log").to_owned(),
+        Some(it) if !it.reports_progress => return t!("external-no-progress").to_owned(),
+        _ => {}
+    }
     let Some(leader) = leader else {
         return t!("log-no-leader").to_owned();
     };
@@ -228,11 +233,15 @@ pub(crate) fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) 
         id: host.id(),
         role: role_label(host),
         up: host.is_up(),
-        title: t!("log-progress", commit, applied, last),
+        title: if node.reports_log() {
+            t!("log-progress", commit, applied, last)
+        } else {
+            String::new()
+        },
         numbers: [
-            host.is_up().then_some(commit.0),
+            (host.is_up() && node.reports_status()).then_some(commit.0),
             progress.map(|progress| progress.match_index.0),
-            progress.map(|progress| progress.next_index.0),
+            leader.and_then(|leader| Some(leader.node().next_index(host.id())?.0)),
         ],
         log,
     }

@@ -169,7 +169,9 @@ fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
         return row;
     };
     let is_own_timer = node.deadline() == node.timer();
-    row.text = if !is_own_timer && node.transfer_target().is_some() {
+    row.text = if node.is_external() {
+        t!("external-timer", server)
+    } else if !is_own_timer && node.transfer_target().is_some() {
         t!("panel-coming-transfer-timeout", server)
     } else if !is_own_timer {
         t!("panel-coming-read-timeout", server)
@@ -261,20 +263,14 @@ fn message_text(world: &World, in_flight: &InFlightMessage) -> String {
 
 /// Summarizes a packet's contents as a suffix for the message's name. The result may be empty.
 fn contents_text(packet: &Packet) -> String {
+    match packet.entry_range() {
+        Some((index, last)) if index == last => return t!("panel-entry", index),
+        Some((first, last)) => return t!("panel-entries", first, last),
+        None => {}
+    }
     let text = match packet {
         Packet::Raft(message) => match &message.body {
-            Body::AppendEntries { entries, .. } if entries.is_empty() => t!("panel-a-heartbeat"),
-            Body::AppendEntries {
-                previous, entries, ..
-            } => {
-                let first = previous.index.0 + 1;
-                let last = previous.index.0 + entries.len() as u64;
-                return if first == last {
-                    t!("panel-entry", index = first)
-                } else {
-                    t!("panel-entries", first, last)
-                };
-            }
+            Body::AppendEntries { .. } => t!("panel-a-heartbeat"),
             Body::AppendEntriesAccepted { match_index, .. } => {
                 return t!("panel-acknowledged", match_index);
             }

@@ -8,9 +8,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use raftworks_sim::{
-    Address, Body, EventFlags, EventSummary, InFlightMessage, MessageKind, Packet,
-};
+use raftworks_sim::{Address, EventFlags, EventSummary, InFlightMessage, MessageKind};
 
 use super::{Selection, lane_of};
 
@@ -110,15 +108,9 @@ impl HoverTarget {
     pub fn from_message(in_flight: &InFlightMessage) -> HoverTarget {
         let message = Selection::Message(in_flight.id);
         let ends = HoverTarget::from_selection(message).unwrap_or_default();
-        let Packet::Raft(message) = &in_flight.packet else {
-            return ends;
-        };
-        match &message.body {
-            Body::AppendEntries { entries, .. } => match (entries.first(), entries.last()) {
-                (Some(first), Some(last)) => ends.with_entries(first.index.0, last.index.0),
-                _ => ends,
-            },
-            _ => ends,
+        match in_flight.packet.entry_range() {
+            Some((first, last)) => ends.with_entries(first, last),
+            None => ends,
         }
     }
 

@@ -56,7 +56,7 @@ pub(super) fn arrow_label(summary: &EventSummary) -> String {
         MessageKind::AppendEntries => return format!("{name} {}", short_arrow_label(summary)),
         MessageKind::InstallSnapshot => return format!("{name} {index}"),
         MessageKind::AppendEntriesReply if refused => t!("sequence-rejected"),
-        MessageKind::AppendEntriesReply => return t!("sequence-acknowledged", index),
+        MessageKind::AppendEntriesReply if index > 0 => return t!("sequence-acknowledged", index),
         MessageKind::RequestVoteReply if refused => t!("sequence-vote-refused"),
         MessageKind::RequestVoteReply => t!("sequence-vote-granted"),
         MessageKind::RequestVote
@@ -82,6 +82,10 @@ pub(super) fn short_arrow_label(summary: &EventSummary) -> String {
         MessageKind::AppendEntries if count == 0 => "",
         MessageKind::AppendEntries if count == 1 => return index.to_string(),
         MessageKind::AppendEntries => return format!("{}–{index}", index + 1 - count),
+        // An index of 0 means that the reply names none.
+        MessageKind::AppendEntriesReply if index == 0 && refused => "−",
+        MessageKind::AppendEntriesReply if index == 0 => "✓",
+        MessageKind::ReadIndexReply if index == 0 => "",
         MessageKind::AppendEntriesReply if refused => return format!("−{index}"),
         MessageKind::AppendEntriesReply => return format!("✓{index}"),
         MessageKind::RequestVote => t!("sequence-vote"),
@@ -95,6 +99,7 @@ pub(super) fn short_arrow_label(summary: &EventSummary) -> String {
         }
         MessageKind::RequestVoteReply | MessageKind::RequestPreVoteReply => t!("sequence-yes"),
         MessageKind::InstallSnapshot => return format!("S{index}"),
+        MessageKind::InstallSnapshotReply if index == 0 => "S",
         MessageKind::InstallSnapshotReply => "S✓",
         MessageKind::TimeoutNow => t!("sequence-timeout-now"),
         MessageKind::ReadIndex => t!("sequence-read-index"),

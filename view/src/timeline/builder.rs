@@ -4,7 +4,8 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use raftworks_sim::{MarkKind, Run, RunMark, ServerId, Term};
+use raftworks_sim::check::downtime::Outage;
+use raftworks_sim::{MarkKind, Role, Run, RunMark, ServerId, Term};
 
 use super::{
     Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, OutageSpan, TermBand, TimelineView, WIDTH,
@@ -107,7 +108,7 @@ impl TimelineBuilder {
             self.last = Some(*mark);
         }
         let mut view = self.view(run, x_of(run.frontier_time().0));
-        for outage in run.downtime().outages() {
+        for outage in outages(run) {
             let from = x_of(outage.start.0);
             let to = outage.end.map_or(view.frontier, |end| x_of(end.0));
             match view.downtime.last_mut() {
@@ -225,6 +226,31 @@ impl TimelineBuilder {
             frontier: end,
         }
     }
+}
+
+/// Returns the periods to hatch: the outages, or those without a leader if the servers are external.
+/// An outage ends when a quorum acknowledges a heartbeat, which an external leader does not report.
+fn outages(run: &Run) -> Vec<Outage> {
+    let Some(capabilities) = run.world().capabilities() else {
+        return run.downtime().outages().collect();
+    };
+    let index = run.event_index().filter(|_| capabilities.reports_status);
+    let (mut leaders, mut periods) = (Vec::new(), Vec::<Outage>::new());
+    for change in index.iter().flat_map(|it| it.role_changes().iter()) {
+        leaders.retain(|&id| id != change.server);
+        if change.role == Some(Role::Leader) && !change.paused {
+            leaders.push(change.server);
+        }
+        match periods.last_mut().filter(|last| last.end.is_none()) {
+            Some(last) if !leaders.is_empty() => last.end = Some(change.time),
+            None if leaders.is_empty() => periods.push(Outage {
+                start: change.time,
+                end: None,
+            }),
+            _ => {}
+        }
+    }
+    periods
 }
 
 fn outage(server: Option<ServerId>, x: f64, to: f64) -> OutageSpan {

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use file::{File, Header};
 use playback::Playback;
 
-use super::{Capabilities, External};
+use super::{Capabilities, External, Opaque};
 use crate::check::liveness::RecoveryMonitor;
 use crate::scenario::{ParseError, Scenario};
 use crate::world::World;
@@ -29,6 +29,9 @@ pub struct Recording(Arc<Contents>);
 struct Contents {
     file: File,
     scenario: Scenario,
+    /// The text of each message in the file. All playbacks share these values, so that a world
+    /// which restarts a node again after a seek still finds the same inputs on the other tapes.
+    payloads: Vec<Opaque>,
 }
 
 impl Recording {
@@ -52,7 +55,7 @@ impl Recording {
             ..world.script.scenario().clone()
         };
         let file = File::new(name, world.capabilities()?, &scenario, world);
-        Some(Recording(Arc::new(Contents { file, scenario })))
+        Some(Recording::new(file, scenario))
     }
 
     /// Returns whether `text` starts like a recording. It may still be invalid.
@@ -84,7 +87,17 @@ impl Recording {
             seed: file.seed,
             ..scenario
         };
-        Ok(Recording(Arc::new(Contents { file, scenario })))
+        Ok(Recording::new(file, scenario))
+    }
+
+    fn new(file: File, scenario: Scenario) -> Recording {
+        let messages = file.messages.iter();
+        let payloads = messages.map(|it| Opaque::new(it.text.clone())).collect();
+        Recording(Arc::new(Contents {
+            file,
+            scenario,
+            payloads,
+        }))
     }
 
     /// Returns the contents of the recording's file.

@@ -1,7 +1,7 @@
 //! An [`Implementation`] whose nodes return the results that a recording holds.
 
-use super::Recording;
-use super::file::{File, RecordedInput, RecordedOutput};
+use super::file::{RecordedInput, RecordedOutput};
+use super::{Contents, Recording};
 use crate::external::{
     Capabilities, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Output, Setup,
     Status, StepResult,
@@ -63,8 +63,8 @@ impl RecordedNode {
         now_us: u64,
         input: Option<&Input<Opaque>>,
     ) -> Result<StepResult, NodeError> {
-        let file = &self.recording.0.file;
-        let step = file.tapes[self.tape].steps.get(self.position);
+        let contents = &*self.recording.0;
+        let step = contents.file.tapes[self.tape].steps.get(self.position);
         let step = step.filter(|it| it.at == now_us && it.input == RecordedInput::new(input));
         let step = step.ok_or_else(not_recorded)?;
         self.position += 1;
@@ -78,7 +78,7 @@ impl RecordedNode {
         if !is_plausible(&self.status) {
             return Err(not_recorded());
         }
-        let outputs = step.outputs.iter().map(|it| output(it, file));
+        let outputs = step.outputs.iter().map(|it| output(it, contents));
         Ok(StepResult {
             outputs: outputs.collect::<Option<_>>().ok_or_else(not_recorded)?,
             status,
@@ -95,11 +95,11 @@ fn is_plausible(status: &Status) -> bool {
 }
 
 /// Returns the output, or `None` if it refers to a message that the file lacks.
-fn output(recorded: &RecordedOutput, file: &File) -> Option<Output> {
+fn output(recorded: &RecordedOutput, contents: &Contents) -> Option<Output> {
     Some(match *recorded {
         RecordedOutput::Send(to, position) => {
-            let message = file.messages.get(position)?;
-            let (message, info) = (Opaque::new(message.text.clone()), message.info);
+            let info = contents.file.messages.get(position)?.info;
+            let message = contents.payloads[position].clone();
             Output::Send { to, message, info }
         }
         RecordedOutput::Write => Output::Write(Opaque::new(())),

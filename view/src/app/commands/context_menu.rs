@@ -16,6 +16,7 @@ use crate::selection::Selection;
 /// [`UiChange::ShowControls`](crate::app::state::UiChange::ShowControls) opens.
 pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
     match selection {
+        _ if world.is_recording() => Vec::new(),
         Selection::Server(id) => {
             let items = world.host(id).map(|host| server_commands(world, host));
             let items = items.into_iter().flatten();

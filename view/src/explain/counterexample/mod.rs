@@ -8,6 +8,7 @@
 mod decisive;
 mod demonstration;
 mod failure;
+mod recorded;
 mod stall;
 mod steps;
 mod text;
@@ -17,6 +18,7 @@ pub use failure::{property_violated_without, worst_violation};
 use raftworks_sim::{
     Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
 };
+pub use recorded::{RecordedFailure, explain_recording};
 use steps::{KeyEvent, Repair, ViolationFocus};
 use text::{failure_text, prevention_text, property_objection, rule_objection, to_sentence};
 
@@ -118,6 +120,14 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 /// ```
 pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
     match failure::failing_violation(run) {
+        Some(violation) if run.world().capabilities().is_some() => {
+            let mut run = run.fork();
+            run.seek(violation.event + 1);
+            Some(explain_recording(
+                &run,
+                &RecordedFailure::Violation(violation),
+            ))
+        }
         Some(violation) => {
             let mut run = run.fork();
             run.seek(violation.event + 1);

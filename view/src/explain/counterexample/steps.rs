@@ -10,8 +10,10 @@ use crate::selection::lane_of;
 
 /// Maximum number of selected events, including the decisive event and the failure.
 const MAX_STEPS: usize = 6;
+/// Like [`MAX_STEPS`], for an external implementation. Its bug is unknown, so more context is needed.
+const MAX_EXTERNAL_STEPS: usize = 10;
 /// How many events before the failure are considered.
-const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
+pub(super) const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
 
 /// An event selected for the counterexample.
 #[derive(Clone, Debug)]
@@ -124,7 +126,12 @@ pub(super) fn key_events(
             chosen.push((weight, KeyEvent::new(event, world, &before)));
         }
         before = now;
-        if chosen.len() > MAX_STEPS {
+        let max_steps = if event.is_external {
+            MAX_EXTERNAL_STEPS
+        } else {
+            MAX_STEPS
+        };
+        if chosen.len() > max_steps {
             drop_least_relevant(&mut chosen);
         }
     }
@@ -239,6 +246,8 @@ impl ViolationFocus {
             .iter()
             .map(|effect| self.effect_weight(effect));
         let acted = match &event.kind {
+            // A shrunk scenario contains only the actions that the failure needs.
+            EventKind::Acted { skipped: None, .. } if event.is_external => 5,
             EventKind::Acted {
                 action,
                 skipped: None,

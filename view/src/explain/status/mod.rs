@@ -6,14 +6,17 @@
 //! - `claim`: the statements, and their text.
 //! - `problems`: the statements about faults, and the labels of their repairs.
 //! - `summary`: chooses the statements, based on the simulator's [`Diagnosis`].
+//! - `observed`: the status of an external implementation, without predictions.
 //! - `request`: explains an unanswered request.
 
 mod claim;
+mod observed;
 mod problems;
 mod request;
 mod summary;
 
 pub use claim::{Claim, RequestState};
+pub use observed::observed_status;
 pub use problems::{Route, problem_claims, remedy_label};
 use raftworks_sim::analysis::diagnosis::{Diagnosis, Outlook, Problem, Remedy};
 use raftworks_sim::{Action, World};

@@ -41,8 +41,13 @@ pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
         let cells = hosts.iter().map(|host| progress(host).as_ref().map(value));
         cells.collect::<Vec<Option<String>>>().into_iter()
     };
+    let match_index = row("matchIndex", per_follower(&|it| it.match_index.to_string()));
+    if node.is_external() {
+        let next_index = |host: &Host| Some(node.next_index(host.id())?.to_string());
+        return vec![match_index, row("nextIndex", hosts.iter().map(next_index))];
+    }
     vec![
-        row("matchIndex", per_follower(&|it| it.match_index.to_string())),
+        match_index,
         row("nextIndex", per_follower(&|it| it.next_index.to_string())),
         row(
             t!("panel-behind"),

@@ -6,7 +6,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use raftworks_sim::{Address, Body, DeliveryOutcome, MessageId, Packet, Run};
+use raftworks_sim::{Address, DeliveryOutcome, MessageId, Run};
 use raftworks_view::describe;
 use raftworks_view::selection::hover::lane_of_address;
 use raftworks_view::selection::{Selection, lane_of};
@@ -291,8 +291,7 @@ fn in_flight_arrows(run: &Run, now_us: u64, filter: &DiagramFilter) -> Vec<InFli
                 to: lane(message.id.to),
                 progress: (permille / 1000.0).min(max_progress),
                 kind: message.id.kind,
-                has_entries: matches!(&message.packet, Packet::Raft(raft)
-                    if matches!(&raft.body, Body::AppendEntries { entries, .. } if !entries.is_empty())),
+                has_entries: message.packet.entry_range().is_some(),
                 term: message.id.term.0,
             }
         })

@@ -22,6 +22,7 @@ mod parse;
 
 pub use parse::{QueryError, QueryErrorKind, complete, parse_query, value_of, with_value};
 use raftworks_sim::check::coverage::{all_decisions, decision_labels};
+use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Body, Event, EventFlags, EventKind, EventSummary, EventTag, LossReason, Note, Packet,
 };
@@ -403,15 +404,13 @@ fn involves_index(event: &Event, value: &FilterValue) -> bool {
     };
     let carried = packet.and_then(|packet| match packet {
         Packet::Raft(message) => match &message.body {
-            Body::AppendEntries {
-                previous, entries, ..
-            } if !entries.is_empty() => {
-                let last = previous.index.0 + entries.len() as u64;
-                Some((previous.index.0 + 1, last))
-            }
             Body::AppendEntriesAccepted { match_index, .. } => Some((match_index.0, match_index.0)),
             Body::AppendEntriesRejected { probed, .. } => Some((probed.0, probed.0)),
-            _ => None,
+            _ => packet.entry_range(),
+        },
+        Packet::External(message) => match message.info {
+            MessageInfo::AppendEntriesReply { match_index, .. } => match_index.zip(match_index),
+            _ => packet.entry_range(),
         },
         _ => None,
     });

@@ -1,0 +1,101 @@
+## Servers that run another implementation
+
+external-start = Nothing has happened yet.
+external-election = Server { $server } starts an election for term { $term }.
+external-pre-election = Server { $server } requests pre-votes for term { $term }.
+external-elected = Server { $server } becomes leader of term { $term }.
+external-deposed = Server { $server } steps down as { $role } and moves to term { $term }.
+external-stepped-down = Server { $server } steps down as { $role }.
+external-removed = Server { $server } removes { $entries } from its log.
+external-commits = Server { $server } advances its commit index to { $index }.
+external-configuration = Server { $server } starts using the configuration in entry { $index }.
+external-installed = Server { $server } installs the snapshot up to index { $index }.
+external-restored = Server { $server } restores its state machine to index { $index }.
+external-written = Server { $server } completes a disk write.
+external-timer = Server { $server }'s timer fires.
+external-timer-sends = Server { $server }'s timer fires, and it sends { $count ->
+        [one] a message
+       *[other] { $count } messages
+    }.
+external-reaches = { $message } from { $from } reaches { $to }.
+external-with-entries = An AppendEntries with { $entries }
+external-heartbeat = A heartbeat
+external-vote = A vote
+external-pre-vote = A pre-vote
+external-refusal = A rejection of { $request }
+external-leads = Server { $server } is the leader of term { $term }.
+# Optional: $count
+external-leaders = { $servers } consider themselves leaders.
+external-no-roles = The servers do not report their roles.
+external-links-cut = Some links are cut.
+external-no-log = The servers do not report their logs.
+external-no-progress = The servers do not report matchIndex and nextIndex.
+external-server = server { $server }, { $role } in term { $term }{ $status }
+external-running = running
+external-membership-change = membership change
+external-contents = contents
+
+## Opening a recording
+
+command-open-recording = Open a recording
+    .also = raftrec library adapter bug example file
+command-close-recording = Close recording
+    .also = back to my cluster
+recording-hint = A recording is a run of another Raft implementation. The fuzzer saves one for each failure that it finds.
+recording-help = Watch a recording
+recording-choose = Choose file…
+recording-drop = or drop one anywhere on this page.
+recording-examples = Bugs that have since been fixed
+recording-example-noraft = A vote compares the last log index but not its term.
+recording-example-raft-io = A late snapshot moves the state machine back.
+recording-error-format = This file is not a recording.
+recording-error-size = The recording is larger than { $limit } MiB.
+recording-error-length = The recorded run is too long to play.
+recording-error-version = The recording has format version { $version }, which this version of Raftworks cannot read.
+recording-error-syntax = The recording is invalid at line { $line }, column { $column }: { $message }.
+recording-error-scenario = The scenario in the recording is invalid: { $error }
+recording-error-simulator = The recording was made with Raftworks { $version }, and plays differently in this version.
+recording-error-damaged = The playback differs from the recorded run. The file may be damaged.
+recording-error-read = The recording could not be loaded.
+recording-not-in-link = A link cannot contain a recording. Open the recording's file to watch it.
+recording-share-file = A link cannot contain a recording. To share this run, send its file, which can be dropped on the playground.
+
+## Watching a recording
+
+recording-read-only = Read-only recording
+recording-note = You can replay this run, but not change it.
+recording-seed = Seed { $seed }
+recording-events = { $count ->
+        [one] 1 recorded event
+       *[other] { $count } recorded events
+    }
+recording-end = end of recording
+recording-steps = Steps
+recording-no-violation = No violation was found.
+recording-unchecked-note = { $count } of { $total } properties could not be checked.
+recording-cut-short = The run ended with an adapter error.
+recording-no-recovery = The cluster did not recover in time.
+recording-violates = { $property } is violated: { $detail }.
+recording-panicked = panicked
+recording-bad-snapshot = wrong snapshot
+recording-violated = { $count } violated
+recording-checked = { $count } checked, no violation
+recording-warnings = { $count ->
+        [one] 1 warning
+       *[other] { $count } warnings
+    }
+recording-unchecked = { $count } could not be checked
+recording-at = , at { $time }
+recording-and-more = and { $count } more
+recording-never-evaluated = The run has no event that the check applies to.
+recording-no-recovery-phase = The run ends before recovery could be judged.
+recording-not-guaranteed = The run's faults or settings do not guarantee recovery.
+recording-needs-status = The adapter does not report term, role and commit index.
+recording-needs-log = The adapter does not report log entries.
+recording-needs-messages = The adapter does not describe messages.
+recording-needs-progress = The adapter does not report matchIndex.
+recording-needs-persistence = The adapter does not write to the disk.
+recording-needs-snapshots = The adapter does not declare snapshots.
+recording-needs-membership = The adapter does not declare membership changes.
+recording-needs-on-append = Membership changes take effect when applied, not when appended.
+recording-needs-core = These checks are specific to raftworks-core.

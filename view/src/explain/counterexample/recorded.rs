@@ -1,0 +1,156 @@
+//! Explains the failure of an external implementation.
+//!
+//! No rule was disabled, so the cause is unknown. The explanation states what the checkers observed
+//! and marks each step that violated a property. It predicts no consequences.
+
+use raftworks_sim::check::liveness::{self, LivenessFailure};
+use raftworks_sim::{Note, Run, ServerId, Violation, ViolationDetail};
+
+use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, ViolationFocus};
+use super::text::{failure_text, to_sentence};
+use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
+use crate::{describe, t};
+
+/// The failure that a run of an external implementation shows.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum RecordedFailure {
+    /// A safety property was violated, or a server panicked.
+    Violation(Violation),
+    /// The cluster did not recover in time. The number is the event at which that was decided.
+    Liveness(u64, LivenessFailure),
+}
+
+impl RecordedFailure {
+    /// Returns the number of the event at which the run failed.
+    pub fn event(&self) -> u64 {
+        match self {
+            RecordedFailure::Violation(violation) => violation.event,
+            RecordedFailure::Liveness(event, _) => *event,
+        }
+    }
+
+    /// Returns the name of the violated property.
+    pub fn property(&self) -> &'static str {
+        match self {
+            RecordedFailure::Violation(violation) => violation.property.name(),
+            RecordedFailure::Liveness(..) => liveness::NAME,
+        }
+    }
+}
+
+/// Builds the counterexample for `failure`. `run` must have been simulated up to it.
+pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample {
+    let (headline, details, focus, servers) = match failure {
+        RecordedFailure::Violation(violation) => {
+            let (detail, (headline, details)) = (&violation.detail, violation_text(run, violation));
+            (
+                headline,
+                details,
+                ViolationFocus::new(detail),
+                violators(detail),
+            )
+        }
+        RecordedFailure::Liveness(_, missed) => (
+            t!("recording-no-recovery").to_owned(),
+            to_sentence(&describe::liveness_failure(missed)),
+            ViolationFocus::default(),
+            Vec::new(),
+        ),
+    };
+    let last = failure.event();
+    let mut earlier = run.latest().violations().iter().map(|it| it.event);
+    let first = earlier.find(|event| event + MAX_LOOK_BACK_EVENTS >= last);
+    let events = steps::key_events(run, &focus, first.unwrap_or(last).min(last), last);
+    let mut steps = super::steps(&events, u64::MAX, "", "");
+    for step in &mut steps {
+        step.objection = objection(run, step.event);
+    }
+    if let (RecordedFailure::Liveness(..), Some(step)) = (failure, steps.last_mut()) {
+        mark_liveness_failure(step);
+    }
+    let arrows = votes(&events);
+    Counterexample {
+        headline,
+        details,
+        property: t!("counterexample-is-violated", property = failure.property()),
+        steps,
+        highlights: vec![(last, Highlights { servers, arrows })],
+    }
+}
+
+/// Returns the headline and the details for a violation.
+fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
+    let (headline, _) = failure_text(&violation.detail);
+    let observation = to_sentence(&describe::detail(&violation.detail));
+    let details = match (violation.detail, run.latest().node_error()) {
+        (ViolationDetail::Aborted(_), Some(error)) => {
+            // The headline already names the server.
+            let message = error.message.split_once(": ").map(|(_, message)| message);
+            message.unwrap_or(&error.message).to_owned()
+        }
+        _ if observation != headline => observation,
+        _ => describe::property_text(violation.property)
+            .meaning
+            .to_owned(),
+    };
+    (headline, details)
+}
+
+/// Returns a note that names each property that `event` violated, if any.
+fn objection(run: &Run, event: u64) -> Option<String> {
+    let violations = run.latest().violations().iter();
+    let mut violations: Vec<&Violation> = violations.filter(|it| it.event == event).collect();
+    violations.dedup_by_key(|it| it.property);
+    let notes = violations.iter().map(|it| {
+        let (property, detail) = (it.property.name(), describe::detail(&it.detail));
+        t!("recording-violates", property, detail)
+    });
+    Some(crate::i18n::join(notes, " ")).filter(|it| !it.is_empty())
+}
+
+/// Describes the last step as the missed deadline, because its event is merely the first after that.
+fn mark_liveness_failure(step: &mut CounterexampleStep) {
+    t!("recording-no-recovery").clone_into(&mut step.sentence);
+    step.objection = Some(t!("counterexample-is-violated", property = liveness::NAME) + ".");
+}
+
+/// Returns the servers on which the violation is visible, each with its label.
+fn violators(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
+    let label = |server, label: &str| vec![(server, label.to_owned())];
+    match *detail {
+        ViolationDetail::VoteForOutdated { voter, .. } => {
+            label(voter, t!("counterexample-fault-vote-up-to-date.mark"))
+        }
+        ViolationDetail::TwoVotes { voter, .. } => {
+            label(voter, t!("counterexample-fault-one-vote.mark"))
+        }
+        ViolationDetail::CommitUnjustified { server, .. } => {
+            label(server, t!("counterexample-fault-commit-majority.mark"))
+        }
+        ViolationDetail::CommittedRemoved { server, .. } => {
+            label(server, t!("counterexample-fault-keep-unwritten.mark"))
+        }
+        ViolationDetail::SnapshotWrong { server, .. } => {
+            label(server, t!("recording-bad-snapshot"))
+        }
+        ViolationDetail::Aborted(raftworks_sim::AbortReason::Panicked { server }) => {
+            label(server, t!("recording-panicked"))
+        }
+        _ => servers_to_highlight(detail),
+    }
+}
+
+/// Returns an arrow for a vote that was granted in the last event.
+fn votes(events: &[KeyEvent]) -> Vec<super::Arrow> {
+    let notes = events.last().into_iter().flat_map(|it| &it.event.notes);
+    let votes = notes.filter_map(|(voter, note)| match note {
+        Note::VoteGranted { candidate, .. } => Some((
+            *voter,
+            *candidate,
+            t!("counterexample-vote").to_owned(),
+            true,
+        )),
+        _ => None,
+    });
+    votes.collect()
+}
