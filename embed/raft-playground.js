@@ -8,7 +8,7 @@ const PROTOCOL = 1;
 // Kept in a variable because bundlers treat `new URL(…, import.meta.url)` as an asset to bundle.
 const SCRIPT_URL = import.meta.url;
 
-const SOURCE_ATTRIBUTES = ["scenario", "src", "text", "link"];
+const SOURCE_ATTRIBUTES = ["scenario", "src", "text", "link", "recording"];
 const STRING_ATTRIBUTES = [
   ...SOURCE_ATTRIBUTES,
   ...["player", "seed", "start", "end", "speed", "views", "controls", "theme", "loading", "width", "height"],
@@ -132,15 +132,18 @@ async function fetchPlayer(folder) {
   return { url: finalUrl, html, isLocal, isTrusted: isLocal || url.href === defaultPlayerUrl()?.href };
 }
 
-/** Downloads the scenario in the `src` attribute. */
-async function fetchScenario(src, player) {
+/** Downloads the file that the attribute `name` points to, which is `src` or `recording`. */
+async function fetchFile(name, src, player) {
+  const isScenario = name === "src";
   // Otherwise, anyone who can write the element could send the site's private pages elsewhere.
-  if (!player.isTrusted) throw new Error("src cannot be used with a player attribute on another origin. Use text instead.");
+  if (!player.isTrusted) {
+    throw new Error(`${name} cannot be used with a player attribute on another origin.${isScenario ? " Use text instead." : ""}`);
+  }
   const url = httpUrl(src);
-  if (!url) throw new Error(`src="${src}" is not an http or https URL.`);
+  if (!url) throw new Error(`${name}="${src}" is not an http or https URL.`);
   const response = await fetch(url).catch(() => null);
   if (response?.ok) return response.text();
-  const message = `Could not load the scenario from ${url}${response ? ` (HTTP ${response.status})` : ""}.`;
+  const message = `Could not load the ${isScenario ? "scenario" : name} from ${url}${response ? ` (HTTP ${response.status})` : ""}.`;
   throw !response || response.status >= 500 ? new DownloadError(message) : new Error(message);
 }
 
@@ -195,6 +198,8 @@ class Session {
   /** The playback state that the player last reported. */
   state = {};
   frame = null;
+  /** The text of the file that the recording attribute names. */
+  recording = null;
   title = "";
   isLoading = false;
   /** Whether the element is close enough to the viewport for lazy loading. */
@@ -439,11 +444,11 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
 
   /** Returns the settings that cannot change without restarting the run. */
   #settings() {
-    const { player, scenario, src, link, seed, start, end, speed, views } = this;
+    const { player, scenario, src, link, recording, seed, start, end, speed, views } = this;
     const text = SOURCE_ATTRIBUTES.some((name) => this[name]) ? this.text : this.#inlineText.replace(/^\n/, "");
     const [controls, lang] = [this.#keyword("controls"), this.#keyword("lang")];
     const query = { scenario, seed, start, end, speed, views, controls, lang, loop: this.loop ? "1" : "" };
-    return { player, src, text, link, query };
+    return { player, src, text, link, recording, query };
   }
 
   #scheduleUpdate() {
@@ -537,17 +542,20 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const hadFocus = this.#button.matches(":focus");
     this.#button.hidden = true;
 
-    const { src, link, query } = settings;
-    if ([query.scenario, src, settings.text, link].filter(Boolean).length !== 1) {
-      throw new Error("Set exactly one of the attributes scenario, src, text and link.");
+    const { src, link, recording, query } = settings;
+    if ([query.scenario, src, settings.text, link, recording].filter(Boolean).length !== 1) {
+      throw new Error("Set exactly one of the attributes scenario, src, text, link and recording.");
     }
     const player = await fetchPlayer(settings.player);
-    const text = src ? await fetchScenario(src, player) : settings.text;
+    const text = src ? await fetchFile("src", src, player) : settings.text;
+    if (recording) session.recording = await fetchFile("recording", recording, player);
     if (session.signal.aborted) return;
-    if (!query.scenario && !link && !text.trim()) throw new Error("The scenario is empty.");
+    if (!query.scenario && !link && !recording && !text.trim()) throw new Error("The scenario is empty.");
 
     const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
-    search.set("autoplay", this.autoplay || this.#keyword("loading") === "click" ? "1" : "0");
+    // A recording opens at its violation, even after a click.
+    search.set("autoplay", this.autoplay || (this.#keyword("loading") === "click" && !recording) ? "1" : "0");
+    if (recording) search.set("recording", "file");
     const fragment = text ? new URLSearchParams({ text }).toString() : link.replace(/^[^#]*#?/, "");
     session.frame = createFrame(player, search.toString(), fragment);
     session.frame.title = session.title;
@@ -565,7 +573,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       clearTimeout(timeout);
       timeout = setTimeout(() => this.#fail(session, message), HANDSHAKE_TIMEOUT_MS);
       this.#updateTheme();
-      session.post({ hello: true });
+      session.post({ hello: true, recording: session.recording });
     };
     const onMessage = ({ source, data }) => {
       if (source !== frame.contentWindow || data?.raftworks !== PROTOCOL) return;

@@ -9,6 +9,10 @@
   let isConnected = false;
   let failure = null;
 
+  // The element downloads a recording and sends its text, which is too long for a URL.
+  const recording = {};
+  window.raftworksRecording = new Promise((resolve) => (recording.resolve = resolve));
+
   const post = (message) => parent.postMessage({ raftworks: PROTOCOL, ...message }, "*");
   const emit = (event, detail) => post({ event, detail });
 
@@ -178,6 +182,7 @@
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || parent === window || data?.raftworks !== PROTOCOL) return;
     if (data.appearance) setAppearance(data.appearance);
+    if (typeof data.recording === "string") recording.resolve(data.recording);
     if (data.hello && !isConnected) connect();
     if (CALLS.has(data.name)) answer(data);
   });

@@ -8,6 +8,7 @@
 //!
 //! - `app`: UI state, commands and their keyboard shortcuts, share links and branches.
 //! - `trace`: imported traces and their viewer.
+//! - `recording`: the verdicts and captions of a recorded run of another implementation.
 //! - `explain`: status text, captions, counterexamples and answers to "why" questions.
 //! - `cluster`: the drawing of the cluster, its colours and its export as SVG.
 //! - `controls`: the buttons and sliders that act on the cluster.
@@ -35,6 +36,7 @@ pub mod explain;
 pub mod i18n;
 pub mod markup;
 pub mod panels;
+pub mod recording;
 pub mod scenarios;
 pub mod selection;
 pub mod sequence;

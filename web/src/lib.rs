@@ -10,6 +10,7 @@
 //! - `labs`: the pages of the labs.
 //! - `dialogs`: command palette, contents, scenario editor, sharing and help.
 //! - `trace`: the trace dialog and viewer.
+//! - `recording`: opens and shows recordings of other implementations.
 //! - `panels`: logs, events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.
 //! - `player`: the current run and its playback.
@@ -29,13 +30,14 @@ mod labs;
 mod panels;
 pub mod platform;
 pub mod player;
+mod recording;
 pub mod tabs;
 mod trace;
 
 use app::{App, AppMode, AppProps, language, url_sync};
 use player::Player;
 use raftworks_view::app::share_link;
-use raftworks_view::app::state::{AppState, Tab};
+use raftworks_view::app::state::{AppState, Tab, UiChange};
 
 /// Starts the application in the document's `#app` element. Does nothing if there is none.
 pub fn start() {
@@ -95,15 +97,19 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
         let embed = share_link::decode_embed_with_pauses(&platform::query(), &fragment, pause)
             .await
             .map_err(|error| share_link::errors::invalid_embed_notice(&error))?;
+        if let Some(name) = embed.recording.clone() {
+            tabs::lazy::open_recording(player, name).await?;
+        }
         player.open_embed(&embed);
         let mut embedding = embed.embedding;
         embedding.autoplay &= !platform::prefers_reduced_motion();
         let autoplay = embedding.autoplay;
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
-        return Ok(AppState {
+        let state = AppState {
             embedding: Some(embedding),
             ..with_tab(Tab::Explore)
-        });
+        };
+        return Ok(state.with_change(&UiChange::ShowRecording(player.shows_recording())));
     }
     url_sync::restore_explore_run(player, &fragment);
     let opened = (!fragment.is_empty()).then(|| url_sync::open(player, &fragment));

@@ -109,7 +109,7 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
             EmbedView::Cluster => subjects.push(ImageSubject::Cluster),
             EmbedView::Sequence => subjects.push(ImageSubject::Sequence),
             EmbedView::Panel(Panel::Logs) => subjects.push(ImageSubject::Logs),
-            EmbedView::Panel(_) | EmbedView::Crdt => {}
+            EmbedView::Panel(_) | EmbedView::RecordingPanels | EmbedView::Crdt => {}
         }
     }
     Ok(subjects.first().copied().unwrap_or_default())

@@ -22,6 +22,8 @@ pub enum EmbedView {
     Sequence,
     /// The Raft vs. CRDTs comparison, the default for a scenario with an `application`.
     Crdt,
+    /// The tabs of a recording, with its properties and steps.
+    RecordingPanels,
     /// One of the playground's panels.
     Panel(Panel),
 }

@@ -28,6 +28,7 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
         Panel::Members => t!("player-members"),
         Panel::Options => t!("player-options"),
         Panel::Properties => t!("player-properties"),
+        Panel::Steps => t!("recording-steps"),
         Panel::Controls => {
             return match selection {
                 Selection::Server(id) => t!("inspector-server", server = id),

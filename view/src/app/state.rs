@@ -96,6 +96,8 @@ pub enum Panel {
     Options,
     /// The checked properties and their status.
     Properties,
+    /// The steps that led to the failure in a recording.
+    Steps,
 }
 
 /// The panels listed in the panel's tab bar. The others open from the elements they relate to.
@@ -106,6 +108,15 @@ pub const TABBED_PANELS: [Panel; 6] = [
     Panel::Requests,
     Panel::Next,
     Panel::Metrics,
+];
+
+/// The panels that a recording can have, in the order of their tabs.
+pub const RECORDING_PANELS: [Panel; 5] = [
+    Panel::Properties,
+    Panel::Steps,
+    Panel::Logs,
+    Panel::Events,
+    Panel::Requests,
 ];
 
 impl Panel {
@@ -122,6 +133,7 @@ impl Panel {
             Panel::Members => "members",
             Panel::Options => "options",
             Panel::Properties => "properties",
+            Panel::Steps => "steps",
         }
     }
 }
@@ -155,6 +167,8 @@ pub enum Dialog {
     Help,
     /// Trace import and export.
     Traces,
+    /// The file picker and the examples for recordings.
+    Recordings,
 }
 
 /// The parameters of one lab. They are opaque to this crate, which only puts them into URLs.
@@ -217,6 +231,8 @@ pub struct AppState {
     /// Whether the panel is open as a bottom sheet, on screens too narrow to show it beside the
     /// cluster view.
     pub is_sheet_open: bool,
+    /// Whether the player shows a recording, which has no controls that change the run.
+    pub is_recording: bool,
 }
 
 /// An update to the [`AppState`].
@@ -257,6 +273,8 @@ pub enum UiChange {
     CloseSheet,
     /// Shows or dismisses the answer to a "why" question.
     AskWhy(Option<CausalQuery>),
+    /// Follows the player to a recording, or back to the user's own run.
+    ShowRecording(bool),
     /// Toggles presentation mode.
     TogglePresentation,
     /// Dismisses the topmost prompt, dialog, mode, panel or selection, as the Escape key does.
@@ -332,6 +350,7 @@ impl AppState {
                     next.previous_tab = self.tab;
                 }
                 next.tab = tab;
+                next.is_recording &= tab == Tab::Explore;
                 next.dialog = None;
                 next.question = None;
                 next.is_sheet_open = false;
@@ -376,6 +395,7 @@ impl AppState {
             }
             UiChange::SetLabState(ref state) => {
                 next.tab = state.tab;
+                next.is_recording = false;
                 next.set_lab_state(state.clone());
             }
             UiChange::SetPendingLabQuery(ref query) => next.pending_lab_query.clone_from(query),
@@ -384,11 +404,26 @@ impl AppState {
                 next.panel = Panel::default();
             }
             UiChange::AskWhy(ref question) => next.question.clone_from(question),
+            UiChange::ShowRecording(is_shown) => next.show_recording(is_shown),
             UiChange::TogglePresentation => next.is_presenting = !next.is_presenting,
             UiChange::Back if self.confirmation.is_some() => {}
             UiChange::Back => next.go_back(),
         }
         next
+    }
+
+    /// Resets everything that refers to the previous run.
+    fn show_recording(&mut self, is_shown: bool) {
+        self.is_recording = is_shown;
+        self.panel = Panel::default();
+        self.main_view = MainView::Ring;
+        self.selection = Selection::Nothing;
+        (self.partition_side, self.question) = (None, None);
+        self.is_sheet_open = false;
+        if is_shown {
+            (self.panel, self.dialog) = (Panel::Properties, None);
+            self.is_presenting = false;
+        }
     }
 
     fn select(&mut self, selection: Selection) {
@@ -416,7 +451,7 @@ impl AppState {
             self.is_presenting = false;
         } else if self.question.is_some() {
             self.question = None;
-        } else if !TABBED_PANELS.contains(&self.panel) {
+        } else if !TABBED_PANELS.contains(&self.panel) && !self.is_recording {
             self.panel = Panel::default();
         } else {
             self.selection = Selection::Nothing;

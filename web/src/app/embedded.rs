@@ -17,6 +17,8 @@ use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
 use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
+use crate::recording::Part;
+use crate::tabs::counterexample::{FailureDisplay, use_failure};
 use crate::tabs::lazy::{LazyModule, use_lazy};
 
 /// Properties of [`EmbeddedPlayer`].
@@ -33,8 +35,10 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let player = &ui.player;
     let lazy = use_lazy(
         ui,
-        embedding.views.iter().any(|it| *it != EmbedView::Cluster),
+        ui.state.is_recording || embedding.views.iter().any(|it| *it != EmbedView::Cluster),
     );
+    let recording = lazy.filter(|_| ui.state.is_recording);
+    let failure = use_failure(ui, recording);
     let link = use_view_model(
         player,
         UpdateRate::Throttled,
@@ -43,6 +47,8 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     );
     // Without a hosted playground, the link is only a fragment.
     let has_playground = !link.starts_with('#');
+    // The playground has no copy of a recording that the element has sent.
+    let has_playground = has_playground && player.recording().is_none_or(|it| it.example.is_some());
     let has_controls = embedding.controls != EmbedControls::None;
     let is_interactive = embedding.controls == EmbedControls::Full;
     let has_cluster_view = embedding.views.contains(&EmbedView::Cluster);
@@ -50,6 +56,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let class = classes!(
         "player",
         "embed",
+        ui.state.is_recording.then_some("recording"),
         (!has_controls).then_some("is-watched"),
         (!has_cluster_view).then_some("no-stage"),
     );
@@ -58,6 +65,11 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
             <main {class}>
                 if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Crdt]) {
                     { (lazy.crdt_lab)(ui) }
+                } else if ui.state.is_recording {
+                    if let Some(lazy) = recording {
+                        { (lazy.recording)(ui, Part::Caption) }
+                        <div class="views">{ for embedding.views.iter().map(|it| recording_view(ui, *it, lazy, &failure)) }</div>
+                    }
                 } else {
                     <CaptionPane ui={ui.clone()} after={outcome}>
                         if is_interactive {
@@ -68,13 +80,32 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                 }
                 if has_controls {
                     <PlaybackControls ..ui.clone() />
-                    <Timeline ui={ui.clone()} />
+                    <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                     if has_playground {
                         <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ header::NAME }{ icon(Icon::ExternalLink) }</a>
                     }
                 }
             </main>
         </div>
+    }
+}
+
+/// Renders one view of a recording.
+fn recording_view(
+    ui: &UiContext,
+    shown: EmbedView,
+    lazy: LazyModule,
+    failure: &FailureDisplay,
+) -> Html {
+    match shown {
+        EmbedView::Cluster if ui.state.main_view == MainView::Ring => html! {
+            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()}>
+                { (lazy.recording)(ui, Part::Overlay) }
+            </ClusterPane>
+        },
+        EmbedView::Cluster => (lazy.main_view)(ui),
+        EmbedView::RecordingPanels => (lazy.recording)(ui, Part::Panels),
+        _ => view(ui, shown, Some(lazy), false),
     }
 }
 
@@ -98,6 +129,6 @@ fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactiv
         (EmbedView::Panel(panel), Some(lazy)) => {
             (lazy.panel)(&with_change(UiChange::ShowPanel(panel)))
         }
-        (EmbedView::Crdt, _) | (_, None) => Html::default(),
+        (EmbedView::Crdt | EmbedView::RecordingPanels, _) | (_, None) => Html::default(),
     }
 }

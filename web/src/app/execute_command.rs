@@ -25,6 +25,9 @@ pub(super) fn execute_command(
     dispatcher: &UseReducerDispatcher<StateStore>,
     command: UiCommand,
 ) {
+    if !command.is_available(player.shows_recording()) {
+        return;
+    }
     if state.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
         // A pending preflight warning only applies to the state in which it was raised.
         dispatcher.dispatch(UiChange::SetConfirmation(None));
@@ -125,6 +128,12 @@ pub(super) fn execute_command(
         UiCommand::CycleTheme => platform::cycle_theme(),
         UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
         UiCommand::SaveImage(subject, format) => save_image(player, subject, format),
+        UiCommand::CloseRecording => {
+            let tab = player.close_recording();
+            tabs::enter(player, tab);
+            dispatcher.dispatch(UiChange::ShowRecording(false));
+            dispatcher.dispatch(UiChange::SwitchTab(tab));
+        }
         UiCommand::OpenWriteForm => {
             dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)));
         }

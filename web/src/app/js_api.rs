@@ -5,7 +5,7 @@
 use js_sys::{Array, Error, Object, Reflect};
 use raftworks_sim::analysis::report::{ServerReport, ViolationReport};
 use raftworks_sim::scenario::{ParseError, parse_action};
-use raftworks_sim::{Action, EventKind, Time};
+use raftworks_sim::{AbortReason, Action, EventKind, Time};
 use raftworks_view::markup::emphasis;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
@@ -164,7 +164,10 @@ fn state(player: &Player) -> ApiState {
                 .map(ViolationReport::from)
                 .collect(),
             warnings: world.warnings().iter().map(ViolationReport::from).collect(),
-            finding: world.abort_reason().map(ToString::to_string),
+            finding: world
+                .abort_reason()
+                .filter(|it| **it != AbortReason::EndOfRecording)
+                .map(ToString::to_string),
             caption: world
                 .caption()
                 .map(|caption| emphasis::plain(&caption.text)),
@@ -176,6 +179,13 @@ fn state(player: &Player) -> ApiState {
 /// Performs an action. It is tried on a copy first, so that an impossible action neither enters
 /// the run nor stops the scenario's script.
 fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
+    if player.shows_recording() {
+        return to_js(&ApiError {
+            line: 1,
+            column: 1,
+            message: raftworks_view::t!("recording-note").to_owned(),
+        });
+    }
     let skipped = player.with(|run, playhead| {
         let mut world = run.world().clone();
         match &world.act(Time(playhead.time_us), action.clone()).kind {

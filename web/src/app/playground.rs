@@ -1,5 +1,7 @@
 //! The layout of the full playground: the header, the current tab and any open dialog.
 
+use std::rc::Rc;
+
 use raftworks_labs::crdt;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
@@ -18,6 +20,7 @@ use crate::components::timeline::Timeline;
 use crate::components::toolbar::{PartitionBar, SelectionBar, Toolbar};
 use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
+use crate::recording::Part;
 use crate::tabs::counterexample::use_failure;
 use crate::tabs::explore::Explore;
 use crate::tabs::lazy::use_lazy;
@@ -31,13 +34,14 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_menu_dismissal();
     use_hover_highlighting(player);
     use_players_tab(ui);
-    let dropped = use_dropped_file(ui);
+    let is_recording = use_recording(ui);
+    let dropped = use_dropped_file();
     let is_not_ring = state.main_view != MainView::Ring;
     let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
     let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore);
-    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab;
+    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab || dropped.is_some();
     let lazy = use_lazy(
         ui,
         needs_lazy || *has_violations || state.tab == Tab::Explore,
@@ -45,17 +49,26 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_url_sync(ui);
     let failure = use_failure(ui, lazy);
     let highlights = failure.highlights.clone();
-    let is_sandbox = state.tab == Tab::Explore && !state.is_presenting;
-    let branches = lazy.filter(|_| is_sandbox).map(|it| (it.branch_menu)(ui));
+    let is_sandbox = state.tab == Tab::Explore && !state.is_presenting && !is_recording;
+    let recording = |part| lazy.map(|lazy| (lazy.recording)(ui, part));
+    let overlay = if is_recording {
+        recording(Part::Overlay)
+    } else {
+        lazy.filter(|_| is_sandbox).map(|it| (it.branch_menu)(ui))
+    };
     let main_view = match lazy.filter(|_| is_not_ring) {
         Some(lazy) => (lazy.main_view)(ui),
-        None => html! { <ClusterPane ui={ui.clone()} {highlights}>{ branches }</ClusterPane> },
+        None => html! { <ClusterPane ui={ui.clone()} {highlights}>{ overlay }</ClusterPane> },
     };
     let class = classes!(
         "player",
-        state.tab.key(),
+        if is_recording {
+            "recording"
+        } else {
+            state.tab.key()
+        },
         state.is_presenting.then_some("presenting"),
-        state.is_sheet_open.then_some("sheet-up")
+        (state.is_sheet_open && !is_recording).then_some("sheet-up")
     );
     let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
     let labs = lazy.filter(|_| state.tab.belongs_to(Tab::Labs));
@@ -83,6 +96,9 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                         { (labs.lab_page)(ui, is_lab) }
                     }
                     if is_lab {
+                    } else if is_recording {
+                        { recording(Part::Caption) }
+                        { recording(Part::Panels) }
                     } else if state.tab == Tab::Learn && !shows_panels {
                         <Learn ui={ui.clone()} />
                     } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
@@ -140,4 +156,24 @@ fn use_players_tab(ui: &UiContext) {
             }
         }
     });
+}
+
+/// Returns whether the player shows a recording, and resets the UI state when that changes or
+/// another recording opens.
+#[hook]
+fn use_recording(ui: &UiContext) -> bool {
+    let shown = use_view_model(
+        &ui.player,
+        UpdateRate::EveryFrame,
+        ui.player.clone(),
+        |player, _, _| player.recording().as_ref().map(Rc::as_ptr),
+    );
+    let ui = ui.clone();
+    use_effect_with(*shown, move |shown| {
+        if shown.is_some() || ui.state.is_recording {
+            let change = UiChange::ShowRecording(shown.is_some());
+            ui.run.emit(UiCommand::Ui(change));
+        }
+    });
+    shown.is_some()
 }

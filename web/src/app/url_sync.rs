@@ -6,7 +6,7 @@ use std::rc::Rc;
 use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LAB_TABS, LabParameters, crdt};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{self, RECORDING_FILE};
 use raftworks_view::app::state::{AppState, Tab, UiChange};
 use wasm_bindgen::JsCast as _;
 use web_sys::HashChangeEvent;
@@ -16,7 +16,7 @@ use crate::components::UiContext;
 use crate::platform;
 use crate::platform::{BRANCHES_KEY, EXPLORE_KEY, Listener, REDO_KEY, TaskTimer};
 use crate::player::{Notice, Player, UpdateRate};
-use crate::tabs::{self, learn};
+use crate::tabs::{self, lazy, learn};
 
 /// Delay between a change and the URL update, in milliseconds.
 ///
@@ -44,6 +44,10 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), N
         learn::open_introduction(player);
         return Ok((Tab::Learn, UiChange::SetPendingLabQuery(None)));
     }
+    if let Some(name) = share_link::recording(fragment) {
+        open_recording(player, name);
+        return Ok((Tab::Explore, UiChange::SetPendingLabQuery(None)));
+    }
     let named = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
     let tab = if share_link::names_only_a_tab(fragment, &LAB_TABS) {
         named
@@ -68,10 +72,27 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), N
     Ok((tab, UiChange::SetPendingLabQuery(lab_query)))
 }
 
+/// Switches to Explore and opens the recording with this name, unless it is open already.
+fn open_recording(player: &Player, name: String) {
+    tabs::enter(player, Tab::Explore);
+    let shown = player
+        .recording()
+        .map(|it| it.example.unwrap_or(RECORDING_FILE));
+    if shown == Some(name.as_str()) {
+        return;
+    }
+    let (opening, player) = (lazy::open_recording(player, name), player.clone());
+    wasm_bindgen_futures::spawn_local(async move {
+        if let Err(message) = opening.await {
+            player.notify(move || message.clone());
+        }
+    });
+}
+
 /// Saves what a reload would lose: Explore's branches and redo stack, and its run while the URL
-/// describes another tab.
+/// describes another tab or a recording.
 fn save_session(player: &Player) {
-    let is_hidden = player.tab() != Tab::Explore;
+    let is_hidden = player.tab() != Tab::Explore || player.shows_recording();
     player.in_explore(|player| {
         let link = player.link();
         let run = link

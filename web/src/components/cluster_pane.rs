@@ -41,10 +41,10 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
-        has_user_client: is_sandbox,
+        has_user_client: is_sandbox && !state.is_recording,
         shows_commands: state.shows_commands(),
         is_presentation: state.is_presenting,
-        has_corner_buttons: is_sandbox,
+        has_corner_buttons: is_sandbox || state.is_recording,
         ..props.highlights.as_deref().cloned().unwrap_or_default()
     };
     let options = use_memo(options, DisplayOptions::clone);
@@ -56,10 +56,12 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     );
     html! {
         <ClusterSvg player={ui.player.clone()} {options} select={choose_or_select(ui)}>
-            if !state.is_presenting && !state.is_embed() {
+            if !state.is_presenting && !state.is_embed() && !state.is_recording {
                 <PropertyChip ..ui.clone() />
             }
-            if is_sandbox {
+            if state.is_recording {
+                { view_switcher(ui) }
+            } else if is_sandbox {
                 { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &cluster_commands()) }
                 { view_switcher(ui) }
             }

@@ -24,8 +24,9 @@ pub fn header(ui: &UiContext) -> Html {
                 aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(tab))}>{ app::labels::tab(tab) }</button>
         }
     });
-    let more: Vec<CommandItem> = select_global_commands(&[
+    let mut more: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-presentation"),
+        command_name!("command-open-recording"),
         command_name!("command-traces"),
         command_name!("command-save-svg"),
         command_name!("command-save-png"),
@@ -34,6 +35,7 @@ pub fn header(ui: &UiContext) -> Html {
         command_name!("command-help"),
         command_name!("command-docs"),
     ]);
+    more.retain(|item| item.command.is_available(ui.state.is_recording));
     let more = html! {
         <><NarrowScreenItems ..ui.clone() />{ for more.iter().map(|entry| item(ui, entry)) }</>
     };
@@ -77,7 +79,7 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         command_name!("command-properties"),
     );
     let items = |entries: Vec<CommandItem>| entries.iter().map(|it| item(ui, it)).collect::<Html>();
-    let is_explore = ui.state.tab == Tab::Explore;
+    let is_explore = ui.state.tab == Tab::Explore && !ui.state.is_recording;
     html! {
         <div class="narrow-items">
             { items(select_global_commands(&[share, other_view, properties])) }

@@ -17,18 +17,24 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
         &ui.player,
         UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, _, playhead| {
+        |player, run, playhead| {
             (
                 playhead.playing,
                 player.playback_rate(),
                 player.is_waiting_for_reading(),
+                player.shows_recording() && run.next_time().is_none(),
             )
         },
     );
     let time = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), _, playhead| {
         i18n::time(playhead.time_us)
     });
-    let (playing, rate, is_waiting) = *playhead;
+    let (playing, rate, is_waiting, is_at_end) = *playhead;
+    let status = match (playing, is_at_end) {
+        (true, _) => playback_rate::rate_label(rate),
+        (false, true) => t!("recording-end").to_owned(),
+        (false, false) => t!("drawing-paused").to_owned(),
+    };
     let (label, glyph) = if playing {
         (t!("player-pause"), Icon::Pause)
     } else {
@@ -48,16 +54,16 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
             <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-command="play" aria-label={label} title={label}
                 onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(glyph) }</button>
             { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
-            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, playing) }</p>
+            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, status) }</p>
         </div>
     }
 }
 
-/// Renders the speed menu. Its label shows the playback rate, or that playback is paused.
+/// Renders the speed menu. `summary` is the playback rate, or the reason why playback has stopped.
 fn speed_menu(
     ui: &UiContext,
     rate: raftworks_view::timeline::playback_rate::PlaybackRate,
-    playing: bool,
+    summary: String,
 ) -> Html {
     use raftworks_view::timeline::playback_rate::{
         PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider,
@@ -86,11 +92,6 @@ fn speed_menu(
         })
     };
     let speed = ui.player.playhead().speed;
-    let summary = if playing {
-        playback_rate::rate_label(rate)
-    } else {
-        t!("drawing-paused").to_owned()
-    };
     html! {
         <details class="menu pace up" data-menu="pace">
             <summary title={t!("player-pace")}>{ summary }</summary>

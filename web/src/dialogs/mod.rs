@@ -24,6 +24,8 @@ use yew::prelude::*;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_language};
 use crate::platform;
+use crate::player::Player;
+use crate::recording::open::{Source, is_recording};
 use crate::trace::dialog::TraceDialog;
 use crate::trace::import_export::{TraceInput, TraceIo, TraceTask};
 
@@ -48,15 +50,24 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         .run
         .reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
     let close = ui.run.reform(|()| UiCommand::Ui(UiChange::CloseDialog));
+    let shown = ui.state.dialog;
+    let (open_recording, recording_error) = use_recording_opener(player, shown, &open);
     {
-        let trace_io = (*trace_io).clone();
+        let (trace_io, open) = ((*trace_io).clone(), open.clone());
+        let open_recording = open_recording.clone();
         use_effect_with(dropped.clone(), move |dropped| {
-            if let Some(file) = dropped {
-                trace_io.queue(TraceTask::Read(TraceInput::File(file.clone())));
-            }
+            let Some(file) = dropped.clone() else {
+                return;
+            };
+            wasm_bindgen_futures::spawn_local(async move {
+                if is_recording(&file).await {
+                    return open_recording.emit(Source::File(file));
+                }
+                trace_io.queue(TraceTask::Read(TraceInput::File(file)));
+                open.emit(Dialog::Traces);
+            });
         });
     }
-    let shown = ui.state.dialog;
     // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
     let closing = use_mut_ref(|| false);
     {
@@ -118,6 +129,10 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Edit) => {
             html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
         }
+        Some(Dialog::Share) if player.shows_recording() => share::recording(player),
+        Some(Dialog::Recordings) => {
+            crate::recording::dialog::dialog(&open_recording, recording_error.as_deref())
+        }
         Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(),
         Some(Dialog::Traces) => {
@@ -127,7 +142,8 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     };
     let class = classes!(
         "dialog",
-        (shown == Some(Dialog::Palette)).then_some("is-find")
+        (shown == Some(Dialog::Palette)).then_some("is-find"),
+        (shown == Some(Dialog::Recordings)).then_some("is-small")
     );
     html! {
         <dialog ref={dialog_ref} {class} data-part="dialog" aria-label={title} {oncancel} {onclose} {onclick}>
@@ -142,6 +158,39 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     }
 }
 
+/// Returns a callback that opens a recording, and the reason why the last one could not be opened.
+/// The Recordings dialog opens to show that reason, which is forgotten when it closes.
+#[hook]
+fn use_recording_opener(
+    player: &Player,
+    shown: Option<Dialog>,
+    open_dialog: &Callback<Dialog>,
+) -> (Callback<Source>, Option<String>) {
+    let error = use_state_eq(|| None::<String>);
+    let set_error = error.setter();
+    use_effect_with(shown == Some(Dialog::Recordings), move |&is_shown| {
+        move || {
+            if is_shown {
+                set_error.set(None);
+            }
+        }
+    });
+    let (player, open_dialog, set_error) = (player.clone(), open_dialog.clone(), error.setter());
+    let open = Callback::from(move |source: Source| {
+        let (player, open_dialog, set_error) =
+            (player.clone(), open_dialog.clone(), set_error.clone());
+        set_error.set(None);
+        wasm_bindgen_futures::spawn_local(async move {
+            let id = player.begin_loading();
+            if let Err(message) = crate::recording::open::open(&player, id, source).await {
+                set_error.set(Some(message));
+                open_dialog.emit(Dialog::Recordings);
+            }
+        });
+    });
+    (open, (*error).clone())
+}
+
 fn title(dialog: Dialog) -> &'static str {
     match dialog {
         Dialog::Palette => t!("palette-title"),
@@ -151,6 +200,7 @@ fn title(dialog: Dialog) -> &'static str {
         Dialog::Share => t!("page-share-moment"),
         Dialog::Help => t!("help-title"),
         Dialog::Traces => t!("trace-title"),
+        Dialog::Recordings => t!("command-open-recording"),
     }
 }
 

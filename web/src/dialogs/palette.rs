@@ -22,7 +22,9 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         ui.player
             .with(|run, _| all_commands(run, ui.state.selection, raftworks_labs::commands))
     });
-    let matches = matching_commands(&commands, &query);
+    let mut matches = matching_commands(&commands, &query);
+    // The query itself may be an action.
+    matches.retain(|item| item.command.is_available(ui.state.is_recording));
     let last = matches.len().saturating_sub(1);
     {
         let (field, query) = (field.clone(), (*query).clone());

@@ -4,12 +4,14 @@
 use raftworks_view::app::share_link::{decode, from_start, with_tab};
 use raftworks_view::app::state::Tab;
 use raftworks_view::markup::escape;
+use raftworks_view::recording::examples;
 use raftworks_view::t;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::{UiContext, button};
 use crate::platform;
+use crate::player::Player;
 
 /// The share dialog: links and embed code for the current state. Copies the link on opening, if the
 /// browser allows it.
@@ -41,11 +43,6 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
         Some(false) => t!("page-copy-this"),
         None => "",
     };
-    let select_all = Callback::from(|event: FocusEvent| {
-        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            input.select();
-        }
-    });
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
     let from_start = decode(fragment).map(|link| from_start(ui.state.tab, link));
     let from_start = [url, "#", &from_start.unwrap_or_default()].concat();
@@ -57,10 +54,6 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     let iframe = format!(
         "<iframe src=\"{dir}/embed.html?autoplay=0#{fragment}\" title=\"Raft\" width=\"100%\" height=\"480\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
     );
-    let snippet = |label: &'static str, part: &'static str, text: String| {
-        let onfocus = select_all.clone();
-        html! { <label>{ label }<input type="text" readonly=true data-part={part} value={text} {onfocus} /></label> }
-    };
     html! {
         <div class="share-form">
             <p aria-live="polite" data-part="copied">{ status }</p>
@@ -71,4 +64,37 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
             { snippet(t!("page-iframe-code"), "frame-code", iframe) }
         </div>
     }
+}
+
+/// Renders the share dialog of a recording. Only the examples have a link.
+pub(super) fn recording(player: &Player) -> Html {
+    let example = player
+        .recording()
+        .and_then(|it| examples::find(it.example?));
+    let Some(example) = example else {
+        return html! { <p data-part="no-link">{ t!("recording-share-file") }</p> };
+    };
+    let link = player.link();
+    let url = link.split('#').next().unwrap_or_default();
+    let dir = escape::html(url.rsplit_once('/').map_or("", |(dir, _)| dir));
+    let element = format!(
+        "<script type=\"module\" src=\"{dir}/raft-playground.js\"></script> <raft-playground recording=\"{dir}/{}\"></raft-playground>",
+        example.path()
+    );
+    html! {
+        <div class="share-form">
+            { snippet(t!("page-link"), "link", link) }
+            { snippet(t!("page-embed-code"), "embed-code", element) }
+        </div>
+    }
+}
+
+/// Renders a read-only field that selects its text when it gets the focus.
+fn snippet(label: &'static str, part: &'static str, text: String) -> Html {
+    let onfocus = Callback::from(|event: FocusEvent| {
+        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+            input.select();
+        }
+    });
+    html! { <label>{ label }<input type="text" readonly=true data-part={part} value={text} {onfocus} /></label> }
 }

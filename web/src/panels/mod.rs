@@ -21,6 +21,7 @@ mod request_form;
 mod run_checks;
 mod sequence;
 mod state;
+mod steps;
 mod upcoming;
 pub(crate) mod virtual_list;
 
@@ -29,7 +30,7 @@ use std::rc::Rc;
 use branch_comparison::BranchComparison;
 use events::EventList;
 pub(crate) use image_export::export_image;
-use inspector::Inspector;
+pub(crate) use inspector::Inspector;
 use logs::Logs;
 use members::MembersForm;
 use metrics::MetricsPanel;
@@ -42,6 +43,7 @@ use raftworks_view::app::state::{MainView, Panel, UiChange};
 use raftworks_view::explain::why::{WhyAnswer, answer};
 use sequence::SequenceDiagram;
 use state::StateMachinePanel;
+pub(crate) use steps::step_list;
 use upcoming::UpcomingEvents;
 use yew::prelude::*;
 
@@ -70,6 +72,8 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         Panel::Members => html! { <MembersForm {player} /> },
         Panel::Options => html! { <SettingsForm ..ui.clone() /> },
         Panel::Properties => html! { <properties::PropertiesPanel ..ui.clone() /> },
+        // Only a recording has this panel, and renders it itself.
+        Panel::Steps => Html::default(),
     }
 }
 

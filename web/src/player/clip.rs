@@ -28,6 +28,11 @@ impl Player {
         self.0.clipping.borrow().clip
     }
 
+    /// Limits playback of a run that has no actions.
+    pub(super) fn limit_to(&self, clip: Clip) {
+        self.0.clipping.borrow_mut().clip = clip;
+    }
+
     /// Returns the event count at which the clip starts, if that is a caption, or else 0.
     pub(super) fn first_moment(&self) -> u64 {
         self.0.clipping.borrow().start_moment.unwrap_or(0)

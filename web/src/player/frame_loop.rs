@@ -158,7 +158,9 @@ impl Player {
             }
         }
         self.0.time_us.set(target);
-        if run.world().abort_reason().is_some() || run.moment() >= MAX_EVENTS {
+        // A recording stops or loops at the end of its clip.
+        let is_aborted = run.world().abort_reason().is_some() && !self.shows_recording();
+        if is_aborted || run.moment() >= MAX_EVENTS {
             self.0.playing.set(false);
             self.0.changed.set(true);
         }

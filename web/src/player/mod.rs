@@ -18,6 +18,7 @@ mod notable_events;
 mod open_run;
 mod playback;
 mod prompts;
+mod recording;
 mod replay;
 mod steps;
 mod tab_captions;
@@ -86,6 +87,8 @@ struct Inner {
     downloads: Cell<Downloads>,
     replay: RefCell<Option<replay::PendingReplay>>,
     replay_scheduler: TaskTimer,
+    /// The ID and the progress in percent of the recording that is being loaded.
+    loading: Cell<Option<(u64, u64)>>,
     /// Generation and moment at which the last link opened.
     link_position: Cell<Option<(u64, u64)>>,
     cues: RefCell<tab_captions::Cues>,
@@ -168,6 +171,7 @@ impl Player {
             downloads: Cell::default(),
             replay: RefCell::default(),
             replay_scheduler: TaskTimer::default(),
+            loading: Cell::default(),
             link_position: Cell::default(),
             cues: RefCell::default(),
             steps: steps::StepState::default(),

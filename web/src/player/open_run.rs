@@ -65,6 +65,7 @@ impl Player {
         let copy = self.with(|run, _| sandbox::without_script(run));
         let time_us = self.0.time_us.get();
         self.switch_tab(Tab::Explore);
+        self.close_recording();
         self.mark_visited();
         self.open(copy, HistoryStep::OpenInExplore);
         self.0.time_us.set(time_us);
@@ -76,6 +77,7 @@ impl Player {
         if !self.0.is_embed.get() {
             self.switch_tab(if has_application { Tab::Labs } else { tab });
         }
+        self.close_recording();
     }
 
     /// Opens a share link in the tab that it names, or else in Explore, paused at the linked
@@ -155,9 +157,24 @@ impl Player {
         self.open(SavedRun::new(run, source), HistoryStep::Open);
     }
 
-    /// Opens the scenario or link of an embed, and applies its settings.
+    /// Opens the scenario or link of an embed, and applies its settings. A recording must be open
+    /// already.
     pub fn open_embed(&self, embed: &EmbedSettings) {
         self.0.is_embed.set(true);
+        if self.shows_recording() {
+            self.clip_recording(embed);
+        } else {
+            self.open_embedded_run(embed);
+        }
+        if let Some(speed) = embed.speed {
+            self.set_speed(speed);
+        }
+        if let Some(theme) = &embed.theme {
+            platform::set_theme(Some(theme));
+        }
+    }
+
+    fn open_embedded_run(&self, embed: &EmbedSettings) {
         // Errors can be ignored: the link or text was validated when the URL was decoded.
         match (&embed.link, &embed.source) {
             (Some(link), _) => drop(self.open_decoded_link(link.clone(), Tab::Explore)),
@@ -173,12 +190,6 @@ impl Player {
         let settings = embed.clone();
         self.after_replay(move |player| player.set_clip(&settings));
         self.set_interactive(embed.embedding.controls == EmbedControls::Full);
-        if let Some(speed) = embed.speed {
-            self.set_speed(speed);
-        }
-        if let Some(theme) = &embed.theme {
-            platform::set_theme(Some(theme));
-        }
     }
 
     /// Seeks to a time that may be far ahead. If a link is being replayed, waits for it, and
@@ -197,7 +208,11 @@ impl Player {
     }
 
     /// Restarts the scenario with the given seed, or with the current one if `seed` is `None`.
+    /// A recording is only rewound.
     pub fn restart(&self, seed: Option<u64>) {
+        if self.shows_recording() {
+            return self.seek_first();
+        }
         let run = self.0.run.borrow();
         let seed = seed.unwrap_or(run.seed());
         let fresh = Run::new(Arc::clone(run.scenario()), seed).with_event_index();
@@ -208,6 +223,7 @@ impl Player {
 
     /// Replaces the current tab's run. In Explore, this is a step that the user can undo.
     fn open(&self, saved: SavedRun, step: HistoryStep) {
+        self.close_recording();
         self.record_replacement(step, saved.run.actions());
         self.load(saved);
     }
@@ -247,8 +263,15 @@ impl Player {
         }
     }
 
-    /// Returns a share link that reproduces the current run and position.
+    /// Returns a share link that reproduces the current run and position. For a recording, the link
+    /// only names it.
     pub fn link(&self) -> String {
+        if let Some(recorded) = self.recording() {
+            let name = recorded.example.unwrap_or(share_link::RECORDING_FILE);
+            return platform::playground_url(
+                &[share_link::RECORDING_PARAMETER, "=", name].concat(),
+            );
+        }
         let (run, source) = (self.0.run.borrow(), self.0.source.borrow().clone());
         let link = ShareLink::from_run(&run, source, self.0.time_us.get() as u64);
         platform::playground_url(&share_link::encode(&link))

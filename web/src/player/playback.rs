@@ -19,7 +19,9 @@ impl Player {
             self.start_over();
         }
         let stopped = self.with(|run, _| run.world().abort_reason().is_some());
-        self.0.playing.set(playing && !stopped);
+        self.0
+            .playing
+            .set(playing && (!stopped || self.shows_recording()));
         self.0.last_frame_ms.set(None);
         self.mark_changed();
     }

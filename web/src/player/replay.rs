@@ -65,12 +65,18 @@ pub(super) struct PendingReplay {
 impl Player {
     /// Returns the progress of the current replay in percent, if there is one.
     pub fn replay_progress(&self) -> Option<u64> {
+        if let Some((_, percent)) = self.0.loading.get() {
+            return Some(percent);
+        }
         let target = self.0.replay.borrow().as_ref()?.target;
         Some(target.percent(&self.0.run.borrow()))
     }
 
-    /// Stops the current replay at the event that it has reached.
+    /// Stops the current replay at the event that it has reached, and stops loading a recording.
     pub fn cancel_replay(&self) {
+        if self.0.loading.take().is_some() {
+            self.mark_changed();
+        }
         self.end_replay(false);
     }
 

@@ -1,15 +1,17 @@
 //! Keeps a separate run for each tab of the playground.
 //!
 //! The player always works on the current tab's run. The others stand still until the user returns
-//! to them.
+//! to them. A recording takes the place of Explore's run until it is closed.
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::Rc;
 
 use raftworks_sim::{Run, RunAction};
 use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
 use raftworks_view::app::share_link::ScenarioSource;
 use raftworks_view::app::state::{HEADER_TABS, Tab};
+use raftworks_view::recording::RecordedRun;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 
 use super::{Notice, Player, Playhead, caption_pacing, clip, prompts, undo};
@@ -61,6 +63,11 @@ impl TabRun {
 pub(super) struct Tabs {
     runs: [OnceCell<TabRun>; HEADER_TABS.len()],
     current: Cell<Tab>,
+    /// The recording that Explore shows instead of its own run, and the run that plays it.
+    pub(super) recording: RefCell<Option<Rc<RecordedRun>>>,
+    recording_run: OnceCell<TabRun>,
+    /// The tab to return to when the recording is closed.
+    pub(super) before_recording: Cell<Tab>,
 }
 
 impl Default for Tabs {
@@ -68,13 +75,23 @@ impl Default for Tabs {
         Tabs {
             runs: Default::default(),
             current: Cell::new(Tab::Explore),
+            recording: RefCell::default(),
+            recording_run: OnceCell::new(),
+            before_recording: Cell::new(Tab::Explore),
         }
     }
 }
 
 impl Tabs {
     pub(super) fn current(&self) -> &TabRun {
+        if self.shows_recording() {
+            return self.recording_run.get_or_init(TabRun::new);
+        }
         self.get(self.current.get())
+    }
+
+    pub(super) fn shows_recording(&self) -> bool {
+        self.current.get() == Tab::Explore && self.recording.borrow().is_some()
     }
 
     fn get(&self, tab: Tab) -> &TabRun {
@@ -97,6 +114,7 @@ impl Player {
         self.cancel_replay();
         self.resume();
         self.0.tabs.current.set(tab.in_header());
+        self.0.tabs.before_recording.set(Tab::Explore);
         self.0.last_frame_ms.set(None);
         self.next_generation();
         self.mark_changed();
@@ -129,10 +147,12 @@ impl Player {
         self.0.time_us.set(time_us);
     }
 
-    /// Calls `f` while Explore is the current tab, without notifying the views of a switch.
+    /// Calls `f` while Explore's own run is current, without notifying the views of a switch.
     pub fn in_explore<R>(&self, f: impl FnOnce(&Player) -> R) -> R {
         let current = self.0.tabs.current.replace(Tab::Explore);
+        let recording = self.0.tabs.recording.take();
         let result = f(self);
+        self.0.tabs.recording.replace(recording);
         self.0.tabs.current.set(current);
         result
     }

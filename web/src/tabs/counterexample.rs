@@ -9,13 +9,14 @@ use std::rc::Rc;
 
 use raftworks_sim::Run;
 use raftworks_view::app::state::Tab;
-use raftworks_view::explain::counterexample::Counterexample;
+use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
 use raftworks_view::i18n::{self, Language};
 use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
 
 use crate::components::cluster_svg::DisplayOptions;
 use crate::components::{UiContext, use_view_model};
+use crate::panels::step_list;
 use crate::player::{Player, UpdateRate};
 use crate::tabs::lazy::LazyModule;
 
@@ -60,7 +61,12 @@ struct CounterexampleCache {
 impl CounterexampleCache {
     /// Recomputes the counterexample if the generation, the number of violations or the language
     /// has changed, or if a modified run has reached the end of its scenario.
-    fn update(&mut self, player: &Player, run: &Run, analyze: fn(&Run) -> Option<Counterexample>) {
+    fn update(
+        &mut self,
+        player: &Player,
+        run: &Run,
+        analyze: fn(&Player, &Run) -> Option<Counterexample>,
+    ) {
         let latest = run.latest();
         let failed = latest.violations().len();
         let has_ended = || {
@@ -72,8 +78,11 @@ impl CounterexampleCache {
         let key = (player.generation(), failed, is_over, i18n::language());
         if self.key != Some(key) {
             self.key = Some(key);
-            let may_have_failed = failed > 0 || is_over;
-            self.counterexample = may_have_failed.then(|| analyze(run)).flatten().map(Rc::new);
+            let may_have_failed = failed > 0 || is_over || player.shows_recording();
+            self.counterexample = may_have_failed
+                .then(|| analyze(player, run))
+                .flatten()
+                .map(Rc::new);
         }
     }
 }
@@ -142,32 +151,23 @@ pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDi
     }
 }
 
-/// Renders a counterexample: its headline, and a button for each step that seeks to it. The
-/// step that the cluster view shows is marked as current.
+/// Renders a counterexample: its headline and its steps.
 pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexample) -> Html {
-    let shown = player.with(|run, _| counterexample.step_at(run.moment()));
-    let step = |(index, step): (
-        usize,
-        &raftworks_view::explain::counterexample::CounterexampleStep,
-    )| {
-        let (player, event) = (player.clone(), step.event);
-        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
-        html! {
-            <li key={index} class={step.objection.is_some().then_some("decisive")}>
-                <button type="button" data-step={event.to_string()} aria-current={(shown == Some(index)).then_some("step")} {onclick}>
-                    <span class="number">{ index + 1 }</span>
-                    <span>{ &step.sentence }if let Some(objection) = &step.objection { <small>{ objection }</small> }</span>
-                </button>
-            </li>
-        }
-    };
     html! {
         <div class="sentence broken" data-part="broken">
             <div aria-live="assertive">
                 <h1 class="headline">{ &counterexample.headline }</h1>
                 <p class="more">{ &counterexample.details }</p>
             </div>
-            <ol class="cause-steps">{ for counterexample.steps.iter().enumerate().map(step) }</ol>
+            { step_list(player, counterexample) }
         </div>
+    }
+}
+
+/// Builds the counterexample of the player's `run`, if it has failed.
+pub(crate) fn analyze(player: &Player, run: &Run) -> Option<Counterexample> {
+    match player.recording() {
+        Some(recorded) => recorded.counterexample().cloned(),
+        None => find_counterexample(run),
     }
 }

@@ -4,6 +4,7 @@
 //! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
 //! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.
 
+use std::pin::Pin;
 use std::rc::Rc;
 
 use raftworks_sim::analysis::causes::CausalQuery;
@@ -12,7 +13,7 @@ use raftworks_view::app::commands::{ImageFormat, UiCommand};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::action_report::{ActionReporter, action_report};
-use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
+use raftworks_view::explain::counterexample::Counterexample;
 use raftworks_view::explain::why::{WhyAnswer, questions};
 use raftworks_view::panels::inspector::{InfoCard, selection_summary};
 use raftworks_view::selection::Selection;
@@ -22,7 +23,10 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::player::Player;
 use crate::tabs::{break_it, counterexample};
-use crate::{dialogs, labs, panels};
+use crate::{dialogs, labs, panels, recording};
+
+/// A recording that is being opened. The error is a message for the user.
+type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;
 
 /// Entry points of the lazily loaded module.
 ///
@@ -47,7 +51,7 @@ pub(crate) struct LazyModule {
     /// Answers a "why" question.
     pub(crate) answer: fn(&Player, CausalQuery) -> Rc<WhyAnswer>,
     /// Builds the counterexample of a failed run.
-    pub(crate) counterexample: fn(&Run) -> Option<Counterexample>,
+    pub(crate) counterexample: fn(&Player, &Run) -> Option<Counterexample>,
     /// Renders a counterexample in place of the caption.
     pub(crate) render_counterexample: fn(&Player, &Counterexample) -> Html,
     /// Renders the "Break it" tab.
@@ -64,6 +68,10 @@ pub(crate) struct LazyModule {
     pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
     /// Copies the current run into Explore.
     pub(crate) open_in_explore: fn(&Player),
+    /// Opens the recording that a URL names, given an ID from [`Player::begin_loading`].
+    pub(crate) open_recording: fn(Player, u64, String) -> Opening,
+    /// Renders a part of the open recording.
+    pub(crate) recording: fn(&UiContext, recording::Part) -> Html,
     /// Exports an image.
     pub(crate) export_image: fn(&Player, ImageSubject, ImageFormat),
 }
@@ -87,7 +95,7 @@ fn entry_points() -> LazyModule {
         report: action_report,
         questions,
         answer: panels::answer_now,
-        counterexample: find_counterexample,
+        counterexample: counterexample::analyze,
         render_counterexample: counterexample::render_counterexample,
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
@@ -96,6 +104,8 @@ fn entry_points() -> LazyModule {
         lab_page: labs::page,
         serve_request: crate::platform::serve_request,
         open_in_explore: Player::open_in_explore,
+        open_recording: |player, id, name| Box::pin(recording::open::open_named(player, id, name)),
+        recording: recording::render,
         export_image: panels::export_image,
     }
 }
@@ -128,6 +138,19 @@ pub(crate) fn when_loaded(
     wasm_bindgen_futures::spawn_local(async move {
         act(player.download(fetch, move || on_failure.emit(())).await);
     });
+}
+
+/// Opens the recording that a URL names. The error is a message for the user.
+pub(crate) fn open_recording(
+    player: &Player,
+    name: String,
+) -> impl Future<Output = Result<(), String>> + use<> {
+    // This also keeps the URL from being overwritten during the download.
+    let (id, player) = (player.begin_loading(), player.clone());
+    async move {
+        let lazy = player.download(fetch, || {}).await;
+        (lazy.open_recording)(player, id, name).await
+    }
 }
 
 /// Returns the module if it is loaded. The download starts when `wanted` becomes true.

@@ -227,6 +227,16 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiCommand::Restart { new_seed: true },
         ),
         ui_item(
+            &command_name!("command-open-recording"),
+            "",
+            UiChange::OpenDialog(Dialog::Recordings),
+        ),
+        view_item(
+            &command_name!("command-close-recording"),
+            "",
+            UiCommand::CloseRecording,
+        ),
+        ui_item(
             &command_name!("command-traces"),
             "",
             UiChange::OpenDialog(Dialog::Traces),

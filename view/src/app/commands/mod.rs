@@ -18,7 +18,7 @@ pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
 use raftworks_sim::{Action, CommandKind, Invocation, Rule, World};
 
-use crate::app::state::UiChange;
+use crate::app::state::{Dialog, MainView, RECORDING_PANELS, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
 use crate::describe::CommandName;
 
@@ -60,6 +60,36 @@ pub enum UiCommand {
     SaveImage(ImageSubject, ImageFormat),
     /// Opens the form for submitting a client write.
     OpenWriteForm,
+    /// Closes the recording and returns to the user's own run.
+    CloseRecording,
+}
+
+impl UiCommand {
+    /// Returns whether the command is offered. A recording has no commands that change the run, and
+    /// no views that depend on the core.
+    pub fn is_available(&self, is_recording: bool) -> bool {
+        match self {
+            UiCommand::CloseRecording => is_recording,
+            UiCommand::Ui(UiChange::ShowPanel(panel)) => {
+                !is_recording || RECORDING_PANELS.contains(panel)
+            }
+            UiCommand::Act(_)
+            | UiCommand::ForceAct(_)
+            | UiCommand::OpenInExplore
+            | UiCommand::Restart { .. }
+            | UiCommand::SwitchBranch(_)
+            | UiCommand::OpenWriteForm
+            | UiCommand::Playback(PlaybackCommand::Undo | PlaybackCommand::Redo)
+            | UiCommand::Ui(
+                UiChange::StartPartition
+                | UiChange::ShowControls(_)
+                | UiChange::TogglePresentation
+                | UiChange::SetMainView(MainView::Compare)
+                | UiChange::OpenDialog(Dialog::Edit),
+            ) => !is_recording,
+            _ => true,
+        }
+    }
 }
 
 /// File format of a saved image.

@@ -92,6 +92,7 @@ fn localized_commands(
         category: file.command_category(),
         command: UiCommand::OpenScenario(file.key),
     }));
+    items.retain(|item| item.command.is_available(world.is_recording()));
     items
 }
 

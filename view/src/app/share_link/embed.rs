@@ -4,11 +4,11 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{Run, Time};
+use raftworks_sim::{Run, Scenario, Time};
 
 use super::{
-    ExpectedValue, LinkError, Pairs, ScenarioSource, ShareLink, decode, number, pairs, shorten,
-    source, value,
+    ExpectedValue, LinkError, Pairs, RECORDING_PARAMETER, ScenarioSource, ShareLink, decode,
+    number, pairs, shorten, source, value,
 };
 use crate::app::embedding::{
     CONTROLS, EmbedControls, EmbedView, Embedding, VIEWS, find, seek_caption_with_pauses,
@@ -22,6 +22,9 @@ use crate::timeline::{Clip, playback_rate};
 pub struct EmbedSettings {
     /// The scenario.
     pub source: ScenarioSource,
+    /// The recording to play instead of the scenario: the key of an example, or
+    /// [`RECORDING_FILE`](super::RECORDING_FILE) if the element sends it.
+    pub recording: Option<String>,
     /// The position and actions of a share link.
     pub link: Option<ShareLink>,
     /// A seed that overrides the scenario's.
@@ -72,7 +75,11 @@ pub async fn decode_embed_with_pauses(
         Some(_) => Some(decode(fragment)?),
         None => None,
     };
-    let (source, scenario) = source(&pairs)?;
+    let recording = value(&pairs, RECORDING_PARAMETER).map(shorten);
+    let (source, scenario) = match recording {
+        Some(_) => (ScenarioSource::Text(String::new()), Scenario::default()),
+        None => source(&pairs)?,
+    };
     let scenario = Arc::new(scenario);
     let shows_crdt_view =
         scenario.cluster.application.is_some() && value(&pairs, "views").is_none();
@@ -87,7 +94,7 @@ pub async fn decode_embed_with_pauses(
     let end = position(&pairs, "end", &mut run, &mut pause).await?;
     let end = end
         .map(|(time, _)| time)
-        .or(looping.then_some(scenario.until));
+        .or((looping && recording.is_none()).then_some(scenario.until));
     let initial_us = match &link {
         Some(link) if start == Time(0) => link.time_us,
         _ => start.0,
@@ -116,7 +123,7 @@ pub async fn decode_embed_with_pauses(
             }
         },
     };
-    let autoplay = flag(&pairs, "autoplay").unwrap_or(true);
+    let autoplay = flag(&pairs, "autoplay").unwrap_or(recording.is_none());
     let is_theme = |found: &str| matches!(found, "light" | "dark" | "auto");
     if let Some(found) = value(&pairs, "theme").filter(|found| !is_theme(found)) {
         return Err(bad_parameter(
@@ -140,12 +147,15 @@ pub async fn decode_embed_with_pauses(
         embedding: Embedding {
             views: if shows_crdt_view {
                 vec![EmbedView::Crdt]
+            } else if recording.is_some() && value(&pairs, "views").is_none() {
+                vec![EmbedView::Cluster, EmbedView::RecordingPanels]
             } else {
                 views(&pairs)?
             },
             controls: controls(&pairs)?,
             autoplay,
         },
+        recording,
     })
 }
 

@@ -33,6 +33,11 @@ use crate::{i18n, scenarios};
 pub const VERSION: &str = "2";
 /// Name of the query parameter that selects the language, as in `?lang=de`.
 pub const LANGUAGE_PARAMETER: &str = "lang";
+/// Name of the parameter that stands for a recording, as in `#recording=noraft-0.4.0`.
+pub const RECORDING_PARAMETER: &str = "recording";
+/// The value of [`RECORDING_PARAMETER`] for a recording that is not a built-in example. A link
+/// cannot contain such a recording.
+pub const RECORDING_FILE: &str = "file";
 /// Maximum length of a fragment, in bytes.
 pub const MAX_BYTES: usize = 256 * 1024;
 /// Maximum number of actions in a link.
@@ -293,6 +298,11 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
 pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
     let pairs = pairs(fragment).ok()?;
     Tab::from_key(value(&pairs, "tab")?, labs)
+}
+
+/// Returns the recording that the fragment names, if any.
+pub fn recording(fragment: &str) -> Option<String> {
+    value(&pairs(fragment).ok()?, RECORDING_PARAMETER).map(shorten)
 }
 
 /// Returns the language that a URL's query string requests, if any.

@@ -1,0 +1,197 @@
+//! View models for a recording: a finished run of another implementation, which the user can watch
+//! but not change.
+//!
+//! A [`Review`] plays any scenario whose implementation has
+//! [recorded events](raftworks_sim::external::Implementation::recorded_events), and returns a
+//! [`RecordedRun`] with the verdicts.
+//!
+//! - `properties`: lists each property as violated, checked or not checked.
+//! - `examples`: the recordings that ship with the playground.
+//! - `errors`: the reasons why a file cannot be played.
+
+mod errors;
+pub mod examples;
+pub mod properties;
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+pub use errors::error_text;
+use properties::{Check, Verdict};
+use raftworks_sim::check::liveness::RecoveryMonitor;
+use raftworks_sim::external::{Recording, RecordingError};
+use raftworks_sim::{Run, Scenario, World};
+
+use crate::explain::counterexample::{
+    Counterexample, RecordedFailure, explain_recording, worst_violation,
+};
+use crate::explain::status::observed_status;
+use crate::i18n::{self, LANGUAGES};
+use crate::timeline::Playhead;
+use crate::{describe, t};
+
+/// Plays a recording to its end, a few events at a time, and checks it.
+pub struct Review {
+    run: Run,
+    recovery: RecoveryMonitor,
+    missed_deadline: Option<RecordedFailure>,
+}
+
+impl Review {
+    /// Starts playing `scenario` with its own seed.
+    pub fn new(scenario: Arc<Scenario>) -> Review {
+        let seed = scenario.seed;
+        Review {
+            run: Run::new(scenario, seed).with_event_index(),
+            recovery: RecoveryMonitor::default(),
+            missed_deadline: None,
+        }
+    }
+
+    /// Plays at most `events` events. Returns whether the recording has ended.
+    pub fn advance(&mut self, events: u64) -> bool {
+        (0..events).any(|_| !self.step())
+    }
+
+    fn step(&mut self) -> bool {
+        let Some(number) = self.run.step_forward().map(|event| event.number) else {
+            return false;
+        };
+        self.recovery.observe(self.run.world());
+        if self.missed_deadline.is_none() {
+            let missed = self.recovery.verdict().and_then(|verdict| verdict.missed());
+            let failure = missed.and_then(|missed| missed.failure.clone());
+            self.missed_deadline = failure.map(|it| RecordedFailure::Liveness(number, it));
+        }
+        true
+    }
+
+    /// Returns the state that the playback has reached.
+    pub fn world(&self) -> &World {
+        self.run.world()
+    }
+
+    /// Returns the part that has been played, in percent.
+    pub fn percent(&self) -> u64 {
+        let implementation = self.run.scenario().implementation.as_ref();
+        let events = implementation.and_then(|it| it.recorded_events());
+        self.run.moment() * 100 / events.unwrap_or(u64::MAX).max(1)
+    }
+
+    /// Returns the verdicts, once the recording has ended.
+    pub fn finish(self) -> RecordedRun {
+        let (world, missed) = (self.run.world(), self.missed_deadline);
+        let implementation = self.run.scenario().implementation.as_ref();
+        RecordedRun {
+            name: implementation.map_or("", |it| it.name()).to_owned(),
+            seed: Some(self.run.seed()),
+            example: None,
+            checks: properties::verdicts(world, &self.recovery, missed.as_ref()),
+            failure: main_failure(world, missed),
+            counterexamples: Default::default(),
+            run: self.run,
+        }
+    }
+}
+
+/// Returns the failure that the run was recorded for. A search stops at that failure, but may have
+/// been told to continue past earlier ones.
+fn main_failure(world: &World, missed: Option<RecordedFailure>) -> Option<RecordedFailure> {
+    let is_last = |event: u64| event + 1 >= world.events();
+    let worst = worst_violation(world);
+    let mut violations = worst.into_iter().chain(world.violations());
+    let last = violations.find(|violation| is_last(violation.event));
+    let violation = last.or(worst.filter(|_| missed.is_none()));
+    violation
+        .cloned()
+        .map(RecordedFailure::Violation)
+        .or(missed)
+}
+
+/// A recording that has been played to its end, and its verdicts.
+pub struct RecordedRun {
+    /// The name of the implementation.
+    pub name: String,
+    /// The seed, if the run was simulated.
+    pub seed: Option<u64>,
+    /// The key of the built-in example, if this is one.
+    pub example: Option<&'static str>,
+    /// The run, at its last event.
+    pub run: Run,
+    /// The verdict on each property, for the whole run.
+    pub checks: Vec<(Check, Verdict)>,
+    /// The failure at which the recording opens.
+    pub failure: Option<RecordedFailure>,
+    counterexamples: [OnceCell<Counterexample>; LANGUAGES.len()],
+}
+
+/// The text next to the cluster view of a recording.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RecordingCaption {
+    /// The first sentence.
+    pub headline: String,
+    /// Further sentences.
+    pub details: String,
+    /// Whether the caption reports the failure.
+    pub is_failure: bool,
+}
+
+impl RecordedRun {
+    /// Plays and verifies a whole recording, which can take seconds.
+    pub fn play(recording: &Recording) -> Result<RecordedRun, RecordingError> {
+        let mut review = Review::new(recording.scenario());
+        review.advance(u64::MAX);
+        recording.verify(review.world())?;
+        Ok(review.finish())
+    }
+
+    /// Returns the number of events after which the recording opens: at its failure, or else at its
+    /// end.
+    pub fn opening_moment(&self) -> u64 {
+        let failed = self.failure.as_ref().map(|failure| failure.event() + 1);
+        failed.unwrap_or(u64::MAX).min(self.run.frontier())
+    }
+
+    /// Returns the explanation of the failure in the current language.
+    pub fn counterexample(&self) -> Option<&Counterexample> {
+        let failure = self.failure.as_ref()?;
+        let cached = &self.counterexamples[i18n::language() as usize];
+        Some(cached.get_or_init(|| explain_recording(&self.run, failure)))
+    }
+
+    /// Returns the caption for `world`, which is a state of this run.
+    ///
+    /// The scenario's own captions are never shown, because they were written for another run.
+    pub fn caption(&self, world: &World, playhead: Playhead) -> RecordingCaption {
+        // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
+        let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
+        let is_opening = !playhead.playing && world.events() == self.opening_moment();
+        let (headline, details) = match self.counterexample() {
+            Some(failure) if is_opening => (failure.headline.clone(), failure.details.clone()),
+            None if is_opening => self.verdict_without_failure(),
+            failure if is_stepping && world.events() > 0 => {
+                let step = failure.and_then(|it| it.steps.get(it.step_at(world.events())?));
+                let objection = step.and_then(|step| step.objection.clone());
+                let event = describe::last_event_text(world);
+                (event, objection.unwrap_or_default())
+            }
+            _ => observed_status(world),
+        };
+        RecordingCaption {
+            headline,
+            details,
+            is_failure: is_opening && self.failure.is_some(),
+        }
+    }
+
+    fn verdict_without_failure(&self) -> (String, String) {
+        if let Some(error) = self.run.world().node_error() {
+            return (t!("recording-cut-short").to_owned(), error.message.clone());
+        }
+        let is_unchecked =
+            |(_, verdict): &&(Check, Verdict)| matches!(verdict, Verdict::NotChecked(_));
+        let count = self.checks.iter().filter(is_unchecked).count();
+        let details = t!("recording-unchecked-note", count, total = self.checks.len());
+        (t!("recording-no-violation").to_owned(), details)
+    }
+}

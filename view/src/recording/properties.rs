@@ -1,0 +1,189 @@
+//! Lists each property of a recording as violated, checked, or not checked with the reason.
+//!
+//! A property counts as checked only if the implementation reports what the check needs and the run
+//! has evaluated it at least once.
+
+use raftworks_sim::check::liveness::{self, RecoveryMonitor};
+use raftworks_sim::external::Requirement;
+use raftworks_sim::{PROPERTIES, Property, Time, Violation, World};
+
+use crate::explain::counterexample::RecordedFailure;
+use crate::{describe, i18n, t};
+
+/// Something that a run is checked for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Check {
+    /// A safety property.
+    Safety(Property),
+    /// Recovery after the faults have ended.
+    Liveness,
+}
+
+/// The result of a [`Check`] for a whole run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Verdict {
+    /// The property was violated, for the first time like this.
+    Violated(RecordedFailure),
+    /// The run did something that Raft permits, but that is unusual.
+    Warned(Violation),
+    /// The property was evaluated, and always held.
+    Held,
+    /// Nothing is known about the property.
+    NotChecked(Reason),
+}
+
+/// The reason why a property was not checked.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Reason {
+    /// Nothing happened in the run that the property is about.
+    NeverEvaluated,
+    /// The run has no recovery phase, or ended before the deadline.
+    NoRecovery,
+    /// The faults or settings of the run do not guarantee recovery.
+    NotGuaranteed,
+    /// The implementation does not provide this.
+    Missing(Requirement),
+}
+
+/// Returns the verdict on each property. `missed` is the run's liveness failure, if any.
+pub(super) fn verdicts(
+    world: &World,
+    recovery: &RecoveryMonitor,
+    missed: Option<&RecordedFailure>,
+) -> Vec<(Check, Verdict)> {
+    let has_status = world.capabilities().is_none_or(|it| it.reports_status);
+    let liveness = match (missed, recovery.verdict()) {
+        (Some(failure), _) => Verdict::Violated(failure.clone()),
+        _ if !has_status => Verdict::NotChecked(Reason::Missing(Requirement::Status)),
+        (None, Some(verdict)) if verdict.guaranteed && verdict.holds() => Verdict::Held,
+        (None, Some(_)) => Verdict::NotChecked(Reason::NotGuaranteed),
+        (None, None) => Verdict::NotChecked(Reason::NoRecovery),
+    };
+    let safety = PROPERTIES.map(|it| (Check::Safety(it), safety_verdict(world, it)));
+    safety
+        .into_iter()
+        .chain([(Check::Liveness, liveness)])
+        .collect()
+}
+
+fn safety_verdict(world: &World, property: Property) -> Verdict {
+    let first = |all: &[Violation]| all.iter().find(|it| it.property == property).cloned();
+    let missing = world.capabilities().and_then(|it| it.missing_for(property));
+    match (first(world.violations()), first(world.warnings()), missing) {
+        (Some(violation), ..) => Verdict::Violated(RecordedFailure::Violation(violation)),
+        (_, Some(warning), _) => Verdict::Warned(warning),
+        (_, _, Some(requirement)) => Verdict::NotChecked(Reason::Missing(requirement)),
+        _ if world.evaluations(property) == 0 => Verdict::NotChecked(Reason::NeverEvaluated),
+        _ => Verdict::Held,
+    }
+}
+
+/// The contents of the Properties panel of a recording.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct PropertiesView {
+    /// The violated properties, in the order of their first violations.
+    pub violated: Vec<Finding>,
+    /// The properties that hold, but have a warning.
+    pub warnings: Vec<Finding>,
+    /// The names of the properties without a violation, the paper's first.
+    pub checked: Vec<&'static str>,
+    /// The properties that were not checked, grouped by reason.
+    pub unchecked: Vec<UncheckedGroup>,
+}
+
+/// A violation or warning.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Finding {
+    /// The name of the property.
+    pub name: &'static str,
+    /// The number of the event.
+    pub event: u64,
+    /// The formatted time of the event.
+    pub time: String,
+    /// A sentence that states what was observed.
+    pub detail: String,
+}
+
+/// Properties that were not checked for the same reason.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct UncheckedGroup {
+    /// The reason, as a sentence.
+    pub reason: &'static str,
+    /// The names of the properties.
+    pub names: Vec<&'static str>,
+}
+
+impl super::RecordedRun {
+    /// Returns the contents of the Properties panel.
+    pub fn properties(&self) -> PropertiesView {
+        let (mut view, mut unchecked) = (PropertiesView::default(), Vec::new());
+        let mut checks: Vec<&(Check, Verdict)> = self.checks.iter().collect();
+        checks.sort_by_key(|(check, _)| matches!(check, Check::Safety(it) if !it.is_theorem()));
+        for (check, verdict) in checks {
+            match verdict {
+                Verdict::Violated(failure) => view.violated.push(self.finding(failure)),
+                Verdict::Warned(warning) => {
+                    let warning = RecordedFailure::Violation(warning.clone());
+                    view.warnings.push(self.finding(&warning));
+                    view.checked.push(check.name());
+                }
+                Verdict::Held => view.checked.push(check.name()),
+                Verdict::NotChecked(reason) => unchecked.push((*reason, check.name())),
+            }
+        }
+        view.violated.sort_by_key(|finding| finding.event);
+        unchecked.sort_by_key(|(reason, _)| *reason);
+        let groups = unchecked
+            .chunk_by(|a, b| a.0 == b.0)
+            .map(|group| UncheckedGroup {
+                reason: group[0].0.text(),
+                names: group.iter().map(|(_, name)| *name).collect(),
+            });
+        view.unchecked = groups.collect();
+        view
+    }
+
+    fn finding(&self, failure: &RecordedFailure) -> Finding {
+        let (event, index) = (failure.event(), self.run.event_index());
+        let summary = index.and_then(|index| index.summaries().get(event as usize));
+        let detail = match failure {
+            RecordedFailure::Violation(violation) => describe::detail(&violation.detail),
+            RecordedFailure::Liveness(_, missed) => describe::liveness_failure(missed),
+        };
+        Finding {
+            name: failure.property(),
+            event,
+            time: i18n::time(summary.map_or(Time(0), |it| it.time).0),
+            detail: describe::capitalize(&detail) + ".",
+        }
+    }
+}
+
+impl Check {
+    /// Returns the name of the property, which is not translated.
+    pub fn name(self) -> &'static str {
+        match self {
+            Check::Safety(property) => property.name(),
+            Check::Liveness => liveness::NAME,
+        }
+    }
+}
+
+impl Reason {
+    fn text(self) -> &'static str {
+        match self {
+            Reason::NeverEvaluated => t!("recording-never-evaluated"),
+            Reason::NoRecovery => t!("recording-no-recovery-phase"),
+            Reason::NotGuaranteed => t!("recording-not-guaranteed"),
+            Reason::Missing(Requirement::Status) => t!("recording-needs-status"),
+            Reason::Missing(Requirement::Log) => t!("recording-needs-log"),
+            Reason::Missing(Requirement::Messages) => t!("recording-needs-messages"),
+            Reason::Missing(Requirement::Progress) => t!("recording-needs-progress"),
+            Reason::Missing(Requirement::Persistence) => t!("recording-needs-persistence"),
+            Reason::Missing(Requirement::Snapshots) => t!("recording-needs-snapshots"),
+            Reason::Missing(Requirement::MembershipChanges) => t!("recording-needs-membership"),
+            Reason::Missing(Requirement::MembershipOnAppend) => t!("recording-needs-on-append"),
+            Reason::Missing(Requirement::Core) => t!("recording-needs-core"),
+        }
+    }
+}

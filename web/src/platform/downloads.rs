@@ -1,0 +1,54 @@
+//! Downloads text files and style sheets on demand.
+
+use js_sys::{Array, Function, Promise, Reflect};
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+
+use super::{document, window};
+
+/// Downloads a text file. Returns `None` if that fails.
+pub async fn fetch_text(url: &str) -> Option<String> {
+    let window = window()?;
+    let response = call_async(&window, "fetch", &Array::of1(&url.into())).await?;
+    Reflect::get(&response, &"ok".into())
+        .ok()
+        .filter(JsValue::is_truthy)?;
+    let text = call_async(&response, "text", &Array::new()).await?;
+    text.as_string()
+}
+
+async fn call_async(object: &JsValue, method: &str, arguments: &Array) -> Option<JsValue> {
+    let method: Function = Reflect::get(object, &method.into()).ok()?.dyn_into().ok()?;
+    let promise: Promise = method.apply(object, arguments).ok()?.dyn_into().ok()?;
+    JsFuture::from(promise).await.ok()
+}
+
+/// Waits for the text of the recording that `<raft-playground>` sends to `embed.js`. Returns `None`
+/// outside an embed.
+pub async fn recording_from_element() -> Option<String> {
+    let window = window()?;
+    let promise = Reflect::get(&window, &"raftworksRecording".into()).ok()?;
+    let text = JsFuture::from(promise.dyn_into::<Promise>().ok()?).await;
+    text.ok()?.as_string()
+}
+
+/// Adds a style sheet to the page unless it is there already, and waits until it applies. Returns
+/// `None` if the download fails.
+pub async fn load_style_sheet(url: &str) -> Option<()> {
+    let document = document()?;
+    let selector = ["link[data-loaded][href='", url, "']"].concat();
+    if document.query_selector(&selector).ok()?.is_some() {
+        return Some(());
+    }
+    let link = document.create_element("link").ok()?;
+    link.set_attribute("rel", "stylesheet").ok()?;
+    link.set_attribute("href", url).ok()?;
+    let loaded = Promise::new(&mut |resolve, reject| {
+        let _ = link.add_event_listener_with_callback("load", &resolve);
+        let _ = link.add_event_listener_with_callback("error", &reject);
+    });
+    let head = document.query_selector("head").ok()??;
+    head.append_child(&link).ok()?;
+    JsFuture::from(loaded).await.ok()?;
+    link.set_attribute("data-loaded", "").ok()
+}

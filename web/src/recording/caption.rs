@@ -1,0 +1,104 @@
+//! The name and caption of a recording, and the labels on its cluster view.
+
+use raftworks_view::app::commands::{UiCommand, select_global_commands};
+use raftworks_view::recording::RecordedRun;
+use raftworks_view::{command_name, t};
+use yew::prelude::*;
+
+use crate::components::caption::{headline, notices};
+use crate::components::icons::{Icon, icon};
+use crate::components::menu::menu;
+use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+
+/// The name of the implementation, and a description of the state at the playhead.
+#[component]
+pub(super) fn Caption(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, playhead| {
+            let recorded = player.recording()?;
+            let caption = recorded.caption(run.world(), playhead);
+            Some((recorded.name.clone(), caption, player.notice()))
+        },
+    );
+    let Some((name, caption, notice)) = &*view else {
+        return Html::default();
+    };
+    let class = classes!("sentence", caption.is_failure.then_some("broken"));
+    html! {
+        <section class="narration" data-part="recording" aria-label={t!("player-caption")}>
+            { title_bar(ui, name) }
+            <div class="narration-text" tabindex="0">
+                <div {class} data-part="sentence" aria-live="polite">
+                    { headline(&caption.headline) }
+                    <p class="more">{ &caption.details }</p>
+                </div>
+                { notices(player, notice.as_deref(), None) }
+            </div>
+        </section>
+    }
+}
+
+fn title_bar(ui: &UiContext, name: &str) -> Html {
+    let close = command_name!("command-close-recording");
+    let items = select_global_commands(&[command_name!("command-open-recording"), close]);
+    let summary = html! { <><b>{ name }</b>{ icon(Icon::ChevronDown) }</> };
+    html! {
+        <div class="breadcrumb" data-part="where">
+            if ui.state.is_embed() {
+                <b>{ name }</b>
+            } else {
+                { menu(ui, "title", name, summary, &items) }
+                <span class="tag">{ t!("recording-read-only") }</span>
+                <button type="button" class="close" aria-label={close.name} onclick={ui.run_on_click(UiCommand::CloseRecording)}>{ icon(Icon::Cross) }</button>
+            }
+        </div>
+    }
+}
+
+/// The seed, and a chip that names the violated property once the playhead has reached the failure.
+#[component]
+pub(super) fn Overlay(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let recorded = player.recording()?;
+            let violated = violated_by(&recorded, run.moment());
+            Some((recorded.seed, run.frontier(), violated))
+        },
+    );
+    let Some((seed, count, violated)) = *view else {
+        return Html::default();
+    };
+    let chip = violated.map(|(property, event)| {
+        let player = player.clone();
+        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
+        html! {
+            <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
+                { icon(Icon::Cross) }{ t!("player-is-violated", property) }
+            </button>
+        }
+    });
+    html! {
+        <>
+            if let Some(seed) = seed {
+                <p class="on origin"><b>{ t!("recording-seed", seed) }</b>{ t!("recording-events", count) }</p>
+            }
+            { chip }
+        </>
+    }
+}
+
+/// Returns the violated property and the failing event, if that is among the first `moment` events.
+fn violated_by(recorded: &RecordedRun, moment: u64) -> Option<(&'static str, u64)> {
+    let failure = recorded.failure.as_ref();
+    let failure = failure.filter(|_| moment >= recorded.opening_moment())?;
+    Some((failure.property(), failure.event()))
+}

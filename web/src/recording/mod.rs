@@ -1,0 +1,37 @@
+//! Opens and shows recordings: finished runs of other Raft implementations. This module is loaded on
+//! demand.
+//!
+//! - `open`: reads, plays and verifies a recording without blocking the page.
+//! - `dialog`: the file picker and the examples.
+//! - `caption`: the name, the caption, and the labels on the cluster view.
+//! - `panels`: the tabs, with the properties and the steps.
+
+mod caption;
+pub(crate) mod dialog;
+pub(crate) mod open;
+mod panels;
+
+use yew::prelude::*;
+
+use crate::components::UiContext;
+
+/// A part of the player that looks different for a recording.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Part {
+    /// The name and the caption.
+    Caption,
+    /// The tabs and the open panel.
+    Panels,
+    /// The labels on the cluster view.
+    Overlay,
+}
+
+/// Renders a part of the open recording.
+pub(crate) fn render(ui: &UiContext, part: Part) -> Html {
+    let ui = ui.clone();
+    match part {
+        Part::Caption => html! { <caption::Caption ..ui /> },
+        Part::Panels => html! { <panels::Panels ..ui /> },
+        Part::Overlay => html! { <caption::Overlay ..ui /> },
+    }
+}

@@ -1,0 +1,109 @@
+//! Reads, plays and verifies a recording, a few milliseconds at a time. The player changes only once
+//! that has succeeded.
+
+use raftworks_sim::external::{Recording, RecordingError};
+use raftworks_view::app::share_link::RECORDING_FILE;
+use raftworks_view::recording::examples::{self, Example};
+use raftworks_view::recording::{RecordedRun, Review, error_text};
+use raftworks_view::t;
+use web_sys::File;
+
+use crate::platform;
+use crate::player::{Player, SLICE_MS};
+
+/// The style sheet of everything in this module except the dialog.
+const STYLE_SHEET: &str = "recording.css";
+/// Number of events between checks of the time budget.
+const BATCH_EVENTS: u64 = 16;
+
+/// The place that a recording comes from.
+pub(crate) enum Source {
+    /// A selected or dropped file.
+    File(File),
+    /// A built-in example.
+    Example(Example),
+    /// The `recording` attribute of `<raft-playground>`.
+    Element,
+}
+
+/// Returns whether `file` is a recording, judging by its name or its first bytes.
+pub(crate) async fn is_recording(file: &File) -> bool {
+    let start = platform::read_file_range(file, 0, 256).await;
+    let extension = file.name().rsplit('.').next() == Some(Recording::EXTENSION);
+    extension || start.is_some_and(|it| Recording::is_recording(&String::from_utf8_lossy(&it)))
+}
+
+/// Opens the recording that a URL names. `id` is from [`Player::begin_loading`].
+pub(crate) async fn open_named(player: Player, id: u64, name: String) -> Result<(), String> {
+    let source = examples::find(&name).map_or(Source::Element, Source::Example);
+    if matches!(source, Source::Element) && name != RECORDING_FILE {
+        player.cancel_replay();
+        return Err(t!("recording-error-read").to_owned());
+    }
+    open(&player, id, source).await
+}
+
+/// Opens a recording, unless the user cancels. `id` is from [`Player::begin_loading`].
+///
+/// Returns a localized message if the recording cannot be played.
+pub(crate) async fn open(player: &Player, id: u64, source: Source) -> Result<(), String> {
+    let result = load(player, id, source).await;
+    if !player.continue_loading(id, 100) {
+        return Ok(());
+    }
+    player.cancel_replay();
+    if let Some(recorded) = result? {
+        player.open_recording(recorded);
+    }
+    Ok(())
+}
+
+async fn load(player: &Player, id: u64, source: Source) -> Result<Option<RecordedRun>, String> {
+    let recording = Recording::parse(&read(&source).await?).map_err(|it| error_text(&it))?;
+    let mut review = Review::new(recording.scenario());
+    if !play(player, id, &mut review).await? {
+        return Ok(None);
+    }
+    let verified = recording.verify(review.world());
+    verified.map_err(|error| error_text(&error))?;
+    let mut recorded = review.finish();
+    if let Source::Example(example) = source {
+        recorded.example = Some(example.key);
+    }
+    Ok(Some(recorded))
+}
+
+async fn read(source: &Source) -> Result<String, String> {
+    let text = match source {
+        Source::File(file) if file.size() > Recording::MAX_BYTES as f64 => {
+            return Err(error_text(&RecordingError::TooLarge));
+        }
+        Source::File(file) => {
+            let bytes = platform::read_file_range(file, 0, file.size() as u64).await;
+            bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
+        }
+        Source::Example(example) => platform::fetch_text(&example.path()).await,
+        Source::Element => {
+            let text = platform::recording_from_element().await;
+            return text.ok_or_else(|| t!("recording-not-in-link").to_owned());
+        }
+    };
+    text.ok_or_else(|| t!("recording-error-read").to_owned())
+}
+
+/// Plays `review` to its end, and loads the styles that showing it needs. Returns `false` if the
+/// user has cancelled.
+pub(crate) async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, String> {
+    let styled = platform::load_style_sheet(STYLE_SHEET).await;
+    styled.ok_or_else(|| t!("recording-error-read").to_owned())?;
+    while player.continue_loading(id, review.percent()) {
+        let started = platform::now_ms();
+        while platform::now_ms() - started < SLICE_MS {
+            if review.advance(BATCH_EVENTS) {
+                return Ok(true);
+            }
+        }
+        platform::TimeoutFuture::new(0).await;
+    }
+    Ok(false)
+}

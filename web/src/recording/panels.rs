@@ -1,0 +1,157 @@
+//! The tabs of a recording: its properties, the steps that led to its failure, and those panels of
+//! Explore that it has the data for.
+
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::labels;
+use raftworks_view::app::state::{Panel, RECORDING_PANELS, UiChange};
+use raftworks_view::recording::RecordedRun;
+use raftworks_view::recording::properties::{Finding, PropertiesView, UncheckedGroup};
+use raftworks_view::selection::Selection;
+use raftworks_view::t;
+use yew::prelude::*;
+
+use crate::components::icons::{Icon, icon};
+use crate::components::{UiContext, use_view_model};
+use crate::panels::{self, Inspector, step_list};
+use crate::player::{Player, UpdateRate};
+
+/// Number of checked properties that are named before the list is expanded.
+const NAMED_PROPERTIES: usize = 4;
+
+/// The tabs, the open panel, and the fields of the selection.
+#[component]
+pub(super) fn Panels(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    // The list of steps marks the one at the playhead.
+    use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| {
+            let recorded = player.recording()?;
+            let step = recorded.counterexample().map(|it| it.step_at(run.moment()));
+            Some((player.generation(), step))
+        },
+    );
+    let Some(recorded) = player.recording() else {
+        return Html::default();
+    };
+    let tabs: Vec<Panel> = RECORDING_PANELS
+        .into_iter()
+        .filter(|it| has_panel(&recorded, *it))
+        .collect();
+    let chosen = Some(ui.state.panel).filter(|panel| tabs.contains(panel));
+    let chosen = chosen.unwrap_or(Panel::Properties);
+    let body = match (chosen, recorded.counterexample()) {
+        (Panel::Properties, _) => properties(player, &recorded.properties()),
+        (Panel::Steps, Some(counterexample)) => step_list(player, counterexample),
+        _ => panels::panel(ui),
+    };
+    let label = labels::panel(chosen, Selection::Nothing);
+    html! {
+        <section class="recording-panels" data-panel={chosen.key()}>
+            { tab_list(ui, &tabs, chosen) }
+            <div class="bodies"><div key={chosen.key()} class="panel-body" tabindex="0" role="group" aria-label={label}>{ body }</div></div>
+            { selection_card(ui) }
+            if !ui.state.is_embed() {
+                <p class="read-only">{ t!("recording-note") }
+                    <button type="button" class="plain" data-command="close-recording" onclick={ui.run_on_click(UiCommand::CloseRecording)}>{ t!("command-close-recording") }</button></p>
+            }
+        </section>
+    }
+}
+
+fn has_panel(recorded: &RecordedRun, panel: Panel) -> bool {
+    let world = recorded.run.world();
+    match panel {
+        Panel::Steps => recorded
+            .counterexample()
+            .is_some_and(|it| !it.steps.is_empty()),
+        Panel::Logs => world.capabilities().is_none_or(|it| it.reports_log),
+        Panel::Requests => world.history().len() > 0,
+        _ => true,
+    }
+}
+
+fn tab_list(ui: &UiContext, tabs: &[Panel], chosen: Panel) -> Html {
+    html! {
+        <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
+            { for tabs.iter().map(|&panel| html! {
+                <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ labels::panel(panel, Selection::Nothing) }</button>
+            }) }
+        </div>
+    }
+}
+
+/// Renders the fields of the selected server, message or client.
+fn selection_card(ui: &UiContext) -> Html {
+    if matches!(
+        ui.state.selection,
+        Selection::Link(..) | Selection::Cluster | Selection::Nothing
+    ) {
+        return Html::default();
+    }
+    html! {
+        <div class="selected" data-part="selection" tabindex="0" role="group" aria-label={t!("player-selection")}>
+            <button type="button" class="close" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::Select(Selection::Nothing))}>{ icon(Icon::Cross) }</button>
+            <Inspector ..ui.clone() />
+        </div>
+    }
+}
+
+/// Renders the three counts, even if they are zero, and the warnings if there are any.
+fn properties(player: &Player, view: &PropertiesView) -> Html {
+    let findings = |all: &[Finding]| all.iter().map(|it| finding(player, it)).collect::<Html>();
+    let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
+    let is_violated = !view.violated.is_empty();
+    html! {
+        <div class="verdicts" data-part="verdicts">
+            <section class={is_violated.then_some("is-bad")} data-verdict="violated">
+                <h2>{ icon(Icon::Cross) }{ t!("recording-violated", count = view.violated.len()) }</h2>
+                { findings(&view.violated) }
+            </section>
+            <section data-verdict="checked">
+                <h2>{ icon(Icon::Check) }{ t!("recording-checked", count = view.checked.len()) }</h2>
+                { name_list(&view.checked, NAMED_PROPERTIES) }
+                if !view.warnings.is_empty() {
+                    <h3>{ t!("recording-warnings", count = view.warnings.len()) }</h3>
+                    { findings(&view.warnings) }
+                }
+            </section>
+            <section data-verdict="unchecked">
+                <h2><i class="unknown"></i>{ t!("recording-unchecked", count = unchecked) }</h2>
+                { for view.unchecked.iter().map(unchecked_group) }
+            </section>
+        </div>
+    }
+}
+
+fn finding(player: &Player, finding: &Finding) -> Html {
+    let (player, event) = (player.clone(), finding.event);
+    let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
+    html! {
+        <div>
+            <button type="button" class="finding" {onclick}><u lang="en">{ finding.name }</u>{ t!("recording-at", time = finding.time) }</button>
+            <p class="quiet">{ &finding.detail }</p>
+        </div>
+    }
+}
+
+fn unchecked_group(group: &UncheckedGroup) -> Html {
+    html! { <div>{ name_list(&group.names, 1) }<p class="quiet">{ group.reason }</p></div> }
+}
+
+/// Renders the first `shown` names, and a disclosure for the rest.
+fn name_list(names: &[&str], shown: usize) -> Html {
+    if names.len() <= shown + 1 {
+        return html! { <p lang="en">{ names.join(", ") }</p> };
+    }
+    let (first, rest) = names.split_at(shown);
+    html! {
+        <details>
+            <summary><span lang="en">{ first.join(", ") }</span>{ " " }<u>{ t!("recording-and-more", count = rest.len()) }</u></summary>
+            <p lang="en">{ rest.join(", ") }</p>
+        </details>
+    }
+}
