@@ -437,3 +437,118 @@ fn an_action_that_needs_an_undeclared_feature_is_skipped() {
         matches!(&event.kind, EventKind::Acted { skipped: Some(it), .. } if *it == unsupported)
     );
 }
+
+/// Server 3 votes for server 1, but server 2 wins the term.
+const LOST_VOTE: &str = "
+    servers 5
+    election-timeout 10s..11s
+    heartbeat 50ms
+    at 0s cut 2 -> 3
+    at 0s cut 1 -> 4
+    at 0s cut 1 -> 5
+    at 10ms timeout 1
+    at 10ms timeout 2
+    at 200ms heal
+    at 500ms crash 3
+    at 600ms restart 3
+    until 1s";
+
+fn violated_properties(scenario: Arc<Scenario>) -> Vec<Property> {
+    let world = finish(World::new(scenario, 1));
+    assert_eq!(world.node_error(), None);
+    world.violations().iter().map(|it| it.property).collect()
+}
+
+#[test]
+fn only_the_leader_may_replace_a_recovered_vote() {
+    let recover_vote = |candidate: u64| {
+        let edit = move |setup: &Setup, result: &mut StepResult| {
+            if let Some(status) = result.status.as_mut().filter(|_| setup.incarnation > 0) {
+                status.voted_for = Some(candidate);
+            }
+        };
+        violated_properties(scenario(LOST_VOTE, CoreNode::CAPABILITIES, edit))
+    };
+    assert_eq!(recover_vote(2), []);
+    assert_eq!(recover_vote(4), [Property::VoteDurable]);
+}
+
+#[test]
+fn only_the_leader_may_get_a_second_vote() {
+    let vote_again = |candidate: u64| {
+        let edit = move |setup: &Setup, result: &mut StepResult| {
+            for output in result.outputs.iter_mut().filter(|_| setup.id == 3) {
+                if let Output::Send { to, info, .. } = output
+                    && let MessageInfo::AppendEntriesReply { term, .. } = *info
+                {
+                    let granted = true;
+                    (*to, *info) = (candidate, MessageInfo::RequestVoteReply { term, granted });
+                }
+            }
+        };
+        violated_properties(scenario(LOST_VOTE, CoreNode::CAPABILITIES, edit))
+    };
+    assert_eq!(vote_again(2), []);
+    assert!(vote_again(4).contains(&Property::OneVotePerTerm));
+}
+
+#[test]
+fn only_a_joint_change_may_follow_an_uncommitted_change() {
+    let second_change = |change: &str| {
+        let text = format!(
+            "rule one-change off
+            servers 5
+            members 1 2 3
+            option catch-up off
+            election-timeout 10s..11s
+            at 10ms timeout 1
+            at 500ms add voter 4 by 1
+            at 501ms {change} by 1
+            until 1s"
+        );
+        let scenario = crate::core_adapter::behind_adapter(Scenario::parse(&text).unwrap());
+        let world = finish(World::new(Arc::new(scenario), 1));
+        let violated = world.violations().iter().map(|it| it.property);
+        (
+            violated.collect::<Vec<_>>(),
+            world.evaluations(Property::ConfigurationRules) > 0,
+        )
+    };
+    assert_eq!(second_change("reconfigure 1 4 5"), (Vec::new(), true));
+    assert!(
+        second_change("add voter 5")
+            .0
+            .contains(&Property::ConfigurationRules)
+    );
+}
+
+#[test]
+fn a_reply_to_a_deposed_leader_acknowledges_nothing() {
+    let text = "
+        servers 3
+        election-timeout 10s..11s
+        heartbeat 50ms
+        at 10ms timeout 1
+        at 200ms isolate 1
+        at 300ms timeout 2
+        at 500ms heal
+        at 500ms cut 2 -> 1
+        until 1s";
+    let edit = |_: &Setup, result: &mut StepResult| {
+        for output in &mut result.outputs {
+            if let Output::Send { to: 1, info, .. } = output
+                && let MessageInfo::AppendEntriesReply {
+                    term: 2,
+                    success,
+                    match_index,
+                } = info
+            {
+                (*success, *match_index) = (true, Some(2));
+            }
+        }
+    };
+    assert_eq!(
+        violated_properties(scenario(text, CoreNode::CAPABILITIES, edit)),
+        []
+    );
+}

@@ -140,7 +140,10 @@ impl Checker {
                 }
             });
         if let Some((_, candidate)) = promises.vote.filter(|(voted_in, _)| *voted_in == term) {
-            let is_kept = node.voted_for == Some(candidate) || !record.external.reports_votes;
+            // Some libraries replace their vote with the leader once they know it.
+            let kept = [Some(candidate), self.elections.leader(term)];
+            let is_kept = (node.voted_for.is_some() && kept.contains(&node.voted_for))
+                || !record.external.reports_votes;
             self.results.check(Property::VoteDurable, is_kept, || {
                 ViolationDetail::VoteNotDurable {
                     voter: server,
@@ -607,7 +610,10 @@ impl Checker {
             .elections
             .find(term)
             .is_none_or(|election| committed.agrees_with(log, Index(election.log.len()).next()));
-        if !committed.agrees_with(log, before.index) {
+        // A joint configuration needs a quorum of its predecessor, so it need not wait for that.
+        if next.is_joint() && next.may_follow(before) {
+            None
+        } else if !committed.agrees_with(log, before.index) {
             let is_joint = before.is_joint();
             Some(if is_joint {
                 ConfigurationRule::JointCommitted
@@ -749,6 +755,11 @@ impl Checker {
 
     fn check_external_vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
         let record = &mut self.servers[server_slot(voter)];
+        // Another vote for a server that has already won the term cannot elect a second leader.
+        let has_voted_for_other = record.votes.get(term).is_some_and(|it| it != candidate);
+        if has_voted_for_other && self.elections.leader(term) == Some(candidate) {
+            return;
+        }
         let (stored, external) = (record.hard_state, &mut record.external);
         let durable = stored.term > term
             || stored == vote(term, candidate)
@@ -788,7 +799,9 @@ impl Checker {
         term: Term,
         claimed: Index,
     ) {
-        if claimed == Index::ZERO || !self.reports_log() {
+        // A reply to a deposed leader only tells it the new term, whatever else it contains.
+        let is_deposed = self.elections.leader(term).is_some_and(|it| it != leader);
+        if claimed == Index::ZERO || is_deposed || !self.reports_log() {
             return;
         }
         self.check_term_durable(server, term);
