@@ -552,3 +552,16 @@ fn a_reply_to_a_deposed_leader_acknowledges_nothing() {
         []
     );
 }
+
+#[test]
+fn reads_that_go_through_the_log_leave_concurrent_writes_intact() {
+    let capabilities = Capabilities {
+        reads: false,
+        ..CoreNode::CAPABILITIES
+    };
+    let text = "servers 3\nclient every 1ms..5ms outstanding 8 reads 50% index\nuntil 2s";
+    assert_passes(&finish(World::new(
+        scenario(text, capabilities, |_, _| {}),
+        1,
+    )));
+}

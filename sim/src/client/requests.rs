@@ -135,7 +135,9 @@ impl World {
         if full {
             return;
         }
-        let invocation = next_invocation(client, rng);
+        let client = &self.clients[client_index];
+        let read_mode = self.supported_read_mode(client.settings.read_mode);
+        let invocation = next_invocation(client, read_mode, rng);
         let to = client.leader_hint;
         self.start_operation(client_index, PendingOperation::new(invocation, to));
     }
@@ -143,8 +145,7 @@ impl World {
     /// Submits a write, read or compare-and-set from the user's client. Returns `false` if the
     /// client's queue is full.
     pub(crate) fn submit_user_request(&mut self, action: &Action, to: Option<ServerId>) -> bool {
-        let client = &mut self.clients[0];
-        if client.queued.len() >= MAX_QUEUED_WRITES {
+        if self.clients[0].queued.len() >= MAX_QUEUED_WRITES {
             return false;
         }
         let (key, op) = match action {
@@ -165,9 +166,12 @@ impl World {
                     KeyOperation::Write(CommandKind::CompareAndSet { expected, value }),
                 )
             }
-            Action::Read { key, mode, .. } => (key, KeyOperation::Read(*mode)),
+            Action::Read { key, mode, .. } => {
+                (key, KeyOperation::Read(self.supported_read_mode(*mode)))
+            }
             _ => return false,
         };
+        let client = &mut self.clients[0];
         client.sequence += 1;
         let sequence = client.sequence;
         let invocation = build_invocation(client.id, sequence, sequence, key.as_str().into(), op);
@@ -378,14 +382,14 @@ fn sampler_for(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSample
 }
 
 /// Generates the next operation of an automatic client.
-fn next_invocation(client: &Client, rng: KeyedRng) -> Invocation {
+fn next_invocation(client: &Client, read_mode: ReadMode, rng: KeyedRng) -> Invocation {
     let (id, sequence) = (client.id, client.sequence);
     let sampler = sampler_for(client, sequence, rng);
     let key_index = sampler.key_index(&client.settings) as usize;
     let key = client.keys.get(key_index).cloned().unwrap_or_default();
     let value = || unique_value(id.0, sequence).into();
     let operation = match sampler.next_operation(&client.settings) {
-        NextOperation::Read => KeyOperation::Read(client.settings.read_mode),
+        NextOperation::Read => KeyOperation::Read(read_mode),
         NextOperation::Write => KeyOperation::Write(CommandKind::Set { value: value() }),
         NextOperation::CompareAndSet => KeyOperation::Write(CommandKind::CompareAndSet {
             expected: client.known_values.get(key_index).cloned().flatten(),

@@ -14,7 +14,7 @@ use super::node::{ExternalNode, adapter_error};
 use super::{Change, Input, MembershipModel, NodeError, Opaque};
 use crate::check::safety::ApplySummary;
 use crate::client::{ClientId, Invocation, ReadMode, Request, ResponseBody};
-use crate::node::command::{Command, CommandKind, CommandResult};
+use crate::node::command::{Command, CommandResult};
 use crate::node::kv_store::Store;
 use crate::node::raft::{NodeInput, NodeReply};
 use crate::world::World;
@@ -37,6 +37,22 @@ pub(super) struct PendingRequest {
 
 /// Clients.
 impl World {
+    /// Returns `mode`, or the closest mode that the external implementation supports.
+    ///
+    /// The client must make this choice, because a read through the log is part of its session.
+    pub(crate) fn supported_read_mode(&self, mode: ReadMode) -> ReadMode {
+        let Some(capabilities) = self.capabilities() else {
+            return mode;
+        };
+        let has_lease = capabilities.lease_reads && self.settings.options.lease_drift_ppm.is_some();
+        match mode {
+            ReadMode::Stale => mode,
+            ReadMode::Lease if has_lease => mode,
+            ReadMode::Lease | ReadMode::Index if capabilities.reads => ReadMode::Index,
+            _ => ReadMode::Log,
+        }
+    }
+
     /// Passes a client's request to an external node, whatever its role.
     pub(crate) fn serve_external(&mut self, host_index: usize, request: &Request) {
         if self.is_inbox_full(host_index) {
@@ -53,16 +69,10 @@ impl World {
                 mode,
             } => (*sequence, Arc::clone(key), *mode),
         };
-        let capabilities = self.cluster().capabilities;
-        let has_lease = capabilities.lease_reads && self.settings.options.lease_drift_ppm.is_some();
         let input = match mode {
             ReadMode::Stale => return self.respond_with_value(host_index, client, sequence, &key),
-            ReadMode::Lease if has_lease => Input::LeaseRead,
-            ReadMode::Lease | ReadMode::Index if capabilities.reads => Input::Read,
-            _ => {
-                let command = Command::with_kind(client, sequence, sequence, key, CommandKind::Get);
-                return self.propose_external(host_index, command);
-            }
+            ReadMode::Lease => Input::LeaseRead,
+            ReadMode::Index | ReadMode::Log => Input::Read,
         };
         let number = self.number_request(None);
         let reads = &mut self.external_node(host_index).io.reads;
