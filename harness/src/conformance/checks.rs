@@ -175,7 +175,9 @@ pub(super) const CHECKS: [Check; 16] = [
                     "then write y=2",
                     "at 5s snapshot 1 2",
                     "at 6s heal",
-                    "then write z=3",
+                    // Server 3 may force an election. Without a no-op entry, the new leader would
+                    // not commit an earlier write.
+                    "at 8s write z=3",
                     "expect z=3 on all by 10s",
                     "expect x=1 on all at 10s",
                 ],
