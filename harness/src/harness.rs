@@ -16,10 +16,6 @@ use crate::report::Report;
 use crate::trial::{SeedResult, Trial};
 use crate::{Adapter, Pool, RaftNode, conformance, environment};
 
-/// The seeds and the time that a search uses if neither is set.
-const DEFAULT_SEEDS: Range<u64> = 0..20_000;
-const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
-
 const DEFAULT_SHRINK_RUNS: u64 = 20_000;
 
 /// Tests one Raft implementation.
@@ -49,6 +45,11 @@ pub struct Harness {
 
 /// Settings.
 impl Harness {
+    /// The seeds of a search for which neither seeds nor a time limit are set.
+    pub const DEFAULT_SEEDS: Range<u64> = 0..20_000;
+    /// The time limit of such a search.
+    pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
+
     /// Creates a harness for the adapter `N`.
     pub fn new<N: RaftNode>() -> Harness {
         Harness::with_implementation(Adapter::<N>::new())
@@ -204,7 +205,7 @@ impl Harness {
 
     fn search(&self, report: &mut Report, stops_at_failure: bool) -> Result<(), String> {
         let (seeds, time_limit) = match (self.seeds.clone(), self.time_limit) {
-            (None, None) => (DEFAULT_SEEDS, Some(DEFAULT_TIME_LIMIT)),
+            (None, None) => (Harness::DEFAULT_SEEDS, Some(Harness::DEFAULT_TIME_LIMIT)),
             (seeds, time_limit) => (seeds.unwrap_or(0..u64::MAX), time_limit),
         };
         if seeds.is_empty() {
@@ -252,22 +253,34 @@ impl Harness {
         &self.implementation
     }
 
+    /// Returns the filter for known failures.
+    pub fn filter(&self) -> &Filter {
+        &self.filter
+    }
+
     /// Runs the random scenario of `seed`.
-    pub fn run_seed(&self, seed: u64) -> SeedResult {
-        SeedResult::new(&self.generate(seed))
+    pub fn run_seed(&self, seed: u64) -> Trial {
+        Trial::new(&self.generate(seed))
     }
 
     /// Runs `scenario` with `seed` in place of its own.
-    pub fn run_with_seed(&self, scenario: &Scenario, seed: u64) -> SeedResult {
+    pub fn run_with_seed(&self, scenario: &Scenario, seed: u64) -> Trial {
         let mut scenario = self.attach(scenario);
         Arc::make_mut(&mut scenario).seed = seed;
-        SeedResult::new(&external::run(&scenario, &self.filter))
+        Trial::new(&external::run(&scenario, &self.filter))
     }
 
-    /// Returns the random scenario of `seed`, up to its failure. Generating it takes as long as
-    /// running it.
-    pub fn scenario(&self, seed: u64) -> Scenario {
-        Scenario::clone(self.generate(seed).world.scenario())
+    /// Returns a report without runs. [`Report::add`] adds them.
+    pub fn empty_report(&self) -> Report {
+        Report::new(&*self.implementation)
+    }
+
+    /// Returns the report of one run. Its failure, if any, is confirmed, shrunk and recorded.
+    pub fn explain(&self, trial: &Trial) -> Report {
+        let mut report = self.empty_report();
+        report.add(&trial.result);
+        self.investigate(trial, &mut report);
+        report
     }
 
     fn generate(&self, seed: u64) -> Outcome {

@@ -40,7 +40,7 @@ impl Harness {
     }
 
     /// Runs the scenario of `trial` again, and explains the difference if there is one.
-    pub(crate) fn nondeterminism(&self, trial: &Trial) -> Option<String> {
+    pub fn nondeterminism(&self, trial: &Trial) -> Option<String> {
         let mut scenario = Arc::clone(&trial.scenario);
         if let Some(isolated) = self.implementation.isolated() {
             Arc::make_mut(&mut scenario).implementation = Some(isolated);

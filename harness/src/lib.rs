@@ -43,4 +43,4 @@ pub use raftworks_sim::fuzz::external::FailureKind;
 pub use raftworks_sim::fuzz::shrink::ShrinkTarget;
 pub use raftworks_sim::{Property, Scenario};
 pub use report::{Failure, FailureCount, Report};
-pub use trial::SeedResult;
+pub use trial::{SeedResult, Trial};

@@ -8,7 +8,7 @@ use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, Violation, World};
 
 use crate::servers;
 
-/// The summary of one run. See [`Harness::run_seed`](crate::Harness::run_seed).
+/// The summary of one run. See [`Trial`].
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct SeedResult {
@@ -34,9 +34,11 @@ pub struct SeedResult {
     pub(crate) expectations: (usize, usize),
 }
 
-/// A run with everything that a report needs to know about it.
-pub(crate) struct Trial {
-    pub(crate) result: SeedResult,
+/// A run with everything that a report needs to know about it. See
+/// [`Harness::run_seed`](crate::Harness::run_seed).
+pub struct Trial {
+    /// The summary of the run.
+    pub result: SeedResult,
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) lives: Vec<Life>,
     pub(crate) recording: Option<Recording>,
@@ -72,7 +74,8 @@ impl SeedResult {
 }
 
 impl Trial {
-    pub(crate) fn new(outcome: &Outcome) -> Trial {
+    /// Copies the relevant parts of a run that has ended.
+    pub fn new(outcome: &Outcome) -> Trial {
         let world = &outcome.world;
         let lives = Life::all(world);
         Trial {

@@ -100,9 +100,10 @@ type SharedConnection = Arc<Mutex<Connection>>;
 /// The processes and their descendants end when the program and its nodes are dropped.
 ///
 /// ```no_run
-/// use raftworks_harness::ProgramCommand;
+/// use raftworks_harness::{Harness, ProgramCommand};
 ///
 /// let program = ProgramCommand::new("python3", ["raft.py"]).start()?;
+/// Harness::with_implementation(program).fuzz().assert_passed();
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub struct Program {

@@ -113,6 +113,11 @@ impl Report {
         println!("{self}");
     }
 
+    /// Returns the name of the implementation.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
     /// Returns the failure, if one was found and investigated.
     pub fn failure(&self) -> Option<&Failure> {
         self.failure.as_ref()
@@ -179,7 +184,7 @@ impl Report {
     }
 
     /// Adds a run to the totals.
-    pub(crate) fn add(&mut self, result: &SeedResult) {
+    pub fn add(&mut self, result: &SeedResult) {
         self.runs += 1;
         self.events += result.events;
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {

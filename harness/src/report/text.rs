@@ -31,6 +31,46 @@ impl fmt::Display for Report {
     }
 }
 
+/// Displays whatever its function writes.
+struct Section<F>(F);
+
+impl<F: Fn(&mut Formatter<'_>) -> fmt::Result> fmt::Display for Section<F> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        self.0(f)
+    }
+}
+
+/// Parts of the report, for programs that print their own totals and verdict.
+impl Report {
+    /// Formats the checked and unchecked properties, the known failures and the warnings.
+    pub fn properties_text(&self) -> String {
+        let write = |f: &mut Formatter<'_>| {
+            self.write_properties(f)?;
+            self.write_remarks(f)
+        };
+        Section(write).to_string()
+    }
+
+    /// Formats the [failure](Report::failure), its scenario and its files.
+    pub fn failure_text(&self) -> String {
+        let write = |f: &mut Formatter<'_>| {
+            let mut failure = self.failure.iter();
+            failure.try_for_each(|failure| self.write_failure(f, failure))?;
+            self.write_notes(f)
+        };
+        Section(write).to_string()
+    }
+
+    /// Returns the name of each property that was not checked, and the reason.
+    pub fn unchecked(&self) -> Vec<(&'static str, String)> {
+        let all = PROPERTIES.map(Some).into_iter().chain([None]);
+        let name = |property: Option<Property>| property.map_or(liveness::NAME, Property::name);
+        all.filter(|&property| !self.is_violated(property))
+            .filter_map(|property| Some((name(property), self.reason_not_checked(property)?)))
+            .collect()
+    }
+}
+
 impl Report {
     fn verdict(&self) -> String {
         let failed: u64 = self.counts.iter().map(|it| it.runs).sum();
@@ -125,6 +165,10 @@ impl Report {
                 "\nNote: {runs} ended early, at the limit on the number of events."
             )?;
         }
+        self.write_notes(f)
+    }
+
+    fn write_notes(&self, f: &mut Formatter<'_>) -> fmt::Result {
         self.notes
             .iter()
             .try_for_each(|note| writeln!(f, "\nNote: {note}"))

@@ -72,8 +72,9 @@ pub(super) fn run_until(
     monitor.finish(world, expectations)
 }
 
-/// Watches a run for failures.
-pub(super) struct Monitor<'a> {
+/// Watches a run for failures. [`run`] uses one, and so can a caller that steps the world itself.
+#[derive(Debug)]
+pub struct Monitor<'a> {
     filter: &'a Filter,
     max_events: u64,
     recovery: RecoveryMonitor,
@@ -85,7 +86,8 @@ pub(super) struct Monitor<'a> {
 }
 
 impl<'a> Monitor<'a> {
-    pub(super) fn new(filter: &'a Filter, max_events: u64) -> Monitor<'a> {
+    /// Creates a monitor for a run that ends after `max_events` at the latest.
+    pub fn new(filter: &'a Filter, max_events: u64) -> Monitor<'a> {
         Monitor {
             filter,
             max_events,
@@ -97,7 +99,8 @@ impl<'a> Monitor<'a> {
         }
     }
 
-    pub(super) fn is_over(&self) -> bool {
+    /// Returns whether a failure or the event limit has ended the run.
+    pub fn is_over(&self) -> bool {
         self.is_over
     }
 
@@ -113,7 +116,7 @@ impl<'a> Monitor<'a> {
     }
 
     /// Inspects the cluster at its start or after an event.
-    pub(super) fn observe(&mut self, world: &World) {
+    pub fn observe(&mut self, world: &World) {
         // After an adapter error, the violations of the same event mean nothing.
         if let Some(error) = world
             .node_error()
@@ -157,7 +160,8 @@ impl<'a> Monitor<'a> {
         }
     }
 
-    pub(super) fn finish(mut self, world: World, expectations: Vec<ExpectationResult>) -> Outcome {
+    /// Returns the result of the run, in which an unmet expectation is a failure too.
+    pub fn finish(mut self, world: World, expectations: Vec<ExpectationResult>) -> Outcome {
         if let Some(unmet) = expectations.iter().find(|it| !it.holds)
             && self.failure.is_none()
             && self.filter.only.is_none()
