@@ -16,6 +16,7 @@ mod link;
 mod mdbook;
 mod merge;
 mod output;
+mod program;
 mod render;
 mod run;
 mod scenario_or_link;
@@ -41,6 +42,7 @@ the expected results. The same scenario and seed always produce the same run.
 Examples:
   raftworks run --explain scenarios/leader-crash.raft
   raftworks fuzz --seeds 0..1000
+  raftworks fuzz -- ./my-raft
   raftworks check-trace cluster.jsonl
   raftworks plan quorum --voters 1..5
 
@@ -70,6 +72,7 @@ enum Command {
     #[command(after_help = examples!(
         "run scenarios/leader-crash.raft",
         "run --seed 7 --explain scenarios/leader-crash.raft",
+        "run scenarios/leader-crash.raft -- python3 raft.py",
     ))]
     Run(run::RunArguments),
     /// Check scenario files for errors without running them
@@ -83,13 +86,17 @@ enum Command {
         "fuzz --seeds 0..1000",
         "fuzz --seeds 0..1000 scenarios/leader-crash.raft",
         "fuzz --seeds 0..1000 --disable-rule one-vote --shrink failures",
+        "fuzz -- ./my-raft",
     ))]
     Fuzz(fuzz::FuzzArguments),
     /// Merge fuzz results from several machines
     #[command(after_help = examples!("merge --seeds 0..2000 part-0.jsonl part-1.jsonl"))]
     Merge(merge::MergeArguments),
     /// Minimize a failing scenario
-    #[command(after_help = examples!("shrink failing.raft -o minimal.raft"))]
+    #[command(after_help = examples!(
+        "shrink failing.raft -o minimal.raft",
+        "shrink failing.raft -- ./my-raft",
+    ))]
     Shrink(shrink::ShrinkArguments),
     /// Export a run as a trace (JSON Lines, etcd TLA+, ShiViz)
     #[command(after_help = examples!(

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use raftworks_harness::Harness;
 use raftworks_sim::check::liveness;
 use raftworks_sim::fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
 use raftworks_sim::{PROPERTIES, Property, Scenario};
@@ -15,6 +16,7 @@ use crate::check::counted;
 use crate::fuzz::interrupt_flag;
 use crate::input::{self, io_error};
 use crate::output::{FAILURE, SUCCESS, print_data, status};
+use crate::program::{self, ProgramArguments};
 
 /// The default limit on the number of runs.
 pub(crate) const MAX_RUNS: u64 = 100_000;
@@ -37,6 +39,8 @@ pub(crate) struct ShrinkArguments {
     /// Write to a file instead of standard output
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
+    #[command(flatten)]
+    program: ProgramArguments,
 }
 
 /// Parses a property's number, name or scenario keyword, or `liveness`.
@@ -62,23 +66,70 @@ pub(crate) fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
 pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
-    let target = arguments.property;
-    let stop = interrupt_flag();
-    let Some(shrunk) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
-        let property = target.map_or("any property", ShrinkTarget::name);
-        status(&format!(
-            "FAILED: nothing to shrink, seed {seed} does not violate {property}"
-        ));
-        return Ok(FAILURE);
-    };
-    match &arguments.output {
-        Some(path) => {
-            std::fs::write(path, shrunk.text()).map_err(|error| io_error("write", path, &error))?;
-        }
-        None => print_data(&shrunk.text())?,
+    if let Some(harness) = arguments.program.start(None)? {
+        return shrink_program(arguments, harness, &scenario, seed);
     }
+    let (target, stop) = (arguments.property, interrupt_flag());
+    let Some(shrunk) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
+        return Ok(nothing_to_shrink(seed, target));
+    };
+    write_result(arguments, &shrunk.text())?;
     status(&shrunk.summary());
     Ok(SUCCESS)
+}
+
+/// Shrinks the failure of a program, and saves its recording.
+fn shrink_program(
+    arguments: &ShrinkArguments,
+    mut harness: Harness,
+    scenario: &Scenario,
+    seed: u64,
+) -> Result<u8, String> {
+    program::check_supported(&harness, scenario)?;
+    harness = harness
+        .shrink_runs(arguments.max_runs)
+        .stop_flag(interrupt_flag());
+    if let Some(target) = arguments.property {
+        harness = harness.only(target);
+    }
+    // As with the core, a violation can be shrunk even if the scenario expects it.
+    let mut scenario = scenario.clone();
+    scenario.expectations.clear();
+    let report = program::explain(&harness, &harness.run_with_seed(&scenario, seed));
+    let Some(failure) = report.failure() else {
+        return Ok(nothing_to_shrink(seed, arguments.property));
+    };
+    if program::is_error(&failure.kind) {
+        return Err(arguments.program.error(failure));
+    }
+    if failure.nondeterminism.is_some() {
+        status(report.failure_text().trim());
+        status("FAILED: cannot shrink, because the program is nondeterministic");
+        return Ok(FAILURE);
+    }
+    let detail = failure.detail.replace(['\n', '\r'], " ");
+    let name = failure.kind.name();
+    write_result(
+        arguments,
+        &format!("# {name}: {detail}\n{}", failure.scenario),
+    )?;
+    status(report.failure_text().trim());
+    Ok(SUCCESS)
+}
+
+fn nothing_to_shrink(seed: u64, target: Option<ShrinkTarget>) -> u8 {
+    let property = target.map_or("any property", ShrinkTarget::name);
+    status(&format!(
+        "FAILED: nothing to shrink, seed {seed} does not violate {property}"
+    ));
+    FAILURE
+}
+
+fn write_result(arguments: &ShrinkArguments, text: &str) -> Result<(), String> {
+    match &arguments.output {
+        Some(path) => std::fs::write(path, text).map_err(|error| io_error("write", path, &error)),
+        None => print_data(text),
+    }
 }
 
 /// A minimized scenario.

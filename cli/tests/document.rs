@@ -20,6 +20,7 @@ const DOCUMENTS: &[&str] = &[
     "docs/check-traces.md",
     "docs/check-histories.md",
     "docs/fuzz-on-many-machines.md",
+    "docs/test-a-program.md",
     "docs/measure.md",
     "docs/reproduce-an-outage.md",
     "docs/install.md",
@@ -123,10 +124,9 @@ fn the_examples_print_what_is_shown() {
             .join("documents")
             .join(path);
         let _ = std::fs::remove_dir_all(&folder);
-        copy(
-            &Path::new(ROOT).join("scenarios"),
-            &folder.join("scenarios"),
-        );
+        for shared in ["scenarios", "clients/python"] {
+            copy(&Path::new(ROOT).join(shared), &folder.join(shared));
+        }
         let document = read(path);
         save_files(&document, &folder);
         let examples = examples(&document);

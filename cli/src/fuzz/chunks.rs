@@ -11,7 +11,7 @@ use raftworks_sim::Coverage;
 use raftworks_sim::trace::engine_digest;
 
 use super::result_file::FuzzRecord;
-use super::run_seed::FuzzSource;
+use super::run_seed::{FuzzSource, SeedResult};
 use super::seeds::SeedRange;
 
 /// The settings of a search.
@@ -24,11 +24,22 @@ pub(super) struct Search<'a> {
     pub(super) bar: &'a ProgressBar,
 }
 
+/// The way in which a search continues after a seed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Next {
+    Continue,
+    Stop,
+    /// The seed has no valid result, so a resumed search must run it again.
+    DiscardAndStop,
+}
+
 impl Search<'_> {
-    /// Runs the seeds in `ranges`, and passes each record to `on_record`. Stops at its first error.
+    /// Runs the seeds in `ranges`, and passes each result to `on_seed` and each record to
+    /// `on_record`. Stops at the first error.
     pub(super) fn run(
         &self,
         ranges: Vec<SeedRange>,
+        mut on_seed: impl FnMut(&mut SeedResult) -> Next,
         mut on_record: impl FnMut(&FuzzRecord) -> Result<(), String>,
     ) -> Result<(), String> {
         let (name, engine) = (self.source.name(), engine_digest().to_string());
@@ -41,19 +52,22 @@ impl Search<'_> {
         };
         let (mut chunk, mut saved) = (None, Ok(()));
         let run = move |seed| source.run_seed(seed);
-        let finished = pool.run(seeds, run, |seed, result| {
-            let (record, coverage) = chunk.get_or_insert_with(|| {
-                (FuzzRecord::new(&name, &engine, seed), Coverage::default())
-            });
-            coverage.merge(&result.coverage);
-            record.add(result);
-            self.bar.inc(1);
-            let (end, is_stopped) = (seed + 1, self.stop.load(Ordering::Relaxed));
-            if is_stopped || end.is_multiple_of(self.chunk_size) || ends.binary_search(&end).is_ok()
-            {
+        let finished = pool.run(seeds, run, |seed, mut result| {
+            let next = on_seed(&mut result);
+            if next != Next::DiscardAndStop {
+                let (record, coverage) = chunk.get_or_insert_with(|| {
+                    (FuzzRecord::new(&name, &engine, seed), Coverage::default())
+                });
+                coverage.merge(&result.coverage);
+                record.add(result);
+                self.bar.inc(1);
+            }
+            let is_stopped = next != Next::Continue || self.stop.load(Ordering::Relaxed);
+            let end = seed + 1;
+            let is_last = end.is_multiple_of(self.chunk_size) || ends.binary_search(&end).is_ok();
+            if let Some((mut record, coverage)) = chunk.take_if(|_| is_stopped || is_last) {
                 record.coverage = coverage.counts().collect();
-                saved = on_record(record);
-                chunk = None;
+                saved = on_record(&record);
             }
             if is_stopped || saved.is_err() {
                 return ControlFlow::Break(());

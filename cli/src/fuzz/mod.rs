@@ -2,9 +2,10 @@
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
 //! `run_seed` runs one seed, `result_file` defines the result format, and `chunks` groups
-//! the results.
+//! the results. `program` has the parts for another implementation.
 
 mod chunks;
+mod program;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
@@ -16,6 +17,8 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use program::ProgramSearch;
+use raftworks_harness::{Harness, Report};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use result_file::FuzzTotals;
 use run_seed::{FuzzFailure, FuzzSource};
@@ -25,15 +28,16 @@ use crate::check::counted;
 use crate::input::io_error;
 use crate::json_lines::LineWriter;
 use crate::output::{print, print_json, status, success_if, verdict, warning};
+use crate::program::ProgramArguments;
 use crate::shrink;
 
 #[derive(Args)]
 pub(crate) struct FuzzArguments {
     /// Scenario to run with each seed [default: a random scenario per seed]
     file: Option<PathBuf>,
-    /// Seed range, end exclusive, e.g. 0..1000
-    #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
-    seeds: SeedRange,
+    /// Seed range, end exclusive, e.g. 0..1000 [default for a program: up to its first failure]
+    #[arg(long, value_name = "RANGE", value_parser = parse_seeds, required_unless_present = "command")]
+    seeds: Option<SeedRange>,
     #[command(flatten)]
     what: run_seed::SourceArguments,
     /// Number of threads [default: one per CPU core]
@@ -46,10 +50,10 @@ pub(crate) struct FuzzArguments {
     #[arg(long, value_name = "FILE")]
     json_lines: Option<PathBuf>,
     /// Skip the seeds that are already in the --json-lines file
-    #[arg(long, requires = "json_lines")]
+    #[arg(long, requires_all = ["json_lines", "seeds"])]
     resume: bool,
     /// Shrink the first failure of each kind and save it in this directory
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", conflicts_with = "output_dir")]
     shrink: Option<PathBuf>,
     /// Print how often each message, fault and check occurred
     #[arg(long)]
@@ -57,10 +61,50 @@ pub(crate) struct FuzzArguments {
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
+    /// Check the program for common adapter mistakes instead of fuzzing
+    #[arg(long, requires = "command", conflicts_with_all = NOT_FOR_CONFORMANCE)]
+    conformance: bool,
+    #[command(flatten)]
+    program: ProgramArguments,
 }
 
+const NOT_FOR_CONFORMANCE: [&str; 6] = [
+    "file",
+    "seeds",
+    "property",
+    "json_lines",
+    "shrink",
+    "coverage",
+];
+
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
-    let source = Arc::new(arguments.what.source(arguments.file.as_deref())?);
+    let mut source = arguments.what.source(arguments.file.as_deref())?;
+    let harness = arguments.program.start(None)?;
+    if let Some(harness) = harness.as_ref().filter(|_| arguments.conformance) {
+        return program::conformance(harness, &arguments.program, arguments.json);
+    }
+    let stop = interrupt_flag();
+    let mut program = None;
+    if let Some(harness) = harness {
+        let directory = arguments.shrink.as_deref();
+        let directory = directory.unwrap_or(arguments.program.output_dir());
+        let harness = harness.output_dir(directory).stop_flag(Arc::clone(&stop));
+        let has_seeds = arguments.seeds.is_some();
+        program = Some(ProgramSearch::new(source.use_program(harness)?, has_seeds));
+    }
+    let mut fuzzer = Fuzzer {
+        arguments,
+        totals: resume(arguments, &source)?,
+        source: Arc::new(source),
+        program,
+        stop,
+    };
+    let throughput = fuzzer.search()?;
+    fuzzer.report(&throughput)
+}
+
+/// Returns the results that `--resume` starts from.
+fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, String> {
     let mut totals = FuzzTotals::default();
     let results = arguments.json_lines.as_ref();
     if let Some(path) = results.filter(|path| arguments.resume && path.exists()) {
@@ -69,58 +113,121 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         }
         totals.check_source(&source.name())?;
     }
-    totals.warn_of_seeds_outside(arguments.seeds);
-    let completed = totals.seeds;
-    let remaining = arguments.seeds.without(&totals.ranges());
-    let mut writer = match &arguments.json_lines {
-        Some(path) => Some(LineWriter::open(path, arguments.resume)?),
-        None => None,
-    };
-    let stop = interrupt_flag();
-    let threads = arguments.threads.map_or_else(cpu_count, usize::from);
-    let bar = bar(arguments.seeds.count(), completed);
-    let start = Instant::now();
-    let events_before = totals.events;
-    let search = chunks::Search {
-        source: &source,
-        threads,
-        chunk_size: arguments.chunk,
-        stop: &stop,
-        bar: &bar,
-    };
-    search.run(remaining, |record| {
-        bar.set_message(failure_count(totals.failures.len() + record.failures.len()));
-        if let Some(writer) = &mut writer {
-            writer.write(&record.to_json())?;
+    Ok(totals)
+}
+
+/// The state of one invocation.
+struct Fuzzer<'a> {
+    arguments: &'a FuzzArguments,
+    source: Arc<FuzzSource>,
+    totals: FuzzTotals,
+    program: Option<ProgramSearch>,
+    stop: Arc<AtomicBool>,
+}
+
+impl Fuzzer<'_> {
+    /// Runs the seeds that have no results yet.
+    fn search(&mut self) -> Result<Throughput, String> {
+        let (arguments, totals) = (self.arguments, &mut self.totals);
+        let (from, to) = (Harness::DEFAULT_SEEDS.start, Harness::DEFAULT_SEEDS.end);
+        let seeds = arguments.seeds.unwrap_or(SeedRange { from, to });
+        totals.warn_of_seeds_outside(seeds);
+        let results = arguments.json_lines.as_ref();
+        let writer = results.map(|path| LineWriter::open(path, arguments.resume));
+        let mut writer = writer.transpose()?;
+        let (start, before) = (Instant::now(), (totals.seeds, totals.events));
+        let search = chunks::Search {
+            source: &self.source,
+            threads: arguments.threads.map_or_else(cpu_count, usize::from),
+            chunk_size: arguments.chunk,
+            stop: &self.stop,
+            bar: &bar(seeds.count(), totals.seeds),
+        };
+        let on_seed = |result: &mut _| match &mut self.program {
+            Some(program) => program.on_seed(result),
+            None => chunks::Next::Continue,
+        };
+        search.run(seeds.without(&totals.ranges()), on_seed, |record| {
+            let failures = totals.failures.len() + record.failures.len();
+            search.bar.set_message(failure_count(failures));
+            if let Some(writer) = &mut writer {
+                writer.write(&record.to_json())?;
+            }
+            totals.add(record, "this run")
+        })?;
+        search.bar.finish_and_clear();
+        Ok(Throughput {
+            seeds: totals.seeds - before.0,
+            events: totals.events - before.1,
+            elapsed: start.elapsed(),
+            threads: search.threads,
+        })
+    }
+
+    /// Prints the totals, shrinks the failures and prints the verdict.
+    fn report(mut self, throughput: &Throughput) -> Result<u8, String> {
+        let arguments = self.arguments;
+        let seeds = arguments.seeds.or(self.totals.span());
+        let seeds = seeds.unwrap_or(SeedRange { from: 0, to: 0 });
+        // On Windows, Ctrl-C also ends the program, which is not its fault.
+        let program = self.program.as_ref();
+        let program = program.filter(|_| !self.stop.load(Ordering::Relaxed));
+        let error = program.and_then(|it| it.error(&arguments.program));
+        if !arguments.json && (error.is_none() || self.totals.seeds > 0) {
+            print(&(self.totals.to_text(seeds, arguments.coverage) + &throughput.to_text()))?;
         }
-        totals.add(record, "this run")
-    })?;
-    bar.finish_and_clear();
-    let throughput = Throughput {
-        seeds: totals.seeds - completed,
-        events: totals.events - events_before,
-        elapsed: start.elapsed(),
-        threads,
-    };
-    if !arguments.json {
-        print(&(totals.to_text(arguments.seeds, arguments.coverage) + &throughput.to_text()))?;
-    }
-    if let Some(dir) = &arguments.shrink {
-        shrink_all(&source, &totals.failures, dir, &stop)?;
-    }
-    let nothing_checked = totals.nothing_checked(source.property());
-    let passed = totals.failing == 0 && nothing_checked.is_none();
-    if arguments.json {
+        if let Some(error) = error {
+            return Err(error);
+        }
+        let explained = self.shrink(throughput)?;
+        let nothing_checked = self.totals.nothing_checked(self.source.property());
+        let passed = self.totals.failing == 0 && nothing_checked.is_none();
+        if !arguments.json {
+            return verdict(
+                passed,
+                &nothing_checked.unwrap_or_else(|| self.totals.summary(seeds)),
+            );
+        }
         if let Some(reason) = &nothing_checked {
             status(&format!("FAILED: {reason}"));
         }
-        print_json(&totals.to_json(arguments.seeds, passed, arguments.coverage))?;
-        return Ok(success_if(passed));
+        let mut json = self.totals.to_json(seeds, passed, arguments.coverage);
+        if let Some(program) = &self.program {
+            json["implementation"] = program.to_json(&explained);
+        }
+        print_json(&json)?;
+        Ok(success_if(passed))
     }
-    verdict(
-        passed,
-        &nothing_checked.unwrap_or_else(|| totals.summary(arguments.seeds)),
-    )
+
+    /// Shrinks and saves failures. Returns their reports if the servers ran a program, whose first
+    /// failure is shrunk even without `--shrink`.
+    fn shrink(&mut self, throughput: &Throughput) -> Result<Vec<Report>, String> {
+        let (directory, failures) = (self.arguments.shrink.as_ref(), &self.totals.failures);
+        let Some(program) = &mut self.program else {
+            if let Some(directory) = directory {
+                shrink_all(&self.source, failures, directory, &self.stop)?;
+            }
+            return Ok(Vec::new());
+        };
+        let print_text = |text: &str| {
+            if self.arguments.json {
+                Ok(())
+            } else {
+                print(text)
+            }
+        };
+        print_text(&program.properties(throughput.seeds < self.totals.seeds))?;
+        let limit = directory.map_or(1, |_| usize::MAX);
+        let explained = program.explain(&self.source, failures, limit);
+        print_text(
+            &(explained
+                .iter()
+                .map(Report::failure_text)
+                .collect::<String>()
+                + "\n"),
+        )?;
+        Ok(explained)
+    }
 }
 
 /// Returns the number of CPU cores.

@@ -5,15 +5,17 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
+use raftworks_harness::{Harness, Trial};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
+use raftworks_sim::external::Requirement;
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
 use raftworks_sim::scenario::{Directive, ExpectationChecker};
 use raftworks_sim::{Action, Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
 
-use crate::input;
 use crate::shrink::parse_property;
+use crate::{input, program};
 
 /// The `property` of a failure that is an unmet expectation.
 pub(super) const EXPECTATION: &str = "Expectation";
@@ -22,13 +24,13 @@ pub(super) const EXPECTATION: &str = "Expectation";
 #[derive(Args)]
 pub(crate) struct SourceArguments {
     /// Kind of random scenario to generate
-    #[arg(long, value_enum, default_value_t = ProfileName::Swarm, conflicts_with = "file")]
+    #[arg(long, value_enum, default_value_t = ProfileName::Swarm, conflicts_with_all = ["file", "command"])]
     profile: ProfileName,
     /// Disable a Raft rule on every server, e.g. one-vote (repeatable)
-    #[arg(long = "disable-rule", value_name = "RULE", value_parser = parse_rule)]
+    #[arg(long = "disable-rule", value_name = "RULE", value_parser = parse_rule, conflicts_with = "command")]
     rules_off: Vec<Rule>,
     /// Message protection to use between servers
-    #[arg(long, value_name = "KIND", value_parser = input::protection())]
+    #[arg(long, value_name = "KIND", value_parser = input::protection(), conflicts_with = "command")]
     protection: Option<Protection>,
     /// Report violations of this property only, e.g. election-safety
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
@@ -79,6 +81,7 @@ impl SourceArguments {
             disabled_rules,
             protection: self.protection,
             target: self.property,
+            program: None,
         })
     }
 }
@@ -89,6 +92,8 @@ pub(crate) struct FuzzSource {
     disabled_rules: Vec<Rule>,
     protection: Option<Protection>,
     target: Option<ShrinkTarget>,
+    /// The program that runs in place of the core.
+    program: Option<Harness>,
 }
 
 enum SourceKind {
@@ -112,9 +117,30 @@ pub(crate) struct SeedResult {
     pub(crate) digest: u64,
     pub(crate) coverage: Coverage,
     pub(crate) failures: Vec<FuzzFailure>,
+    /// The summary of a program's run, and the whole run if it failed.
+    pub(super) program: Option<Box<(raftworks_harness::SeedResult, Option<Trial>)>>,
 }
 
 impl FuzzSource {
+    /// Runs the seeds against a program. Returns its harness, with `--property` applied.
+    pub(super) fn use_program(&mut self, mut harness: Harness) -> Result<Harness, String> {
+        if let SourceKind::Scenario(scenario) = &self.kind {
+            program::check_supported(&harness, scenario)?;
+        }
+        if let Some(target) = self.target {
+            let capabilities = harness.implementation().capabilities();
+            let missing = match self.property() {
+                Some(property) => capabilities.missing_for(property),
+                None => (!capabilities.reports_status).then_some(Requirement::Status),
+            };
+            if let Some(reason) = missing {
+                return Err(format!("cannot check {}. {reason}", target.name()));
+            }
+            harness = harness.only(target);
+        }
+        Ok(self.program.insert(harness).clone())
+    }
+
     /// Identifies the source in result files. Only results with equal names can be merged.
     pub(crate) fn name(&self) -> String {
         let mut name = match &self.kind {
@@ -125,6 +151,10 @@ impl FuzzSource {
                 format!("scenario {fingerprint:016x}")
             }
         };
+        if let Some(harness) = &self.program {
+            name.push_str(" on ");
+            name.push_str(&program::source_name(harness));
+        }
         for rule in &self.disabled_rules {
             name.push_str(" without ");
             name.push_str(rule.name());
@@ -157,7 +187,7 @@ impl FuzzSource {
             .collect()
     }
 
-    /// Returns the scenario for a seed.
+    /// Returns the core's scenario for a seed.
     pub(crate) fn scenario(&self, seed: u64) -> Scenario {
         match &self.kind {
             SourceKind::Swarm(profile) => {
@@ -175,6 +205,12 @@ impl FuzzSource {
 
     /// Runs a seed.
     pub(crate) fn run_seed(&self, seed: u64) -> SeedResult {
+        if let Some(harness) = &self.program {
+            return program_result(match &self.kind {
+                SourceKind::Swarm(_) => harness.run_seed(seed),
+                SourceKind::Scenario(scenario) => harness.run_with_seed(scenario, seed),
+            });
+        }
         let mut result = match &self.kind {
             SourceKind::Swarm(profile) => {
                 seed_result(swarm::generate(seed, profile, &self.settings(), self.property()).1)
@@ -186,6 +222,26 @@ impl FuzzSource {
             failures.retain(|failure| ShrinkTarget::from_name(&failure.property) == Some(target));
         }
         result
+    }
+}
+
+fn program_result(trial: Trial) -> SeedResult {
+    let result = trial.result.clone();
+    let failures = result.failure.iter().map(|failure| FuzzFailure {
+        seed: result.seed,
+        property: failure.kind.name().to_owned(),
+        event: failure.event,
+        time_us: failure.time.0,
+        detail: failure.detail.clone(),
+    });
+    let failures: Vec<FuzzFailure> = failures.collect();
+    let trial = (!failures.is_empty()).then_some(trial);
+    SeedResult {
+        events: result.events,
+        digest: result.digest,
+        coverage: result.coverage.clone(),
+        failures,
+        program: Some(Box::new((result, trial))),
     }
 }
 
@@ -232,6 +288,7 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
         digest: outcome.digest.value(),
         coverage: outcome.coverage,
         failures,
+        program: None,
     }
 }
 
@@ -293,6 +350,7 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         digest: world.digest().value(),
         coverage: world.coverage(),
         failures,
+        program: None,
     }
 }
 

@@ -12,6 +12,10 @@ use crate::run::RunResult;
 /// Returns the causes of the first failed expectation that can be explained, one sentence each. The
 /// list is empty if there is no such expectation.
 pub(crate) fn failure_causes(result: &RunResult) -> Vec<String> {
+    // The explanations need another run, and assume the decisions of the core.
+    if result.program.is_some() {
+        return Vec::new();
+    }
     let mut failed = result.expectations.iter().filter(|verdict| !verdict.holds);
     let reasons = failed.find_map(|failed| {
         let at = failed.decided_at.unwrap_or(result.until);

@@ -5,9 +5,11 @@
 //! - `explain`: the timeline that `--explain` prints.
 //! - `failure_causes`: why an expectation failed.
 //! - `skipped_steps`: steps that were skipped or never triggered.
+//! - `program`: the parts for another implementation.
 
 mod explain;
 mod failure_causes;
+mod program;
 mod report;
 mod skipped_steps;
 
@@ -17,20 +19,24 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
 use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult, parse_time};
 use raftworks_sim::trace::json::{caption_count, json_line};
-use raftworks_sim::{Run, Time, World};
+use raftworks_sim::{Run, Scenario, Time, World};
 
-use crate::input::io_error;
-use crate::output::{print, print_json, success_if, verdict};
+use crate::input::{STANDARD_INPUT, io_error};
+use crate::output::{print, print_json, status, success_if, verdict};
+use crate::program::{ProgramArguments, check_supported};
 use crate::run::explain::{RunExplainer, TimelineEntry};
+use crate::run::program::{ProgramMonitor, ProgramResult};
 use crate::run::skipped_steps::SkippedStep;
 use crate::scenario_or_link::RunSourceArguments;
 
 #[derive(Args)]
+#[command(mut_arg("link", |link| link.conflicts_with("command")))]
 pub(crate) struct RunArguments {
     #[command(flatten)]
     played: RunSourceArguments,
@@ -49,6 +55,11 @@ pub(crate) struct RunArguments {
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
+    /// Save a recording of the program's run even if it passes
+    #[arg(long, requires = "command")]
+    record: bool,
+    #[command(flatten)]
+    program: ProgramArguments,
 }
 
 pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
@@ -74,11 +85,16 @@ pub(crate) struct RunResult {
     pub(crate) crdt: Option<comparison::CrdtComparison>,
     /// The liveness check that `settle` starts.
     pub(crate) recovery: RecoveryMonitor,
+    /// The further results if the servers ran a program.
+    pub(crate) program: Option<ProgramResult>,
 }
 
 impl RunResult {
     /// Returns whether every check passed.
     pub(crate) fn passed(&self) -> bool {
+        if let Some(program) = &self.program {
+            return program.failure.is_none();
+        }
         let world = self.run.world();
         let met = self.expectations.iter().all(|verdict| verdict.holds);
         let mut violations = world.scenario().unexpected_violations(world.violations());
@@ -91,17 +107,48 @@ impl RunResult {
 }
 
 pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
-    let result = replay(arguments)?;
+    let mut result = replay(arguments)?;
+    let is_recorded = arguments.record || !result.passed();
+    if let Some(program) = result.program.as_mut().filter(|_| is_recorded) {
+        let file = arguments.played.file().unwrap_or(Path::new(STANDARD_INPUT));
+        program.save(arguments.program.output_dir(), file)?;
+    }
     if arguments.json {
         print_json(&report::json(&result))?;
         return Ok(success_if(result.passed()));
     }
-    print(&report::text(&result))?;
-    verdict(result.passed(), &report::summary(&result))
+    let (text, passed, summary) = (
+        report::text(&result),
+        result.passed(),
+        report::summary(&result),
+    );
+    // End the program first, so that its standard error cannot follow the verdict.
+    drop(result);
+    print(&text)?;
+    verdict(passed, &summary)
+}
+
+/// Returns a run of the same scenario and seed, in which the servers run the program of `harness`.
+fn with_program(run: &Run, harness: &Harness, until: Option<Time>) -> Result<Run, String> {
+    let scenario = Scenario {
+        implementation: Some(harness.implementation().clone()),
+        seed: run.seed(),
+        until: until.unwrap_or(run.scenario().until),
+        ..Scenario::clone(run.scenario())
+    };
+    check_supported(harness, &scenario)?;
+    Ok(Run::new(Arc::new(scenario), run.seed()))
 }
 
 fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let (mut run, link_time) = arguments.played.open()?;
+    let harness = arguments.program.start(Some(status))?;
+    if let Some(harness) = &harness {
+        run = with_program(&run, harness, arguments.until)?;
+    }
+    let mut program = harness
+        .as_ref()
+        .map(|it| ProgramMonitor::new(it, run.world()));
     let scenario = Arc::clone(run.scenario());
     let mut log = match &arguments.events {
         Some(path) => Some(EventLog::create(path, arguments.played.file())?),
@@ -109,7 +156,8 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     };
     let end = scenario.until.max(link_time.unwrap_or_default());
     let until = arguments.until.unwrap_or(end);
-    let app = ExampleApp::from_scenario(&scenario).filter(|_| until >= scenario.until);
+    let app = ExampleApp::from_scenario(&scenario)
+        .filter(|_| until >= scenario.until && program.is_none());
     let crdt = app.map(|app| comparison::compare(app, run.fork()));
     let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
     checker.observe(run.world());
@@ -121,7 +169,15 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let mut captions = caption_count(run.world());
     let mut skipped = Vec::new();
     let mut recovery = RecoveryMonitor::default();
-    while run.next_event_by(until).is_some() {
+    // As in fuzzing, a program's run continues until its liveness check is decided.
+    let deadline = |recovery: &RecoveryMonitor| {
+        let continues = harness.is_some() && recovery.is_pending();
+        if continues { Time(u64::MAX) } else { until }
+    };
+    while run.next_event_by(deadline(&recovery)).is_some() {
+        if let Some(program) = &mut program {
+            program.observe(run.world());
+        }
         checker.observe(run.world());
         if let Some(timeline) = &mut timeline {
             timeline.observe(&run);
@@ -140,7 +196,10 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     if let Some(log) = log {
         log.finish()?;
     }
+    let until = until.max(run.world().now());
     let expectations = checker.finish(run.world());
+    let program = program.map(|it| it.finish(run.world(), &expectations));
+    let program = program.transpose()?;
     let timeline = timeline.map(|timeline| timeline.finish(&run, until));
     let reports = reports.map(|reports| reports.finish(&run, until));
     Ok(RunResult {
@@ -152,6 +211,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
         reports,
         crdt,
         recovery,
+        program,
     })
 }
 

@@ -15,6 +15,7 @@ use serde::Serialize;
 use crate::check::counted;
 use crate::run::explain::TimelineEntry;
 use crate::run::failure_causes::failure_causes;
+use crate::run::program::ProgramResult;
 use crate::run::skipped_steps::SkippedStep;
 use crate::run::{RunResult, explain, skipped_steps};
 
@@ -47,6 +48,8 @@ struct RunReport<'a> {
     story: Option<&'a [TimelineEntry]>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reports: Option<Vec<ActionReport<'a>>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    implementation: Option<serde_json::Value>,
 }
 
 /// Counts of intercepted commands and rejected messages, and the servers that equivocated.
@@ -215,6 +218,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             .reports
             .as_ref()
             .map(|reports| reports.iter().map(ActionReport::from).collect()),
+        implementation: result.program.as_ref().map(|it| it.to_json(world.seed())),
     }
 }
 
@@ -226,7 +230,11 @@ pub(crate) fn summary(result: &RunResult) -> String {
     let mut parts = Vec::new();
     if result.passed() {
         parts.extend((total > 0).then(|| expectations(total)));
+        let program = result.program.as_ref();
         parts.push(match world.violations().len() {
+            _ if program.is_some_and(ProgramResult::has_known_failures) => {
+                "only known failures".to_owned()
+            }
             0 => "no violations".to_owned(),
             count => counted(count, "expected violation"),
         });
@@ -257,6 +265,9 @@ pub(crate) fn text(result: &RunResult) -> String {
     let title = &world.scenario().title;
     if !title.is_empty() {
         let _ = writeln!(out, "{title}");
+    }
+    if let Some(implementation) = &world.scenario().implementation {
+        let _ = write!(out, "{}, ", implementation.name());
     }
     let (seed, events) = (world.seed(), world.events());
     let _ = writeln!(
@@ -345,8 +356,12 @@ pub(crate) fn text(result: &RunResult) -> String {
     if let Some(reason) = world.abort_reason() {
         let _ = writeln!(out, "aborted: {reason}");
     }
+    for line in world.node_error().iter().flat_map(|it| it.message.lines()) {
+        let _ = writeln!(out, "    {line}");
+    }
     add_attack(&mut out, world);
     let _ = writeln!(out, "digest {}", world.digest());
+    out.extend(result.program.as_ref().map(ProgramResult::text));
     out
 }
 

@@ -1,5 +1,8 @@
 //! Helpers for the CLI tests.
 
+pub(crate) mod json_schema;
+pub(crate) mod python;
+
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 

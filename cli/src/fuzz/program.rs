@@ -1,0 +1,145 @@
+//! The parts of `raftworks fuzz` that apply only to a program after `--`.
+
+use std::time::Instant;
+
+use raftworks_harness::{FailureKind, Harness, Report, Trial};
+use raftworks_sim::external::NodeErrorKind;
+use serde_json::{Value, json};
+
+use super::chunks::Next;
+use super::run_seed::{FuzzFailure, FuzzSource, SeedResult};
+use crate::output::{print, print_json, success_if, warning};
+use crate::program::{self, ProgramArguments};
+
+/// Collects the results of a program's seeds that a result file does not keep.
+pub(super) struct ProgramSearch {
+    harness: Harness,
+    report: Report,
+    /// The first run with each kind of failure.
+    failed: Vec<Trial>,
+    /// The run in which the program broke the protocol, which ends the search.
+    broken: Option<Trial>,
+    /// The start of a search without `--seeds`, which ends at the first failure or after a while.
+    open_since: Option<Instant>,
+}
+
+impl ProgramSearch {
+    pub(super) fn new(harness: Harness, has_seeds: bool) -> ProgramSearch {
+        ProgramSearch {
+            report: harness.empty_report(),
+            harness,
+            failed: Vec::new(),
+            broken: None,
+            open_since: (!has_seeds).then(Instant::now),
+        }
+    }
+
+    /// Takes the program's part of `result`, and decides whether the search continues.
+    pub(super) fn on_seed(&mut self, result: &mut SeedResult) -> Next {
+        let Some(run) = result.program.take() else {
+            return Next::Continue;
+        };
+        let (summary, trial) = *run;
+        let kind = summary.failure.as_ref().map(|it| &it.kind);
+        if kind.is_some_and(program::is_error) {
+            self.broken = trial;
+            return Next::DiscardAndStop;
+        }
+        self.report.add(&summary);
+        if self.failed.iter().all(|it| failure_kind(it) != kind) {
+            self.failed.extend(trial);
+        }
+        match self.open_since {
+            Some(start) if kind.is_some() || start.elapsed() >= Harness::DEFAULT_TIME_LIMIT => {
+                Next::Stop
+            }
+            _ => Next::Continue,
+        }
+    }
+
+    /// Returns the error that ended the search, if any.
+    pub(super) fn error(&self, arguments: &ProgramArguments) -> Option<String> {
+        let report = self.harness.explain(self.broken.as_ref()?);
+        report.failure().map(|failure| arguments.error(failure))
+    }
+
+    /// Returns the properties that the new seeds have checked, as text.
+    pub(super) fn properties(&self, is_resumed: bool) -> String {
+        match self.report.seeds() {
+            0 => String::new(),
+            _ if is_resumed => format!("\nIn the new seeds:{}", self.report.properties_text()),
+            _ => self.report.properties_text(),
+        }
+    }
+
+    /// Confirms, shrinks and saves the first failure of up to `limit` kinds. `failures` includes
+    /// those of resumed seeds.
+    pub(super) fn explain(
+        &mut self,
+        source: &FuzzSource,
+        failures: &[FuzzFailure],
+        limit: usize,
+    ) -> Vec<Report> {
+        let kinds = self.failed.iter().filter_map(failure_kind);
+        let mut names: Vec<String> = kinds.map(|kind| kind.name().to_owned()).collect();
+        for failure in failures {
+            if self.failed.len() < limit && !names.contains(&failure.property) {
+                names.push(failure.property.clone());
+                self.failed.extend(repeat(source, failure.seed));
+            }
+        }
+        let trials = self.failed.iter().take(limit);
+        trials
+            .map(|it| program::explain(&self.harness, it))
+            .collect()
+    }
+
+    pub(super) fn to_json(&self, explained: &[Report]) -> Value {
+        let failures = explained.iter().filter_map(Report::failure);
+        program::report_json(&self.report, failures.map(program::failure_json).collect())
+    }
+}
+
+fn failure_kind(trial: &Trial) -> Option<&FailureKind> {
+    trial.result.failure.as_ref().map(|failure| &failure.kind)
+}
+
+/// Runs a seed again that failed before the search was resumed.
+fn repeat(source: &FuzzSource, seed: u64) -> Option<Trial> {
+    let (_, trial) = *source.run_seed(seed).program?;
+    if trial.is_none() {
+        warning(&format!(
+            "seed {seed} no longer fails: the program has changed or is nondeterministic"
+        ));
+    }
+    trial
+}
+
+/// Runs `fuzz --conformance`.
+pub(super) fn conformance(
+    harness: &Harness,
+    arguments: &ProgramArguments,
+    as_json: bool,
+) -> Result<u8, String> {
+    let report = harness.conformance();
+    let failure = report.failure();
+    if let Some(error) = report.error() {
+        return Err(error.to_owned());
+    }
+    if let Some(failure) =
+        failure.filter(|it| it.kind == FailureKind::Error(NodeErrorKind::Process))
+    {
+        return Err(arguments.error(failure));
+    }
+    if as_json {
+        let failures = failure.into_iter().map(program::failure_json).collect();
+        print_json(&json!({
+            "ok": report.passed(),
+            "advice": failure.and_then(|it| it.advice.as_ref()),
+            "implementation": program::report_json(&report, failures),
+        }))?;
+    } else {
+        print(&format!("{report}\n"))?;
+    }
+    Ok(success_if(report.passed()))
+}

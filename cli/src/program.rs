@@ -1,0 +1,191 @@
+//! The options that `run`, `fuzz` and `shrink` share for testing another Raft implementation: the
+//! program after `--`, which speaks the protocol in `docs/protocol.md`.
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::Args;
+use indicatif::ProgressBar;
+use raftworks_harness::{Failure, FailureKind, Harness, ProgramCommand, Report, Trial};
+use raftworks_sim::Scenario;
+use raftworks_sim::fuzz::external::Filter;
+use raftworks_view::i18n::time;
+use serde_json::{Value, json};
+
+use crate::diagnostic::with_help;
+use crate::input;
+use crate::run::parse_duration;
+
+const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
+
+#[derive(Args)]
+#[command(next_help_heading = "Testing another implementation")]
+pub(crate) struct ProgramArguments {
+    /// Continue past a known failure: a property, liveness or part of a message (repeatable)
+    #[arg(long, value_name = "PATTERN", requires = "command")]
+    ignore: Vec<String>,
+    /// Like --ignore, but also hide the rest of that run (repeatable)
+    #[arg(long, value_name = "PATTERN", requires = "command")]
+    set_aside: Vec<String>,
+    /// Directory for the files of a failure [default: raftworks-failures]
+    #[arg(long, value_name = "DIR", requires = "command")]
+    output_dir: Option<PathBuf>,
+    /// Real time that the program may take for one reply [default: 10s]
+    #[arg(long, value_name = "TIME", requires = "command", value_parser = parse_timeout)]
+    reply_timeout: Option<Duration>,
+    /// Program to test in place of raftworks-core, and its arguments
+    #[arg(last = true)]
+    command: Vec<OsString>,
+}
+
+fn parse_timeout(text: &str) -> Result<Duration, String> {
+    let timeout = Duration::from_micros(parse_duration(text)?.0);
+    if timeout.is_zero() {
+        return Err("expected a time above zero".to_owned());
+    }
+    Ok(timeout)
+}
+
+impl ProgramArguments {
+    /// Starts the program, if there is one. `on_stderr` receives its standard error.
+    pub(crate) fn start(&self, on_stderr: Option<fn(&str)>) -> Result<Option<Harness>, String> {
+        let Some((program, arguments)) = self.command.split_first() else {
+            return Ok(None);
+        };
+        let timeout = self.reply_timeout.unwrap_or(ProgramCommand::REPLY_TIMEOUT);
+        let mut command = ProgramCommand::new(program, arguments).reply_timeout(timeout);
+        if let Some(print) = on_stderr {
+            command = command.on_stderr(print);
+        }
+        let program = command.start().map_err(|error| error.message)?;
+        let mut harness = Harness::with_implementation(program)
+            .output_dir(self.output_dir())
+            .run_command(self.run_command());
+        harness = self.ignore.iter().fold(harness, |it, p| it.ignore(p));
+        harness = self.set_aside.iter().fold(harness, |it, p| it.set_aside(p));
+        Ok(Some(harness))
+    }
+
+    pub(crate) fn output_dir(&self) -> &Path {
+        let default = Path::new(DEFAULT_OUTPUT_DIR);
+        self.output_dir.as_deref().unwrap_or(default)
+    }
+
+    /// Returns the command line that runs the scenario `{file}` against the program.
+    fn run_command(&self) -> String {
+        let ignored = self.ignore.iter().map(|it| format!("--ignore={it}"));
+        let set_aside = self.set_aside.iter().map(|it| format!("--set-aside={it}"));
+        let command = self.command.iter().map(|it| it.display().to_string());
+        let words = ignored.chain(set_aside).chain(["--".to_owned()]);
+        let words: Vec<String> = words.chain(command).map(shell_quote).collect();
+        format!("raftworks run {{file}} {}", words.join(" "))
+    }
+
+    /// Formats a failure that is [an error](is_error), with the command that reproduces it.
+    pub(crate) fn error(&self, failure: &Failure) -> String {
+        let (seed, at) = (failure.seed, time(failure.time_us));
+        let mut message = format!("seed {seed} at {at}: {}", failure.detail);
+        if let Some(difference) = &failure.nondeterminism {
+            return format!("{message}\n{difference}");
+        }
+        if let Some(path) = &failure.scenario_path {
+            let command = self.run_command();
+            let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
+            message = with_help(&message, &format!("reproduce this with {command}"));
+        }
+        message
+    }
+}
+
+fn shell_quote(word: String) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,+@".contains(c);
+    if !word.is_empty() && word.chars().all(is_plain) {
+        return word;
+    }
+    format!("'{}'", word.replace('\'', r"'\''"))
+}
+
+/// Returns whether a failure says nothing about Raft, because the program broke the protocol or its
+/// contract. The command then ends with an error.
+pub(crate) fn is_error(kind: &FailureKind) -> bool {
+    matches!(kind, FailureKind::Error(_) | FailureKind::Unsupported)
+}
+
+/// Rejects a scenario with a setting that the program does not declare.
+pub(crate) fn check_supported(harness: &Harness, scenario: &Scenario) -> Result<(), String> {
+    let implementation = harness.implementation();
+    let capabilities = implementation.capabilities();
+    match capabilities.unsupported_setting(&scenario.cluster) {
+        None => Ok(()),
+        Some(setting) => Err(format!(
+            "the scenario uses \"{setting}\", which {} does not support",
+            implementation.name()
+        )),
+    }
+}
+
+/// Identifies the program and its known failures in result files.
+///
+/// The command line is left out, because paths differ between machines. Our own version is
+/// included, because the engine digest covers only runs of the core.
+pub(crate) fn source_name(harness: &Harness) -> String {
+    let (
+        implementation,
+        Filter {
+            ignored, set_aside, ..
+        },
+    ) = (harness.implementation(), harness.filter());
+    let setup = (implementation.capabilities(), env!("CARGO_PKG_VERSION"));
+    let setup = input::fingerprint(&format!("{setup:?}")) as u32;
+    let mut parts = Vec::new();
+    parts.extend(ignored.iter().map(|it| format!(" ignoring {it}")));
+    parts.extend(set_aside.iter().map(|it| format!(" setting aside {it}")));
+    parts.sort_unstable();
+    parts.dedup();
+    format!(
+        "{} (setup {setup:08x}){}",
+        implementation.name(),
+        parts.concat()
+    )
+}
+
+/// Confirms, shrinks and saves the failure of `trial`, and shows a spinner meanwhile.
+pub(crate) fn explain(harness: &Harness, trial: &Trial) -> Report {
+    let message = format!("shrinking seed {}", trial.result.seed);
+    let spinner = ProgressBar::new_spinner().with_message(message);
+    spinner.enable_steady_tick(Duration::from_millis(100));
+    let report = harness.explain(trial);
+    spinner.finish_and_clear();
+    report
+}
+
+/// Returns the `implementation` field of `--json`.
+pub(crate) fn report_json(report: &Report, failures: Vec<Value>) -> Value {
+    let unchecked = report.unchecked().into_iter();
+    let unchecked = unchecked.map(|(name, reason)| json!({ "property": name, "reason": reason }));
+    let ignored = report.ignored_counts().iter().map(|it| {
+        json!({ "property": it.kind.name(), "runs": it.runs, "seed": it.first_seed, "detail": it.first_detail })
+    });
+    let mut value = json!({
+        "name": report.name(),
+        "not_checked": unchecked.collect::<Vec<_>>(),
+        "ignored": ignored.collect::<Vec<_>>(),
+    });
+    value["failures"] = Value::Array(failures);
+    value
+}
+
+/// Returns an element of `implementation.failures`.
+pub(crate) fn failure_json(failure: &Failure) -> Value {
+    let path = |path: &Option<PathBuf>| path.as_ref().map(|it| it.display().to_string());
+    json!({
+        "seed": failure.seed,
+        "property": failure.kind.name(),
+        "detail": failure.detail,
+        "nondeterminism": failure.nondeterminism,
+        "steps": failure.steps(),
+        "scenario": path(&failure.scenario_path),
+        "recording": path(&failure.recording_path),
+    })
+}

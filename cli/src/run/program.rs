@@ -1,0 +1,143 @@
+//! The parts of `raftworks run` that apply only to a program after `--`: known failures, the second
+//! run that confirms a failure, and the recording.
+
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+
+use raftworks_harness::{Harness, Report, Trial};
+use raftworks_sim::World;
+use raftworks_sim::external::{NodeErrorKind, Recording};
+use raftworks_sim::fuzz::external::{Failure, Monitor};
+use raftworks_sim::scenario::ExpectationResult;
+use raftworks_view::i18n::time;
+use serde_json::{Value, json};
+
+use crate::input::io_error;
+use crate::program;
+
+/// Watches a program's run for its first failure that is not a known one.
+pub(super) struct ProgramMonitor<'a> {
+    harness: &'a Harness,
+    monitor: Monitor<'a>,
+    /// The cluster at that failure. The run itself continues, as it does with the core.
+    at_failure: Option<World>,
+}
+
+/// The result of a program's run.
+pub(crate) struct ProgramResult {
+    report: Report,
+    pub(super) failure: Option<Failure>,
+    nondeterminism: Option<String>,
+    recording: Option<Recording>,
+    recording_path: Option<PathBuf>,
+}
+
+impl<'a> ProgramMonitor<'a> {
+    pub(super) fn new(harness: &'a Harness, world: &World) -> ProgramMonitor<'a> {
+        let mut monitor = ProgramMonitor {
+            harness,
+            monitor: Monitor::new(harness.filter(), u64::MAX),
+            at_failure: None,
+        };
+        monitor.observe(world);
+        monitor
+    }
+
+    pub(super) fn observe(&mut self, world: &World) {
+        if self.at_failure.is_none() {
+            self.monitor.observe(world);
+            self.at_failure = self.monitor.is_over().then(|| world.clone());
+        }
+    }
+
+    /// Confirms the failure, if there is one. Fails if the program broke the protocol.
+    pub(super) fn finish(
+        self,
+        world: &World,
+        expectations: &[ExpectationResult],
+    ) -> Result<ProgramResult, String> {
+        let last = self.at_failure.unwrap_or_else(|| world.clone());
+        let mut outcome = self.monitor.finish(last, expectations.to_vec());
+        let failure = outcome.failure.clone();
+        if let Some(failure) = failure.as_ref().filter(|it| program::is_error(&it.kind)) {
+            return Err(format!("at {}: {}", time(failure.time.0), failure.detail));
+        }
+        // The monitor has not seen what followed a failure that was set aside.
+        let error = world.node_error().filter(|_| failure.is_none());
+        if let Some(error) = error.filter(|it| it.kind != NodeErrorKind::Panic) {
+            return Err(format!("at {}: {error}", time(world.now().0)));
+        }
+        let confirm = |_| self.harness.nondeterminism(&Trial::new(&outcome));
+        let nondeterminism = failure.as_ref().and_then(confirm);
+        let recording = Recording::from_world(&outcome.world);
+        outcome.world = world.clone();
+        let mut report = self.harness.empty_report();
+        report.add(&Trial::new(&outcome).result);
+        Ok(ProgramResult {
+            report,
+            failure,
+            nondeterminism,
+            recording,
+            recording_path: None,
+        })
+    }
+}
+
+impl ProgramResult {
+    /// Writes the recording to `directory`, under the name of the `scenario` file and the seed.
+    pub(super) fn save(&mut self, directory: &Path, scenario: &Path) -> Result<(), String> {
+        let Some((recording, json)) = self
+            .recording
+            .as_ref()
+            .and_then(|it| Some((it, playable(it)?)))
+        else {
+            crate::output::warning("the run is too long to be recorded");
+            return Ok(());
+        };
+        let stem = scenario.file_stem().filter(|it| *it != "-");
+        let stem = stem.map_or("stdin".into(), |it| it.to_string_lossy());
+        let name = format!("{stem}-{}.{}", recording.seed(), Recording::EXTENSION);
+        let path = directory.join(name);
+        let written = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, json));
+        written.map_err(|error| io_error("write", &path, &error))?;
+        self.recording_path = Some(path);
+        Ok(())
+    }
+
+    /// Returns whether the run had a failure that `--ignore` or `--set-aside` matches.
+    pub(super) fn has_known_failures(&self) -> bool {
+        !self.report.ignored_counts().is_empty()
+    }
+
+    /// Formats the checked properties, any nondeterminism and the path of the recording.
+    pub(super) fn text(&self) -> String {
+        let mut out = self.report.properties_text();
+        if let Some(difference) = &self.nondeterminism {
+            let _ = writeln!(out, "\n{difference}");
+        }
+        if let Some(path) = &self.recording_path {
+            let _ = writeln!(out, "\nRecording: {}", path.display());
+        }
+        out + "\n"
+    }
+
+    pub(super) fn to_json(&self, seed: u64) -> Value {
+        let failure = self.failure.iter().map(|failure| {
+            json!({
+                "seed": seed,
+                "property": failure.kind.name(),
+                "detail": failure.detail,
+                "nondeterminism": self.nondeterminism,
+            })
+        });
+        let mut value = program::report_json(&self.report, failure.collect());
+        value["recording"] = json!(self.recording_path.as_ref().map(|it| it.to_string_lossy()));
+        value
+    }
+}
+
+/// Returns the file's contents, unless the playground would refuse them.
+fn playable(recording: &Recording) -> Option<String> {
+    let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
+    json.filter(|json| json.len() <= Recording::MAX_BYTES)
+}

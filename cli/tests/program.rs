@@ -1,0 +1,251 @@
+//! Tests `run`, `fuzz` and `shrink` with a program: the Python example and mutants of it.
+
+use std::fs;
+
+use raftworks_sim::Property;
+use raftworks_sim::external::Recording;
+use serde_json::Value;
+
+use crate::common::python::{assert_contains, example, exits_with, install, with_python};
+use crate::common::{file, json, json_lines, raftworks, stdout, temp_path};
+
+/// A server votes for every candidate.
+const DOUBLE_VOTE: (&str, &str) = (" and self.voted_for in (None, candidate)", "");
+
+/// A server raises an exception when it is asked for a snapshot.
+const NO_SNAPSHOTS: (&str, &str) = (
+    "def on_compact(self):",
+    "def on_compact(self):\n        print('compacting'); raise ValueError(object())",
+);
+
+/// Two servers become candidates at once, among steps that do not matter.
+const SPLIT_VOTE: &[u8] = b"servers 3\nuntil 400ms\nat 5ms write x=1\nat 10ms timeout 1\n\
+    at 10ms timeout 2\nat 300ms crash 3\n";
+
+const SNAPSHOT: &[u8] = b"servers 3\nuntil 200ms\nat 10ms timeout 1\nat 150ms snapshot 1\n";
+
+#[track_caller]
+fn python_json(code: i32, arguments: &str) -> Value {
+    let output = with_python(&format!("{arguments} --json"));
+    exits_with(code, &output);
+    serde_json::from_slice(&output.stdout).expect("JSON")
+}
+
+fn read(path: &Value) -> String {
+    fs::read_to_string(temp_path(path.as_str().expect("a path"))).expect("a file")
+}
+
+/// Plays a recording, and returns the properties that it violates.
+fn violations(path: &Value) -> Vec<Property> {
+    let recording = Recording::parse(&read(path)).expect("a recording");
+    let (world, _) = recording.play().expect("it plays");
+    world.violations().iter().map(|it| it.property).collect()
+}
+
+#[test]
+fn the_example_passes_fuzzing() {
+    install(&example(&[]));
+    let text = exits_with(0, &with_python("fuzz --seeds 0..12"));
+    let (checked, unchecked) = text.split_once("Not checked:").expect("both lists");
+    assert_contains(
+        checked,
+        &[
+            "swarm on python-example ",
+            "Leader Completeness",
+            "Liveness",
+        ],
+    );
+    assert_contains(unchecked, &["does not declare membership changes"]);
+    assert!(text.ends_with("PASSED: 12 seeds, no failures\n"), "{text}");
+}
+
+#[test]
+fn conformance_finds_a_missing_sync() {
+    install(&example(&[("        self.sync()\n", "")]));
+    let result = python_json(1, "fuzz --conformance");
+    assert_contains(result["advice"].as_str().expect("advice"), &["sync"]);
+}
+
+#[test]
+fn a_bug_is_found_shrunk_and_recorded() {
+    install(&example(&[DOUBLE_VOTE]));
+    let result = python_json(1, "fuzz");
+    assert_eq!(result["failing"], 1, "the search ends at the first failure");
+    assert_eq!(result["missing"], serde_json::json!([]));
+    let failure = &result["implementation"]["failures"][0];
+    assert_eq!(failure["property"], "One Vote per Term", "{result:#}");
+    assert_eq!(failure["nondeterminism"], Value::Null);
+    assert!(
+        failure["steps"].as_u64().expect("a number") <= 4,
+        "{}",
+        read(&failure["scenario"])
+    );
+    assert!(violations(&failure["recording"]).contains(&Property::OneVotePerTerm));
+
+    let run = format!("run {}", failure["scenario"].as_str().expect("a path"));
+    assert_contains(
+        &exits_with(1, &with_python(&run)),
+        &["One Vote per Term", "Recording: "],
+    );
+    file("raft.py", example(&[]).as_bytes());
+    exits_with(0, &with_python(&run));
+}
+
+#[test]
+fn shrink_minimizes_a_scenario_for_the_program() {
+    install(&example(&[DOUBLE_VOTE]));
+    file("split.raft", SPLIT_VOTE);
+    let output = with_python("shrink split.raft --output-dir out");
+    assert_contains(
+        &exits_with(0, &output),
+        &["shrunk from 4 to ", "Recording: out"],
+    );
+    let shrunk = stdout(&output);
+    assert!(
+        !shrunk.contains("write") && !shrunk.contains("crash"),
+        "{shrunk}"
+    );
+    file("shrunk.raft", shrunk.as_bytes());
+    exits_with(1, &with_python("run shrunk.raft"));
+    let other = with_python("shrink split.raft --property log-matching");
+    assert_contains(&exits_with(1, &other), &["nothing to shrink"]);
+}
+
+#[test]
+fn an_exception_is_a_finding_that_can_be_ignored() {
+    install(&example(&[NO_SNAPSHOTS]));
+    file("snapshot.raft", SNAPSHOT);
+    let text = exits_with(1, &with_python("run snapshot.raft"));
+    assert_contains(
+        &text,
+        &[
+            "server 1: ValueError: <object object> (raft.py:",
+            "Traceback",
+        ],
+    );
+    assert_eq!(text.matches("compacting\n").count(), 1, "{text}");
+    assert!(!text.contains("differ"), "{text}");
+
+    let result = python_json(1, "run snapshot.raft");
+    assert_eq!(result["implementation"]["failures"][0]["property"], "Panic");
+    assert_eq!(
+        violations(&result["implementation"]["recording"]),
+        [Property::RunsOn]
+    );
+
+    let ignored = with_python("run snapshot.raft --ignore ValueError");
+    assert_contains(&exits_with(0, &ignored), &["PASSED: only known failures"]);
+    exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
+    let result = python_json(0, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
+    assert_eq!(result["implementation"]["ignored"][0]["runs"], 3);
+}
+
+/// A second run in one fresh process would fail in exactly the same way.
+#[test]
+fn state_that_servers_share_is_reported_as_nondeterminism() {
+    let start = "def on_start(self, disk):";
+    let shared = format!(
+        "started = []\n    {start}\n        self.started.append(1)\n        assert len(self.started) < 3"
+    );
+    install(&example(&[(start, &shared)]));
+    file("snapshot.raft", SNAPSHOT);
+    for command in ["run", "shrink", "fuzz"] {
+        let text = exits_with(1, &with_python(&format!("{command} snapshot.raft")));
+        assert_contains(&text, &["Two runs with the same seed differ", "shared"]);
+    }
+}
+
+#[test]
+fn a_passing_run_can_be_explained_and_recorded() {
+    install(&example(&[]));
+    file(
+        "snapshot.raft",
+        &[SNAPSHOT, b"expect leader 1 by 100ms\n"].concat(),
+    );
+    let run = "run snapshot.raft --seed 5 --explain --reports --events events.jsonl";
+    assert_eq!(
+        python_json(0, run)["implementation"]["recording"],
+        Value::Null
+    );
+    let result = python_json(0, &format!("{run} --record"));
+    assert_eq!(result["expectations"][0]["holds"], true);
+    assert_eq!(
+        result["events"],
+        json_lines(&temp_path("events.jsonl")).len()
+    );
+    let recording = Recording::parse(&read(&result["implementation"]["recording"]));
+    let (world, _) = recording.expect("a recording").play().expect("it plays");
+    assert_eq!(result["digest"], world.digest().to_string());
+}
+
+#[test]
+fn ranges_resume_and_merge_only_for_the_same_implementation() {
+    install(&example(&[]));
+    file("short.raft", SNAPSHOT);
+    let fuzz = |code, arguments: &str| python_json(code, &format!("fuzz short.raft {arguments}"));
+    let whole = fuzz(0, "--seeds 0..9 --threads 1");
+    fuzz(0, "--seeds 0..2 --json-lines a.jsonl");
+    fuzz(0, "--seeds 0..5 --json-lines a.jsonl --resume --threads 3");
+    fuzz(0, "--seeds 5..9 --json-lines b.jsonl");
+    let [a, b, c] = ["a", "b", "c"].map(|name| temp_path(&format!("{name}.jsonl")));
+    assert_eq!(json_lines(&a)[1]["from"], 2);
+    let merged = json(&["merge", &a, &b, "--json"]);
+    for field in ["source", "seeds", "events", "digest"] {
+        assert_eq!(merged[field], whole[field]);
+    }
+
+    let assert_apart = || {
+        assert_contains(
+            &exits_with(2, &raftworks(&["merge", &a, &c])),
+            &["cannot merge"],
+        )
+    };
+    raftworks(&[
+        "fuzz",
+        &temp_path("short.raft"),
+        "--seeds=5..9",
+        "--json-lines",
+        &c,
+    ]);
+    assert_apart();
+    fuzz(0, "--seeds 5..9 --json-lines c.jsonl --ignore liveness");
+    assert_apart();
+    file("raft.py", example(&[DOUBLE_VOTE]).as_bytes());
+    fuzz(0, "--seeds 5..9 --json-lines c.jsonl");
+    assert_apart();
+    let resumed = with_python("fuzz short.raft --seeds 0..9 --json-lines a.jsonl --resume");
+    assert_contains(&exits_with(2, &resumed), &["cannot resume"]);
+}
+
+#[test]
+fn a_resumed_search_records_the_failures_in_its_file() {
+    install(&example(&[NO_SNAPSHOTS]));
+    file("snapshot.raft", SNAPSHOT);
+    let fuzz = "fuzz snapshot.raft --seeds 0..2 --json-lines a.jsonl --resume";
+    let first = python_json(1, &format!("{fuzz} --shrink first"));
+    assert_eq!(first["failing"], 2, "a range is searched to its end");
+    let resumed = python_json(1, &format!("{fuzz} --output-dir second"));
+    let [first, resumed] =
+        [first, resumed].map(|it| it["implementation"]["failures"][0]["recording"].clone());
+    assert_ne!(first, resumed);
+    assert_eq!(read(&first), read(&resumed));
+}
+
+#[test]
+fn rejects_options_that_cannot_apply() {
+    install(&example(&[]));
+    file("pre-vote.raft", b"servers 3\noption pre-vote on\n");
+    for (arguments, message) in [
+        ("fuzz --disable-rule one-vote", "cannot be used with"),
+        ("run --link x", "cannot be used with"),
+        ("fuzz --reply-timeout 0s", "above zero"),
+        ("fuzz --property api-contract", "cannot check"),
+        ("run pre-vote.raft", "uses \"option pre-vote\""),
+        ("fuzz pre-vote.raft", "uses \"option pre-vote\""),
+        ("shrink pre-vote.raft", "uses \"option pre-vote\""),
+    ] {
+        assert_contains(&exits_with(2, &with_python(arguments)), &[message]);
+    }
+    let without_program = raftworks(&["fuzz", "--seeds=0..1", "--ignore=liveness"]);
+    assert_contains(&exits_with(2, &without_program), &["<COMMAND>"]);
+}
