@@ -1,0 +1,3 @@
+module raftworks
+
+go 1.19
