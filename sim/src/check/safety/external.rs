@@ -118,6 +118,9 @@ impl Checker {
             ..ObservedState::default()
         };
         *record.external = ExternalRecord {
+            // The disk may hold the results of a step that the crash interrupted. That step
+            // committed its entries under the membership from before.
+            quorums: [record.external.quorums[0].filter(|_| !is_bootstrap), None],
             finished: record.observed,
             snapshot: base,
             reports_votes: record.external.reports_votes,
