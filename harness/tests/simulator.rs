@@ -565,3 +565,48 @@ fn reads_that_go_through_the_log_leave_concurrent_writes_intact() {
         1,
     )));
 }
+
+#[test]
+fn a_repeated_vote_request_is_compared_with_the_current_log() {
+    // Server 1 refuses server 2, which wins anyway and overwrites server 1's extra entry.
+    let text = "
+        servers 3
+        election-timeout 10s..11s
+        heartbeat 50ms
+        at 10ms timeout 1
+        at 200ms cut 1 -> 2 3
+        at 200ms write x=1 to 1
+        at 300ms timeout 2
+        at 400ms heal
+        until 2s";
+    let is_reported = |repeats_request: bool| {
+        let edit = move |_: &Setup, result: &mut StepResult| {
+            for output in &mut result.outputs {
+                let Output::Send { info, .. } = output else {
+                    continue;
+                };
+                *info = match *info {
+                    MessageInfo::AppendEntries { term: 2, .. } if repeats_request => {
+                        MessageInfo::RequestVote {
+                            term: 2,
+                            last_log_index: 1,
+                            last_log_term: 1,
+                        }
+                    }
+                    MessageInfo::AppendEntriesReply {
+                        term: 2,
+                        match_index: Some(3),
+                        ..
+                    } => MessageInfo::RequestVoteReply {
+                        term: 2,
+                        granted: true,
+                    },
+                    other => other,
+                };
+            }
+        };
+        let violated = violated_properties(scenario(text, CoreNode::CAPABILITIES, edit));
+        violated.contains(&Property::UpToDateVote)
+    };
+    assert!(is_reported(false) && !is_reported(true));
+}

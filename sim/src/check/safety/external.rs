@@ -58,6 +58,13 @@ struct VoteRequest {
     own: Position,
 }
 
+impl VoteRequest {
+    /// Returns whether the candidate's log is at least as up to date as the voter's (§5.4.1).
+    fn is_up_to_date(&self) -> bool {
+        (self.theirs.term, self.theirs.index) >= (self.own.term, self.own.index)
+    }
+}
+
 /// What a node's messages have promised to be durable.
 #[derive(Clone, Copy, Debug, Default)]
 struct Promises {
@@ -671,10 +678,13 @@ impl Checker {
                 last_log_term,
             } => {
                 let (term, requests) = (Term(term), &mut record.external.vote_requests);
-                // A repeated request may be granted without a new comparison.
+                // A repeated request may be granted without a new comparison. It may also pass one
+                // that the first copy failed, because the voter's log has changed.
+                let is_settled =
+                    |it: &VoteRequest| it.term > term || (it.term == term && it.is_up_to_date());
                 if !requests
                     .iter()
-                    .any(|it| it.candidate == from && it.term >= term)
+                    .any(|it| it.candidate == from && is_settled(it))
                 {
                     requests.retain(|request| request.candidate != from);
                     requests.push(VoteRequest {
@@ -779,10 +789,10 @@ impl Checker {
         let mut requests = external.vote_requests.iter();
         let request = requests.find(|it| (it.candidate, it.term) == (candidate, term));
         // A voter with entries from this term already follows the candidate.
-        if let Some(&VoteRequest { theirs, own, .. }) = request.filter(|it| it.own.term < term)
+        if let Some(request) = request.filter(|it| it.own.term < term)
             && record.votes.get(term).is_none()
         {
-            let up_to_date = (theirs.term, theirs.index) >= (own.term, own.index);
+            let (theirs, own, up_to_date) = (request.theirs, request.own, request.is_up_to_date());
             self.results.check(Property::UpToDateVote, up_to_date, || {
                 ViolationDetail::VoteForOutdated {
                     voter,
