@@ -413,7 +413,10 @@ impl Monitor {
                 .iter()
                 .position(|it| it.id == progress.id)
             {
-                followers.swap(count, count + offset);
+                // A swap copies even if both positions are equal, which they almost always are.
+                if offset > 0 {
+                    followers.swap(count, count + offset);
+                }
             } else {
                 followers.insert(
                     count,
