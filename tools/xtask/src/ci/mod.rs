@@ -3,10 +3,12 @@
 //! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
 //!   imports ([`layers`]).
 //! - [`test`](mod@test): the test suite as a list of steps.
+//! - [`adapters`]: the adapters for other Raft libraries.
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
 //! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
 
+pub(crate) mod adapters;
 pub(crate) mod embedding_guide;
 pub(crate) mod fuzz_deployment;
 mod layers;

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::TaskResult;
-use crate::ci::{release, tidy};
+use crate::ci::{adapters, release, tidy};
 use crate::install::tools;
 use crate::process::{cargo, output, run};
 
@@ -18,6 +18,7 @@ pub(crate) fn all() -> TaskResult {
     tools::rustup("component", "rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     benchmark_formatting()?;
+    adapters::check_formatting()?;
     tools::rustup("component", "clippy", "needed to run the lints")?;
     run(&mut cargo(&[
         "clippy",

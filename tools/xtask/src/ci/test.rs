@@ -10,7 +10,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
-use crate::ci::{release, static_checks};
+use crate::ci::{adapters, release, static_checks};
 use crate::install::{browsers, tools};
 use crate::measure::bench;
 use crate::process::{cargo, run as run_command};
@@ -64,6 +64,7 @@ const BROWSER: &[TaskStep] = &[
 const WASM: &[TaskStep] = &[
     step("wasm", "wasm-bindgen-test in Chromium", wasm),
     step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox),
+    step("adapter", "fuzzing of noraft through its adapter", adapters::test_one),
 ];
 
 /// Added to the second phase's foreground by `--full`.
@@ -109,6 +110,7 @@ const FULL_BUILDS: &[TaskStep] = &[
         "every published crate builds from its package",
         release::package_crates,
     ),
+    step("adapters", "the adapters for all current Rust libraries", adapters::test_current),
     step("benchmarks", "the benchmarks compile", bench::compile),
     step(
         "release",
@@ -255,6 +257,7 @@ fn build() -> TaskResult {
 }
 
 fn native() -> TaskResult {
+    browsers::apt_install("Python client", &[("python3", "python3")])?;
     run_command(&mut cargo(&["test", "--workspace", "--quiet"]))
 }
 

@@ -9,6 +9,7 @@ use clap::Args;
 use super::mutants::mutants;
 use crate::TaskResult;
 use crate::build::{playground, size};
+use crate::ci::adapters;
 use crate::install::tools::WASM;
 use crate::process::{cargo, run as run_command};
 
@@ -25,6 +26,9 @@ pub(crate) struct BenchArguments {
     /// Compare the core and the simulator with other libraries instead
     #[arg(long)]
     libraries: bool,
+    /// Measure the events per second of each adapter for another library instead
+    #[arg(long, conflicts_with_all = ["libraries", "find"])]
+    adapters: bool,
     /// Measure how long the fuzzer and a model checker take to detect a disabled rule instead
     #[arg(long, conflicts_with = "libraries")]
     find: bool,
@@ -37,6 +41,8 @@ pub(crate) struct BenchArguments {
 pub(crate) fn run(arguments: &BenchArguments) -> TaskResult {
     if arguments.find {
         time_to_detection(&arguments.words)
+    } else if arguments.adapters {
+        adapters::bench()
     } else if arguments.libraries {
         compare_libraries()
     } else {

@@ -9,7 +9,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::ci::test::{TaskStep, run_steps};
-use crate::ci::{embedding_guide, fuzz_deployment, reproducible};
+use crate::ci::{adapters, embedding_guide, fuzz_deployment, reproducible};
 use crate::measure::{coverage, model_check, mutants, pgo};
 use crate::process::{cargo, run as run_command};
 
@@ -28,6 +28,11 @@ const STEPS: &[TaskStep] = &[
         name: "seeds",
         description: "fuzzing of a million seeds with all fault types (an hour on one CPU core)",
         run: seeds,
+    },
+    TaskStep {
+        name: "adapters",
+        description: "the known bugs of other libraries are found, and fixed releases pass 20,000 seeds",
+        run: adapters::campaign,
     },
     TaskStep {
         name: "claims",
