@@ -170,8 +170,8 @@ impl Fuzzer<'_> {
         let seeds = arguments.seeds.or(self.totals.span());
         let seeds = seeds.unwrap_or(SeedRange { from: 0, to: 0 });
         // On Windows, Ctrl-C also ends the program, which is not its fault.
-        let program = self.program.as_ref();
-        let program = program.filter(|_| !self.stop.load(Ordering::Relaxed));
+        let is_excused = cfg!(windows) && self.stop.load(Ordering::Relaxed);
+        let program = self.program.as_ref().filter(|_| !is_excused);
         let error = program.and_then(|it| it.error(&arguments.program));
         if !arguments.json && (error.is_none() || self.totals.seeds > 0) {
             print(&(self.totals.to_text(seeds, arguments.coverage) + &throughput.to_text()))?;
