@@ -6,7 +6,7 @@ use raftworks_harness::{
     EntryInfo, EntryKind, Membership, MessageInfo, NodeRole, Progress, Status,
 };
 
-use crate::store::Store;
+use super::store::Store;
 
 pub(crate) fn status(raft: &Raft<Store>, membership: Membership) -> Status {
     let log = &raft.raft_log;

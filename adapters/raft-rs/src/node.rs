@@ -18,9 +18,9 @@ use raftworks_harness::{
 };
 use slog::{Discard, Logger, o};
 
-use crate::describe::{self, decode, encode};
-use crate::store::{Record, Store};
-use crate::ticks::Ticker;
+use super::describe::{self, decode, encode};
+use super::store::{Record, Store};
+use super::ticks::Ticker;
 
 /// A precaution against a bug in raft-rs. `tests/findings.rs` reproduces each bug.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

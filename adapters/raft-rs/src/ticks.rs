@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use raft::{Config, ProgressState, RawNode, SnapshotStatus};
 use raftworks_harness::{Io, RaftNode, Setup};
 
-use crate::store::{ENTRY_BYTES, Store};
+use super::store::{ENTRY_BYTES, Store};
 
 /// The source of a node's ticks and election timeouts.
 pub(crate) struct Ticker {
