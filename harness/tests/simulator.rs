@@ -1,7 +1,7 @@
 //! Tests the simulator's side of the adapter interface, on the plain data that crosses it.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 
 use raftworks_harness::{Adapter, RaftNode};
 use raftworks_sim::external::{
@@ -314,6 +314,51 @@ fn a_commit_index_that_decreases_is_only_a_warning() {
             .iter()
             .any(|it| it.property == Property::IndexOrder)
     );
+}
+
+/// Lets server 2 acknowledge `index` in term 1 only after a new leader has replaced its entry 2.
+fn acknowledge_late(index: u64) -> World {
+    let text = "
+        servers 5
+        election-timeout 10s..11s
+        at 10ms timeout 1
+        at 200ms partition 1 2 | rest
+        at 210ms write x=1 to 1
+        at 300ms isolate 1
+        at 310ms timeout 3
+        at 500ms partition 1 | rest
+        until 1s";
+    let acknowledgement = |term, index| MessageInfo::AppendEntriesReply {
+        term,
+        success: true,
+        match_index: Some(index),
+    };
+    let held = Mutex::new(None);
+    let edit = move |setup: &Setup, result: &mut StepResult| {
+        let mut held = held.lock().unwrap();
+        for output in std::mem::take(&mut result.outputs) {
+            match output {
+                Output::Send { to, message, info } if info == acknowledgement(1, 2) => {
+                    assert_eq!(setup.id, 2);
+                    let info = acknowledgement(1, index);
+                    *held = Some(Output::Send { to, message, info });
+                }
+                Output::Send { info, .. } if setup.id == 2 && info == acknowledgement(2, 2) => {
+                    result.outputs.push(output);
+                    result.outputs.extend(held.take());
+                }
+                _ => result.outputs.push(output),
+            }
+        }
+    };
+    finish(World::new(scenario(text, CoreNode::CAPABILITIES, edit), 1))
+}
+
+#[test]
+fn a_late_acknowledgement_may_name_a_replaced_entry_but_not_one_that_never_arrived() {
+    assert_eq!(acknowledge_late(2).violations(), []);
+    let detail = first_violation(&acknowledge_late(3));
+    assert!(matches!(detail, ViolationDetail::FalseAck { .. }));
 }
 
 #[test]

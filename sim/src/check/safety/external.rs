@@ -24,6 +24,9 @@ use crate::external::{Capabilities, MembershipModel, MessageInfo};
 use crate::node::command::Command;
 use crate::node::disk::PendingWrite;
 
+/// The number of a node's past terms whose acknowledgements can still be verified.
+const PAST_TERMS: usize = 16;
+
 /// What the checker tracks about an external node, beyond its `ServerRecord`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExternalRecord {
@@ -44,6 +47,8 @@ pub(super) struct ExternalRecord {
     /// Whether the node has ever reported a vote. Some libraries do not reveal it.
     reports_votes: bool,
     promises: Promises,
+    /// The node's log at the end of each recent term, oldest first.
+    past_logs: Vec<(Term, HashedLog)>,
     /// The changes that the node has appended as leader in the current step: its term, and the
     /// configurations before and after.
     appended: Vec<(Term, QuorumConfig, QuorumConfig)>,
@@ -207,6 +212,11 @@ impl Checker {
         record.external.quorums[1] = Some(quorums);
         record.external.has_reported = true;
         record.external.reports_votes |= node.voted_for.is_some();
+        if term > before.term {
+            let past_logs = &mut record.external.past_logs;
+            past_logs.drain(..past_logs.len().saturating_sub(PAST_TERMS - 1));
+            past_logs.push((before.term, record.memory.clone()));
+        }
         self.results
             .check(Property::TermMonotonicity, term >= before.term, || {
                 ViolationDetail::TermWrong {
@@ -818,6 +828,10 @@ impl Checker {
             return;
         }
         self.check_term_durable(server, term);
+        if let Some(entry) = self.superseded_entry(server, leader, term, claimed) {
+            self.ghost_entries.add_holder(claimed, entry, server);
+            return self.results.record_passes(Property::AckTruthful, 1);
+        }
         self.check_acknowledgement(server, leader, term, claimed);
         let record = self.record_mut(server);
         let promised = &mut record.external.promises.ack;
@@ -827,6 +841,24 @@ impl Checker {
                 .get(claimed)
                 .map(|entry| (leader, term, claimed, entry));
         }
+    }
+
+    /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if a later
+    /// term is durable on it.
+    ///
+    /// With background writes, one flush can cover both an entry and its replacement from a later
+    /// term. The acknowledgement that waited for the flush is then no worse than a delayed one.
+    fn superseded_entry(
+        &self,
+        server: ServerId,
+        leader: ServerId,
+        term: Term,
+        index: Index,
+    ) -> Option<HashedEntry> {
+        let record = Some(self.record(server)).filter(|it| it.hard_state.term > term)?;
+        let (_, log) = record.external.past_logs.iter().find(|it| it.0 == term)?;
+        let election = self.elections.won_by(term, leader)?;
+        log.get(index).filter(|&it| election.leader_had(index, it))
     }
 }
 
