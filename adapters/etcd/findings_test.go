@@ -1,0 +1,212 @@
+// These tests reproduce bugs in etcd/raft 3.4. They use only the library's public API and nothing
+// of the adapter, so `go test findings_test.go` runs them on their own. Each passes while its bug
+// exists.
+
+package main_test
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"testing"
+
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
+
+// server handles each Ready as the library's documentation describes.
+type server struct {
+	*raft.RawNode
+	storage *raft.MemoryStorage
+	reads   []raft.ReadState
+}
+
+// cluster delivers messages in order, and sets aside those that `blocks` matches.
+type cluster struct {
+	servers []*server // The server with ID i is at index i; index 0 is unused.
+	blocks  func(pb.Message) bool
+	blocked []pb.Message
+}
+
+// newCluster starts `size` voters from a snapshot at index 1, and elects server 1.
+func newCluster(size uint64) *cluster {
+	c := &cluster{servers: []*server{nil}}
+	var members pb.ConfState
+	for id := uint64(1); id <= size; id++ {
+		members.Voters = append(members.Voters, id)
+	}
+	for _, id := range members.Voters {
+		storage := raft.NewMemoryStorage()
+		storage.ApplySnapshot(pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: 1, Term: 1, ConfState: members}})
+		storage.SetHardState(pb.HardState{Term: 1, Commit: 1})
+		c.servers = append(c.servers, start(id, storage))
+	}
+	c.servers[1].Campaign()
+	c.settle()
+	return c
+}
+
+func start(id uint64, storage *raft.MemoryStorage) *server {
+	node, _ := raft.NewRawNode(&raft.Config{
+		ID: id, ElectionTick: 10, HeartbeatTick: 1, Storage: storage,
+		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256,
+		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
+	})
+	return &server{RawNode: node, storage: storage}
+}
+
+func (s *server) handleReady() []pb.Message {
+	ready := s.Ready()
+	s.storage.Append(ready.Entries)
+	if !raft.IsEmptyHardState(ready.HardState) {
+		s.storage.SetHardState(ready.HardState)
+	}
+	for _, entry := range ready.CommittedEntries {
+		if entry.Type == pb.EntryConfChangeV2 {
+			var change pb.ConfChangeV2
+			change.Unmarshal(entry.Data)
+			s.ApplyConfChange(change)
+		}
+	}
+	s.reads = append(s.reads, ready.ReadStates...)
+	s.Advance(ready)
+	return ready.Messages
+}
+
+// settle runs the cluster until no server has anything left to do.
+func (c *cluster) settle() {
+	for busy := true; busy; {
+		busy = false
+		for _, s := range c.servers[1:] {
+			if s.HasReady() {
+				busy = true
+				for _, m := range s.handleReady() {
+					c.deliver(m)
+				}
+			}
+		}
+	}
+}
+
+func (c *cluster) deliver(m pb.Message) {
+	if c.blocks != nil && c.blocks(m) {
+		c.blocked = append(c.blocked, m)
+	} else {
+		c.servers[m.To].Step(m)
+	}
+}
+
+func (c *cluster) isolate(id uint64) {
+	c.blocks = func(m pb.Message) bool { return m.From == id || m.To == id }
+}
+
+// commitAt elects a server, and returns the index of a write that it has committed.
+func (c *cluster) commitAt(t *testing.T, id uint64) uint64 {
+	s := c.servers[id]
+	s.Campaign()
+	c.settle()
+	err := s.Propose([]byte("write"))
+	c.settle()
+	last, _ := s.storage.LastIndex()
+	if err != nil || s.Status().Commit != last {
+		t.Fatalf("server %d did not commit the write: %v", id, err)
+	}
+	return last
+}
+
+func removal(transition pb.ConfChangeTransition, id uint64) pb.ConfChangeV2 {
+	remove := pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode, NodeID: id}
+	return pb.ConfChangeV2{Transition: transition, Changes: []pb.ConfChangeSingle{remove}}
+}
+
+func TestAutoLeaveIsProposedTwiceAndPanics(t *testing.T) {
+	defer func() {
+		if text := fmt.Sprint(recover()); text != "can't leave a non-joint config" {
+			t.Errorf("panic: %s", text)
+		}
+	}()
+	c := newCluster(3)
+	leader := c.servers[1]
+	// The write commits after the change is applied, but before the entry that leaves it.
+	c.blocks = func(m pb.Message) bool { return m.Type == pb.MsgAppResp }
+	leader.ProposeConfChange(removal(pb.ConfChangeTransitionJointImplicit, 3))
+	leader.Propose([]byte("write"))
+	c.settle()
+	c.blocks = nil
+	for _, m := range c.blocked {
+		c.deliver(m)
+		c.settle()
+	}
+	leader.Tick()
+	c.settle()
+}
+
+func TestRemovedLeaderServesStaleRead(t *testing.T) {
+	c := newCluster(2)
+	removed := c.servers[1]
+	removed.ProposeConfChange(removal(pb.ConfChangeTransitionAuto, 1))
+	c.settle()
+	c.isolate(1)
+	written := c.commitAt(t, 2)
+
+	removed.ReadIndex([]byte("read"))
+	c.settle()
+	if len(removed.reads) != 1 || removed.reads[0].Index >= written {
+		t.Errorf("reads %v do not miss the write at index %d", removed.reads, written)
+	}
+}
+
+func TestDuplicatedReadIndexMessageCausesStaleRead(t *testing.T) {
+	c := newCluster(3)
+	old := c.servers[1]
+	// Server 2 forwards a read. The network keeps a copy, and delays server 3's heartbeat response.
+	var duplicate pb.Message
+	c.blocks = func(m pb.Message) bool {
+		if m.Type == pb.MsgReadIndex {
+			duplicate = m
+		}
+		return m.Type == pb.MsgHeartbeatResp && m.From == 3
+	}
+	c.servers[2].ReadIndex([]byte("first"))
+	c.settle()
+	delayed := c.blocked[0]
+	c.isolate(1)
+	written := c.commitAt(t, 2)
+
+	// The old response now confirms the duplicate, and with it every read that is queued earlier.
+	old.ReadIndex([]byte("second"))
+	old.Step(duplicate)
+	old.Step(delayed)
+	c.settle()
+	if len(old.reads) != 1 || string(old.reads[0].RequestCtx) != "second" || old.reads[0].Index >= written {
+		t.Errorf("reads %v do not miss the write at index %d", old.reads, written)
+	}
+}
+
+func TestRemovedServerWithLongerLogBlocksElectionsForever(t *testing.T) {
+	c := newCluster(2)
+	// Server 2 stores the removal of server 1, but neither the next entry nor the commit index.
+	c.blocks = func(m pb.Message) bool { return m.From == 2 }
+	c.servers[1].ProposeConfChange(removal(pb.ConfChangeTransitionAuto, 1))
+	c.settle()
+	acknowledgment := c.blocked[0]
+	c.isolate(1)
+	c.servers[1].Propose([]byte("write"))
+	c.servers[1].Step(acknowledgment)
+	c.settle()
+
+	// Server 1 restarts, and from now on nothing fails.
+	c.servers[1], c.blocks = start(1, c.servers[1].storage), nil
+	for tick := 0; tick < 10_000; tick++ {
+		c.settle()
+		for id, s := range c.servers[1:] {
+			if s.Status().RaftState == raft.StateLeader {
+				t.Fatalf("server %d has become leader", id+1)
+			}
+			s.Tick()
+		}
+	}
+	if term := c.servers[2].Status().Term; term < 500 {
+		t.Errorf("server 2 has campaigned only up to term %d", term)
+	}
+}
