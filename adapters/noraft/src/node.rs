@@ -1,0 +1,294 @@
+//! Passes the simulator's inputs to noraft and performs its actions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use noraft::{LogEntries, LogEntry, LogPosition, Message, Node, NodeId};
+use raftworks_harness::{
+    Capabilities, Change, EntryInfo, EntryKind, Input, Io, MembershipModel, MessageInfo, RaftNode,
+    Setup, Status,
+};
+
+use crate::storage::{self, Commands, Record, Snapshot};
+use crate::{release, report};
+
+/// One noraft server.
+pub struct NoRaft {
+    node: Node,
+    setup: Setup,
+    commands: Commands,
+    /// The servers that have confirmed this leader since each pending read arrived.
+    reads: BTreeMap<u64, BTreeSet<NodeId>>,
+}
+
+/// A noraft message, with the data that the library leaves to the application.
+#[derive(Clone, Debug)]
+pub struct Envelope {
+    message: Message,
+    commands: Commands,
+    snapshot: Option<Snapshot>,
+    /// The read that this heartbeat, or this reply to it, confirms.
+    read: Option<u64>,
+}
+
+impl RaftNode for NoRaft {
+    type Message = Envelope;
+    type Record = Record;
+
+    const NAME: &'static str = concat!("noraft ", env!("CARGO_PKG_VERSION"));
+    const CAPABILITIES: Capabilities = Capabilities {
+        reports_status: true,
+        reports_log: true,
+        reports_messages: true,
+        reports_progress: release::REPORTS_PROGRESS,
+        persistence: true,
+        forced_elections: true,
+        reads: true,
+        snapshots: true,
+        membership: MembershipModel::OnAppend,
+        learners: true,
+        joint_changes: true,
+        ..Capabilities::NONE
+    };
+
+    fn start(setup: &Setup, disk: &[Record], io: &mut Io<Self>) -> Self {
+        let (node, commands) = storage::recover(setup, disk);
+        io.restore(node.log().snapshot_position().index.get());
+        let mut server = NoRaft {
+            node,
+            setup: setup.clone(),
+            commands,
+            reads: BTreeMap::new(),
+        };
+        server.perform_actions(None, io);
+        server
+    }
+
+    fn step(&mut self, input: Input<Envelope>, io: &mut Io<Self>) {
+        let is_leader = self.node.role().is_leader();
+        let mut read = None;
+        match input {
+            Input::Timer | Input::ElectionTimeout => self.node.handle_election_timeout(),
+            Input::Message { message, .. } => read = self.receive(message, io),
+            Input::Propose(request) | Input::Read(request) if !is_leader => io.reject(request),
+            Input::Propose(command) => {
+                self.commands.insert(self.node.propose_command(), command);
+            }
+            Input::Read(request) => {
+                self.node.heartbeat();
+                self.reads.insert(request, [self.node.id()].into());
+                read = Some(request);
+            }
+            Input::ChangeMembership(change) => self.change_membership(change),
+            Input::Compact => {
+                let log = self.node.log();
+                if let Some((last, config)) = log.get_position_and_config(io.applied().into()) {
+                    let config = config.clone();
+                    self.install(Snapshot { last, config }, io);
+                }
+            }
+            _ => {}
+        }
+        self.perform_actions(read, io);
+        self.apply_committed(io);
+        self.answer_reads(io);
+    }
+
+    fn status(&self) -> Status {
+        report::status(&self.node)
+    }
+
+    fn entry(&self, index: u64) -> Option<EntryInfo> {
+        let (log, index) = (self.node.log().entries(), index.into());
+        let term = log.get_term(index)?;
+        let kind = match log.get_entry(index)? {
+            LogEntry::Term(_) => EntryKind::Noop,
+            LogEntry::Command => EntryKind::Command(self.commands[&LogPosition { term, index }]),
+            LogEntry::ClusterConfig(config) => {
+                EntryKind::Membership(Some(Box::new(report::membership(&config))))
+            }
+        };
+        let term = term.get();
+        Some(EntryInfo { term, kind })
+    }
+
+    fn describe(envelope: &Envelope) -> MessageInfo {
+        match &envelope.snapshot {
+            Some(snapshot) => MessageInfo::InstallSnapshot {
+                term: envelope.message.term().get(),
+                last_included_index: snapshot.last.index.get(),
+                last_included_term: snapshot.last.term.get(),
+            },
+            None => report::describe(&envelope.message),
+        }
+    }
+}
+
+/// Inputs.
+impl NoRaft {
+    /// Handles a message. Returns the read that the reply must name.
+    fn receive(&mut self, envelope: Envelope, io: &mut Io<Self>) -> Option<u64> {
+        let message = &envelope.message;
+        self.commands.extend(envelope.commands);
+        release::handle_message(&mut self.node, message);
+        if message.term() != self.node.current_term() {
+            return None;
+        }
+        if let Some(snapshot) = envelope.snapshot
+            && snapshot.last.index.get() > io.applied()
+        {
+            self.install(snapshot, io);
+        }
+        if let Some(confirmed_by) = envelope.read.and_then(|read| self.reads.get_mut(&read)) {
+            confirmed_by.insert(message.from());
+        }
+        let is_call = matches!(message, Message::AppendEntriesCall { .. });
+        envelope.read.filter(|_| is_call)
+    }
+
+    /// Replaces the log up to the end of `snapshot`, and the state machine if that is older.
+    fn install(&mut self, snapshot: Snapshot, io: &mut Io<Self>) {
+        let (last, config) = (snapshot.last, snapshot.config.clone());
+        if self.node.handle_snapshot_installed(last, config) {
+            // The term on the disk must never be older than the snapshot's.
+            io.write(self.vote_record());
+            io.write(Record::Snapshot(snapshot));
+            io.sync();
+            if last.index.get() > io.applied() {
+                io.restore(last.index.get());
+            }
+        }
+    }
+
+    /// Proposes a change. noraft changes voters only by joint consensus, and cannot demote one.
+    fn change_membership(&mut self, change: Change) {
+        let mut config = self.node.config().clone();
+        let mut voters = config.voters.clone();
+        match change {
+            Change::AddVoter(id) => voters.extend([NodeId::new(id)]),
+            Change::AddLearner(id) => config.non_voters.extend([NodeId::new(id)]),
+            Change::Remove(id) => {
+                voters.remove(&id.into());
+                config.non_voters.remove(&id.into());
+            }
+            Change::Replace {
+                voters: new,
+                learners,
+            } => {
+                voters = new.into_iter().map(NodeId::new).collect();
+                config.non_voters = learners.into_iter().map(NodeId::new).collect();
+            }
+        }
+        if voters != config.voters {
+            config.non_voters.retain(|id| !voters.contains(id));
+            config.new_voters = voters;
+        }
+        self.node.propose_config(config);
+    }
+}
+
+/// Outputs.
+impl NoRaft {
+    /// Performs the library's pending actions. Writes are durable before any message is sent.
+    fn perform_actions(&mut self, read: Option<u64>, io: &mut Io<Self>) {
+        let actions = std::mem::take(self.node.actions_mut());
+        let saves_vote = actions.save_current_term || actions.save_voted_for;
+        if saves_vote {
+            io.write(self.vote_record());
+        }
+        if let Some(entries) = &actions.append_log_entries {
+            io.write(Record::Append(entries.clone(), self.commands_of(entries)));
+        }
+        if saves_vote || actions.append_log_entries.is_some() {
+            io.sync();
+        }
+        if actions.set_election_timeout {
+            let timeout_us = if self.node.role().is_leader() {
+                self.setup.heartbeat_us
+            } else {
+                io.random_election_timeout_us()
+            };
+            io.wake_after(timeout_us);
+        }
+        if let Some(message) = actions.broadcast_message {
+            let envelope = self.envelope(message, read);
+            for peer in self.node.peers() {
+                io.send(peer.get(), envelope.clone());
+            }
+        }
+        for (peer, message) in actions.send_messages {
+            io.send(peer.get(), self.envelope(message, read));
+        }
+        for peer in actions.install_snapshots {
+            io.send(peer.get(), self.snapshot_envelope());
+        }
+    }
+
+    fn apply_committed(&self, io: &mut Io<Self>) {
+        for index in io.applied() + 1..=self.node.commit_index().get() {
+            match self.entry(index).expect("the entry is committed").kind {
+                EntryKind::Command(command) => io.apply(index, Some(command)),
+                _ => io.apply(index, None),
+            }
+        }
+    }
+
+    /// Answers the reads that a quorum has confirmed, as [`Node::heartbeat`] describes.
+    fn answer_reads(&mut self, io: &mut Io<Self>) {
+        let (node, config) = (&self.node, self.node.config());
+        // A new leader's commit index may be stale, but its log has every committed entry (§8).
+        let read_index = node.log().last_position().index.get();
+        self.reads.retain(|&read, confirmed_by| {
+            let has_majority = |voters: &BTreeSet<NodeId>| {
+                voters.is_empty() || voters.intersection(confirmed_by).count() > voters.len() / 2
+            };
+            if !node.role().is_leader() {
+                io.reject(read);
+            } else if has_majority(&config.voters) && has_majority(&config.new_voters) {
+                io.read_at(read, read_index);
+            } else {
+                return true;
+            }
+            false
+        });
+    }
+
+    fn envelope(&self, mut message: Message, read: Option<u64>) -> Envelope {
+        let mut commands = Commands::new();
+        if let Message::AppendEntriesCall { entries, .. } = &mut message {
+            entries.truncate(self.setup.max_entries_per_message as usize);
+            commands = self.commands_of(entries);
+        }
+        Envelope {
+            message,
+            commands,
+            snapshot: None,
+            read,
+        }
+    }
+
+    /// Wraps the snapshot in an empty append, from which the follower first learns the term.
+    fn snapshot_envelope(&self) -> Envelope {
+        let log = self.node.log();
+        let (last, config) = (log.snapshot_position(), log.snapshot_config().clone());
+        let message = Message::AppendEntriesCall {
+            from: self.node.id(),
+            term: self.node.current_term(),
+            commit_index: self.node.commit_index(),
+            entries: LogEntries::new(last),
+        };
+        Envelope {
+            snapshot: Some(Snapshot { last, config }),
+            ..self.envelope(message, None)
+        }
+    }
+
+    fn vote_record(&self) -> Record {
+        Record::Vote(self.node.current_term(), self.node.voted_for())
+    }
+
+    fn commands_of(&self, entries: &LogEntries) -> Commands {
+        let positions = entries.iter_with_positions().map(|(position, _)| position);
+        let with_command = |position| Some((position, *self.commands.get(&position)?));
+        positions.filter_map(with_command).collect()
+    }
+}
