@@ -1,0 +1,39 @@
+//! Assertions that the tests of noraft 0.4.0 and raft-io 0.5.0 share.
+
+use std::time::Duration;
+
+use raftworks_harness::{Failure, FailureKind, Harness, Property, Report};
+
+/// Asserts that the default search violates `property` first, and that the failure shrinks well.
+pub fn assert_found(harness: Harness, property: Property) {
+    let report = harness.threads(1).fuzz();
+    println!("{report}");
+    assert!(violation(&report, property).steps() <= 10);
+    assert!(report.elapsed() < Duration::from_secs(60));
+}
+
+/// Asserts that `example.raft` violates `property`, and that the playground has its current
+/// recording. With `RAFTWORKS_BLESS=1`, replaces that recording instead.
+pub fn assert_recorded(harness: &Harness, property: Property) {
+    let report = harness.run_file("example.raft");
+    let recording = violation(&report, property)
+        .recording_path
+        .as_ref()
+        .unwrap();
+    let name = harness.implementation().name().replace(' ', "-");
+    let shipped = format!("../../../docs/recordings/{name}.raftrec");
+    if std::env::var_os("RAFTWORKS_BLESS").is_some() {
+        std::fs::copy(recording, &shipped).unwrap();
+    }
+    let is_current = std::fs::read(recording).unwrap() == std::fs::read(&shipped).unwrap();
+    assert!(
+        is_current,
+        "{shipped} is out of date; run this test with RAFTWORKS_BLESS=1"
+    );
+}
+
+fn violation(report: &Report, property: Property) -> &Failure {
+    let failure = report.failure();
+    let failure = failure.filter(|it| it.kind == FailureKind::Violation(property));
+    failure.unwrap_or_else(|| panic!("expected a violation of {property:?}\n{report}"))
+}
