@@ -30,6 +30,7 @@ pub struct SeedResult {
     pub(crate) evaluations: [u64; PROPERTIES.len()],
     pub(crate) checked_liveness: bool,
     pub(crate) hit_event_limit: bool,
+    pub(crate) ended_at_known_failure: bool,
     /// The number of expectations that were met, and of all expectations.
     pub(crate) expectations: (usize, usize),
 }
@@ -68,12 +69,18 @@ impl SeedResult {
             evaluations: PROPERTIES.map(|property| world.evaluations(property)),
             checked_liveness: outcome.liveness.as_ref().is_some_and(|it| it.guaranteed),
             hit_event_limit: outcome.hit_event_limit,
+            ended_at_known_failure: outcome.ended_at_known_failure,
             expectations: (met, expectations.len()),
         }
     }
 }
 
 impl Trial {
+    /// Returns the scenario that replays the run.
+    pub fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
     /// Copies the relevant parts of a run that has ended.
     pub fn new(outcome: &Outcome) -> Trial {
         let world = &outcome.world;

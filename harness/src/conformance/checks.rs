@@ -44,7 +44,7 @@ fn with_spare(until_s: u32, lines: &[&str]) -> String {
 }
 
 /// All checks, each after those that it builds on.
-pub(super) const CHECKS: [Check; 16] = [
+pub(super) const CHECKS: [Check; 17] = [
     Check {
         name: "timers",
         scenario: |_| three_servers(3, &["at 0s partition 1 | 2 | 3"]),
@@ -89,6 +89,7 @@ pub(super) const CHECKS: [Check; 16] = [
                 ],
             )
         },
+        inspect: inspect::vote_requests,
         repeats: true,
         advice: "A former leader must follow the new one, and `entry` must return the entries that \
                  replace its own.",
@@ -251,6 +252,14 @@ pub(super) const CHECKS: [Check; 16] = [
         ..DEFAULT
     },
     Check {
+        name: "waiting to join",
+        applies: |it| it.membership != MembershipModel::Fixed,
+        scenario: |_| with_spare(2, &["at 0s isolate 4"]),
+        inspect: inspect::joining,
+        advice: "A server that is not in `Setup::voters` must wait until a leader contacts it.",
+        ..DEFAULT
+    },
+    Check {
         name: "adding a voter",
         applies: |it| it.membership != MembershipModel::Fixed,
         scenario: |it| {
@@ -270,7 +279,6 @@ pub(super) const CHECKS: [Check; 16] = [
                 ],
             )
         },
-        inspect: inspect::joining,
         advice: "`Change::AddVoter` must add the server, and `Status::membership` must report the \
                  result. The new server starts with an empty disk and is not in `Setup::voters`.",
         ..DEFAULT
@@ -297,7 +305,7 @@ pub(super) const CHECKS: [Check; 16] = [
     },
     Check {
         name: "learners",
-        applies: |it| it.learners,
+        applies: |it| it.learners && it.membership != MembershipModel::Fixed,
         scenario: |_| {
             "servers 5\nmembers 1 2 3 learners 4\nuntil 10s\nat 1s write x=1\n\
              at 5s every 1s add learner 5\nat 6s write y=2\n\

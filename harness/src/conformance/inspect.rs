@@ -9,8 +9,11 @@ use crate::trial::{Life, Trial, outputs};
 /// What the node did wrong, and how to fix it.
 pub(super) type Mistake = (&'static str, &'static str);
 
+const REPORT_STATUS: &str =
+    "The adapter declares `reports_status`, so `status` must return the role and term.";
+
 /// Checks three servers that are isolated from the start, and so can only time out.
-pub(super) fn timers(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
+pub(super) fn timers(trials: &[Trial], declared: &Capabilities) -> Option<Mistake> {
     let any_life = |is_wrong: &dyn Fn(&Life) -> bool| lives(trials).any(is_wrong);
     let timers = |life: &Life| {
         life.steps
@@ -24,6 +27,16 @@ pub(super) fn timers(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
             .iter()
             .all(|it| send_times(it) == send_times(&trial.lives[0]))
     };
+    let requests_votes = has_output(trials, |it| {
+        matches!(
+            it,
+            Output::Send {
+                info: MessageInfo::RequestVote { .. },
+                ..
+            }
+        )
+    });
+    let reports_term = lives(trials).flat_map(statuses).any(|it| it.term > 0);
     first([
         (
             any_life(&|life| timers(life) == 0),
@@ -46,6 +59,11 @@ pub(super) fn timers(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
             "all servers always time out at the same instants",
             "Their random seeds collide, so their votes will always split. Seed the library with \
              `Setup::seed`, not `Setup::cluster_seed` or a constant.",
+        ),
+        (
+            declared.reports_status && requests_votes && !reports_term,
+            "servers requested votes, but reported term 0",
+            REPORT_STATUS,
         ),
     ])
 }
@@ -83,7 +101,7 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
         (
             declared.reports_status && !has_status(|it| it.role == NodeRole::Leader && it.term > 0),
             "no server ever reported that it leads a term",
-            "The adapter declares `reports_status`, so `status` must return the role and term.",
+            REPORT_STATUS,
         ),
         (
             declared.reports_log && !entries.any(|it| matches!(it.kind, EntryKind::Command(_))),
@@ -145,6 +163,37 @@ fn messages(trials: &[Trial]) -> Option<Mistake> {
     ])
 }
 
+/// Checks that each vote request describes a state that its sender has reported.
+pub(super) fn vote_requests(trials: &[Trial], declared: &Capabilities) -> Option<Mistake> {
+    let is_misdescribed = |life: &Life| {
+        life.steps
+            .iter()
+            .flat_map(outputs)
+            .any(|output| match *output {
+                Output::Send {
+                    info:
+                        MessageInfo::RequestVote {
+                            term,
+                            last_log_index,
+                            last_log_term,
+                        },
+                    ..
+                } => {
+                    let is_source =
+                        |it: &Status| (it.term, it.last_index) == (term, last_log_index);
+                    last_log_term > term || !statuses(life).any(is_source)
+                }
+                _ => false,
+            })
+    };
+    first([(
+        declared.reports_log && lives(trials).any(is_misdescribed),
+        "a `RequestVote` does not match the term and the log that its sender reported",
+        "`describe` must use the same terms and indexes as `status`, and must describe a pre-vote \
+         as `RequestPreVote`. If it does, the library requests votes with the wrong log position.",
+    )])
+}
+
 /// Checks that followers react to a forced timeout at 2.02 s, well before their own timers expire.
 pub(super) fn forced_elections(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
     let reacts = |life: &&Life| {
@@ -194,13 +243,9 @@ pub(super) fn pre_vote(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
     )])
 }
 
-/// Checks that server 4 is silent until another server contacts it.
+/// Checks that server 4, which is an isolated spare, stays silent.
 pub(super) fn joining(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
-    let speaks_first = |life: &Life| {
-        let steps = life.steps.iter();
-        let mut alone = steps.take_while(|it| !matches!(it.input, Some(Input::Message { .. })));
-        life.setup.id == 4 && alone.any(sends)
-    };
+    let speaks_first = |life: &Life| life.setup.id == 4 && life.steps.iter().any(sends);
     first([(
         lives(trials).any(speaks_first),
         "server 4 sent messages before it was added to the cluster",

@@ -9,18 +9,22 @@
 mod checks;
 mod inspect;
 
-use std::sync::Arc;
-
 use raftworks_sim::external::{Capabilities, MembershipModel, NodeErrorKind};
 use raftworks_sim::fuzz::external::{self, FailureKind};
 use raftworks_sim::{Property, Scenario};
 
 use self::checks::{CHECKS, Check};
+use self::inspect::Mistake;
 use crate::trial::Trial;
-use crate::{Harness, Report};
+use crate::{Harness, Report, ShrinkTarget};
 
 /// The seeds with which each scenario runs.
 const SEEDS: std::ops::Range<u64> = 1..5;
+
+const NONDETERMINISM: Mistake = (
+    "the same inputs gave different results",
+    "Failures can be shrunk and reproduced only if the node is deterministic.",
+);
 
 /// Runs the checks that apply to the implementation, up to the first failure.
 pub(crate) fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
@@ -75,7 +79,6 @@ fn missing_prerequisite(it: &Capabilities) -> Option<(&'static str, &'static str
             changes_members,
             "membership",
         ),
-        (it.learners, "learners", changes_members, "membership"),
     ];
     let mut broken = rules
         .into_iter()
@@ -86,58 +89,72 @@ fn missing_prerequisite(it: &Capabilities) -> Option<(&'static str, &'static str
 }
 
 fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<(), String> {
-    let capabilities = harness.implementation.capabilities();
-    let scenario = Scenario::parse(&(check.scenario)(&capabilities));
-    let mut scenario = harness.attach(&scenario.expect("the built-in scenarios are valid"));
-    let mut trials = Vec::new();
-    for seed in SEEDS {
-        Arc::make_mut(&mut scenario).seed = seed;
-        trials.push(harness.trial(&scenario)?);
+    let mut trials = run_trials(harness, check)?;
+    let mut mistake = find_mistake(harness, check, &trials);
+    if let Some((kind, (detail, _))) = mistake {
+        trials[0].result.failure = Some(external::Failure {
+            kind: FailureKind::Error(kind),
+            event: trials[0].result.events,
+            time: trials[0].scenario.until,
+            detail: detail.to_owned(),
+        });
     }
-    let mistake = find_mistake(harness, check, &mut trials);
     for trial in &trials {
         report.add(&trial.result);
     }
-    if let Some(trial) = trials.iter().find(|it| it.result.failure.is_some()) {
-        harness.investigate(trial, report);
+    let Some(trial) = trials.iter().find(|it| it.result.failure.is_some()) else {
+        return Ok(());
+    };
+    harness.investigate(trial, report);
+    let Some(failure) = &mut report.failure else {
+        return Ok(());
+    };
+    if matches!(failure.kind, FailureKind::Violation(_)) {
+        // A wrong report soon causes a violation. Its pattern shows only in a complete run.
+        let lenient = harness.clone().only(ShrinkTarget::DoesNotRecover);
+        mistake = find_mistake(&lenient, check, &run_trials(&lenient, check)?);
     }
-    if let Some(failure) = &mut report.failure {
-        let advice = mistake.unwrap_or_else(|| advice(check, &failure.kind));
-        failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
-    }
+    let advice = match mistake {
+        Some((_, (detail, advice))) if detail == failure.detail => advice.to_owned(),
+        Some((_, (detail, advice))) => format!("The likely cause is that {detail}. {advice}"),
+        None => advice(check, &failure.kind),
+    };
+    failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
     Ok(())
 }
 
-/// Looks for a specific mistake, fails the first trial with it, and returns the advice.
-fn find_mistake(harness: &Harness, check: &Check, trials: &mut [Trial]) -> Option<String> {
+fn run_trials(harness: &Harness, check: &Check) -> Result<Vec<Trial>, String> {
+    let text = (check.scenario)(&harness.implementation.capabilities());
+    let scenario = Scenario::parse(&text).expect("the built-in scenarios are valid");
+    let with_seed = |seed| {
+        harness.attach(&Scenario {
+            seed,
+            ..scenario.clone()
+        })
+    };
+    SEEDS.map(|seed| harness.trial(&with_seed(seed))).collect()
+}
+
+/// Looks for a specific mistake in the runs of a check.
+fn find_mistake(
+    harness: &Harness,
+    check: &Check,
+    trials: &[Trial],
+) -> Option<(NodeErrorKind, Mistake)> {
     // A run that ended early cannot show that something never happens.
-    let failures = trials.iter().filter_map(|it| it.result.failure.as_ref());
-    if failures
-        .clone()
-        .any(|it| it.kind != FailureKind::Expectation)
-    {
+    let has_ended_early = |trial: &Trial| {
+        let failure = trial.result.failure.as_ref();
+        trial.result.ended_at_known_failure
+            || failure.is_some_and(|it| it.kind != FailureKind::Expectation)
+    };
+    if trials.iter().any(has_ended_early) {
         return None;
     }
-    let (kind, detail, advice) =
-        match (check.inspect)(trials, &harness.implementation.capabilities()) {
-            Some((detail, advice)) => (NodeErrorKind::Adapter, detail.to_owned(), advice),
-            None if check.repeats && harness.nondeterminism(&trials[0]).is_some() => {
-                let detail = "the same inputs gave different results".to_owned();
-                (
-                    NodeErrorKind::Nondeterminism,
-                    detail,
-                    "Failures can be shrunk and reproduced only if the node is deterministic.",
-                )
-            }
-            None => return None,
-        };
-    trials[0].result.failure = Some(external::Failure {
-        kind: FailureKind::Error(kind),
-        event: trials[0].result.events,
-        time: trials[0].scenario.until,
-        detail,
-    });
-    Some(advice.to_owned())
+    if let Some(mistake) = (check.inspect)(trials, &harness.implementation.capabilities()) {
+        return Some((NodeErrorKind::Adapter, mistake));
+    }
+    let differs = check.repeats && harness.nondeterminism(&trials[0]).is_some();
+    differs.then_some((NodeErrorKind::Nondeterminism, NONDETERMINISM))
 }
 
 fn advice(check: &Check, kind: &FailureKind) -> String {

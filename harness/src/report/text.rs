@@ -6,8 +6,7 @@ use std::fmt::{self, Formatter};
 use raftworks_sim::check::liveness;
 use raftworks_sim::external::Requirement;
 use raftworks_sim::fuzz::external::FailureKind;
-use raftworks_sim::scenario::DisplayMicros;
-use raftworks_sim::{PROPERTIES, Property};
+use raftworks_sim::{PROPERTIES, Property, Scenario};
 
 use super::{Failure, FailureCount, Report, shorten};
 
@@ -218,7 +217,8 @@ impl Report {
                 "           Drop it on the playground, or draw it with `raftworks render`."
             )?;
         }
-        if failure.nondeterminism.is_some() {
+        // The conformance test finds some mistakes that the scenario alone does not show.
+        if failure.nondeterminism.is_some() || failure.advice.is_some() {
             return Ok(());
         }
         if let Some(command) = &self.run_command {
@@ -251,7 +251,10 @@ impl Report {
 }
 
 fn headline(failure: &Failure) -> String {
-    let (seed, time) = (failure.seed, DisplayMicros(failure.time_us));
+    let (seed, time) = (
+        failure.seed,
+        format!("{:.3} s", failure.time_us as f64 / 1e6),
+    );
     let what = match &failure.kind {
         FailureKind::Violation(it) => format!("{} ({}) is violated", it.name(), it.number()),
         FailureKind::Panic(_) => "A server panics".to_owned(),
@@ -275,10 +278,21 @@ fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         _ if failure.steps() > MAX_STEPS && failure.scenario_path.is_some() => {
             return writeln!(f, "\nThe scenario has {steps}.");
         }
-        Some(original) => writeln!(f, "\nScenario, shrunk from {original} to {steps}:")?,
-        None => writeln!(f, "\nScenario:")?,
+        Some(original) if original > failure.steps() => {
+            writeln!(f, "\nScenario, shrunk from {original} to {steps}:")?;
+        }
+        _ => writeln!(f, "\nScenario:")?,
     }
-    write_indented(f, &failure.scenario.to_string())
+    let (text, defaults) = (
+        failure.scenario.to_string(),
+        Scenario::default().to_string(),
+    );
+    let is_default =
+        |line: &str| !line.starts_with("servers") && defaults.lines().any(|it| it == line);
+    let mut lines = text
+        .lines()
+        .filter(|line| !line.is_empty() && !is_default(line));
+    lines.try_for_each(|line| writeln!(f, "  {line}"))
 }
 
 fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -> fmt::Result {

@@ -38,6 +38,9 @@ pub struct Outcome {
     pub expectations: Vec<ExpectationResult>,
     /// Whether the run was stopped because it had too many events.
     pub hit_event_limit: bool,
+    /// Whether the run ended at a failure that was set aside, or at a panic that was ignored. Its
+    /// expectations then cannot fail it.
+    pub ended_at_known_failure: bool,
 }
 
 /// Runs `scenario` with its own seed and implementation, up to the first failure that `filter`
@@ -162,15 +165,20 @@ impl<'a> Monitor<'a> {
 
     /// Returns the result of the run, in which an unmet expectation is a failure too.
     pub fn finish(mut self, world: World, expectations: Vec<ExpectationResult>) -> Outcome {
+        let hit_event_limit = world.events() >= self.max_events;
+        let ended_at_known_failure =
+            self.is_over && self.failure.is_none() && !self.ignored.is_empty() && !hit_event_limit;
         if let Some(unmet) = expectations.iter().find(|it| !it.holds)
             && self.failure.is_none()
             && self.filter.only.is_none()
+            && !ended_at_known_failure
         {
             let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
             self.failure = Some(Failure::now(&world, FailureKind::Expectation, detail));
         }
         Outcome {
-            hit_event_limit: world.events() >= self.max_events,
+            hit_event_limit,
+            ended_at_known_failure,
             world,
             failure: self.failure,
             ignored: self.ignored,
