@@ -1,7 +1,11 @@
 //! All integration tests of the harness, in one binary so that they are linked only once.
 
+mod conformance;
 mod core_adapter;
+mod fixtures;
+mod guide;
 mod interrupted_step;
+mod liveness;
 mod rules;
 mod search;
 mod simulator;

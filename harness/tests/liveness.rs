@@ -1,0 +1,134 @@
+//! Tests of the liveness check for external implementations.
+
+use raftworks_harness::{Capabilities, FailureKind, Harness, Input, Report};
+use raftworks_sim::external::Recording;
+
+use crate::core_adapter::CoreNode;
+use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};
+
+const RESTART_ALL: &str = "servers 3\nuntil 2s\nat 1s crash all\nat 2s settle all\nat 2s write x=1";
+
+/// Returns a library whose timer does not work after a restart.
+fn never_campaigns_again() -> Tampered {
+    Tampered {
+        drops: |setup, input| {
+            setup.incarnation > 0 && matches!(input, Input::Timer | Input::ElectionTimeout)
+        },
+        ..Tampered::new::<Textbook<false>>()
+    }
+}
+
+fn run(harness: &Harness, text: &str) -> Report {
+    harness.run(&scenario(text))
+}
+
+#[track_caller]
+fn assert_not_checked(report: &Report) {
+    report.assert_passed();
+    assert_contains(report, "Liveness Nothing in these runs exercised them.");
+}
+
+#[test]
+fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
+    let harness = harness(never_campaigns_again());
+    let report = harness.fuzz();
+    let failure = report.failure().unwrap();
+    assert!(
+        failure.kind == FailureKind::Liveness && failure.steps() <= 10,
+        "{report}"
+    );
+    assert_contains(&report, "Violated: Liveness Checked:");
+    assert_contains(&report, "no leader within");
+    assert_contains(&report, "; sent nothing");
+
+    let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
+    assert_eq!(again.failure().unwrap().detail, failure.detail);
+    let text = std::fs::read_to_string(failure.recording_path.as_ref().unwrap()).unwrap();
+    let (_, recovery) = Recording::parse(&text).unwrap().play().unwrap();
+    assert_eq!(recovery.verdict().unwrap().to_string(), failure.detail);
+    harness
+        .ignore("liveness")
+        .seeds(0..failure.seed + 1)
+        .fuzz()
+        .assert_passed();
+}
+
+#[test]
+fn a_write_must_complete_and_members_must_catch_up() {
+    let loses_writes = Tampered {
+        drops: |_, input| matches!(input, Input::Propose(_)),
+        ..Tampered::new::<CoreNode>()
+    };
+    assert_contains(
+        &run(&harness(loses_writes), RESTART_ALL),
+        "a client received no response",
+    );
+    let is_deaf = Tampered {
+        drops: |setup, _| setup.id == 3,
+        ..Tampered::new::<CoreNode>()
+    };
+    assert_contains(&run(&harness(is_deaf), RESTART_ALL), "server 3 applied 0");
+}
+
+#[test]
+fn a_bare_quorum_must_recover_but_a_minority_need_not() {
+    let harness = harness(never_campaigns_again());
+    let quorum = run(&harness, &format!("{RESTART_ALL}\nat 2s crash 3"));
+    assert_contains(&quorum, "servers 1 2 have been healthy since 2s");
+    assert_not_checked(&run(&harness, &format!("{RESTART_ALL}\nat 2s crash 2 3")));
+    assert_not_checked(&run(&harness, &format!("{RESTART_ALL}\nat 2s cut 1 -> 3")));
+}
+
+#[test]
+fn a_removed_server_may_disrupt_the_cluster() {
+    let text = "
+        servers 3
+        until 3s
+        at 0s crash 3
+        at 2s remove 3
+        at 2900ms crash 1 2
+        at 3s settle all
+        at 3s write x=1";
+    // In the worst case, the removed server always times out first.
+    let disrupted = Tampered {
+        drops: |setup, input| setup.incarnation > 0 && setup.id < 3 && *input == Input::Timer,
+        ..Tampered::new::<CoreNode>()
+    };
+    assert_not_checked(&run(&harness(disrupted), text));
+    let undisturbed = Tampered {
+        drops: |setup, input| setup.incarnation > 0 && *input == Input::Timer,
+        ..Tampered::new::<CoreNode>()
+    };
+    assert_contains(&run(&harness(undisturbed), text), "FAILED: Liveness");
+}
+
+#[test]
+fn a_read_may_wait_forever_for_a_leader_without_a_no_op() {
+    let loses_reads = Tampered {
+        drops: |_, input| matches!(input, Input::Read(_)),
+        ..Tampered::new::<CoreNode>()
+    };
+    let report = run(
+        &harness(loses_reads),
+        &RESTART_ALL.replace("write x=1", "read x"),
+    );
+    report.assert_passed();
+    assert_contains(&report, "Liveness Not checked:");
+}
+
+#[test]
+fn liveness_is_not_checked_without_a_status_or_with_fixed_timeouts() {
+    let mut adapter = never_campaigns_again();
+    adapter.capabilities = Capabilities {
+        persistence: true,
+        ..Capabilities::NONE
+    };
+    let report = run(&harness(adapter), RESTART_ALL);
+    report.assert_passed();
+    assert_contains(
+        &report,
+        "Liveness The adapter does not report term, role and commit index.",
+    );
+    let fixed = format!("election-timeout 200ms\n{RESTART_ALL}");
+    assert_not_checked(&run(&harness_for::<Textbook<false>>(), &fixed));
+}
