@@ -252,6 +252,29 @@ fn a_scenario_runs_with_its_expectations() {
 }
 
 #[test]
+fn shrinking_keeps_an_expected_violation_that_comes_first() {
+    let text = "until 5s\nat 1s write x=1\nat 1500ms crash 2\nexpect violates vote-durable by 5s";
+    let adapter = Tampered {
+        result: |_, result| {
+            result.outputs.retain(|it| *it != Output::Sync);
+            for output in &mut result.outputs {
+                if let Output::Apply { command, .. } = output {
+                    *command = None;
+                }
+            }
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    let harness = harness(adapter);
+    let report = harness.shrink(&scenario(text));
+    let failure = report.failure().unwrap();
+    assert_eq!(failure.kind.name(), "State Machine Safety");
+    assert_eq!(failure.steps(), 1, "{report}");
+    let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
+    assert_eq!(kind(&again), Some(&failure.kind), "{again}");
+}
+
+#[test]
 fn a_bad_scenario_file_is_an_error_with_its_position() {
     let (harness, path) = (
         harness_for::<CoreNode>(),

@@ -200,7 +200,9 @@ impl Shrinker {
             return false;
         };
         if is_external {
-            Arc::make_mut(&mut candidate).until = failure.time;
+            let deadlines = candidate.expectations.iter().map(|it| it.timing.end());
+            let until = deadlines.fold(failure.time, Ord::max);
+            Arc::make_mut(&mut candidate).until = until;
         }
         self.best = candidate;
         self.failure = failure;

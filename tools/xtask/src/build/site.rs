@@ -13,7 +13,12 @@ use crate::install::tools;
 use crate::process::{cargo, copy_folder, files_in, run as run_command};
 
 /// Crates whose API documentation is published.
-const CRATES: [&str; 4] = ["raftworks-core", "raftworks-sim", "raftworks-harness", "raftworks-labs"];
+const CRATES: [&str; 4] = [
+    "raftworks-core",
+    "raftworks-sim",
+    "raftworks-harness",
+    "raftworks-labs",
+];
 /// A separate target folder, so that no other crate's documentation is included.
 const API: &str = "target/api";
 /// Stands for the site's address in the book's sources.

@@ -64,7 +64,11 @@ const BROWSER: &[TaskStep] = &[
 const WASM: &[TaskStep] = &[
     step("wasm", "wasm-bindgen-test in Chromium", wasm),
     step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox),
-    step("adapter", "fuzzing of noraft through its adapter", adapters::test_one),
+    step(
+        "adapter",
+        "fuzzing of noraft through its adapter",
+        adapters::test_one,
+    ),
 ];
 
 /// Added to the second phase's foreground by `--full`.
@@ -110,7 +114,11 @@ const FULL_BUILDS: &[TaskStep] = &[
         "every published crate builds from its package",
         release::package_crates,
     ),
-    step("adapters", "the adapters for all current Rust libraries", adapters::test_current),
+    step(
+        "adapters",
+        "the adapters for all current Rust libraries",
+        adapters::test_current,
+    ),
     step("benchmarks", "the benchmarks compile", bench::compile),
     step(
         "release",
