@@ -12,6 +12,7 @@ use crate::client::{Invocation, ResponseBody};
 use crate::external::MessageInfo;
 use crate::fault::Fault;
 use crate::net::message::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet};
+use crate::node::command::CommandKind;
 use crate::node::host::Host;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::replay::commit_metrics::CommitMetrics;
@@ -469,7 +470,10 @@ fn summarize_message(summary: &mut EventSummary, world: &World, id: MessageId, p
             _ => (0, 0, false),
         },
         Packet::Request(request) => {
-            let is_read = matches!(request.invocation, Invocation::Read { .. });
+            let is_read = match &request.invocation {
+                Invocation::Command(command) => matches!(command.kind(), CommandKind::Get),
+                Invocation::Read { .. } => true,
+            };
             (request.invocation.sequence(), is_read.into(), false)
         }
         Packet::Response(response) => {
