@@ -6,9 +6,11 @@
 //! [`RecordedRun`] with the verdicts.
 //!
 //! - `properties`: lists each property as violated, checked or not checked.
+//! - `animation`: draws the steps that led to the failure as an SVG.
 //! - `examples`: the recordings that ship with the playground.
 //! - `errors`: the reasons why a file cannot be played.
 
+mod animation;
 mod errors;
 pub mod examples;
 pub mod properties;
@@ -19,11 +21,12 @@ use std::sync::Arc;
 pub use errors::error_text;
 use properties::{Check, Verdict};
 use raftworks_sim::check::liveness::RecoveryMonitor;
-use raftworks_sim::external::{Recording, RecordingError};
-use raftworks_sim::{Run, Scenario, World};
+use raftworks_sim::external::{NodeErrorKind, Recording, RecordingError};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
+use raftworks_sim::{Run, Scenario, Violation, World};
 
 use crate::explain::counterexample::{
-    Counterexample, RecordedFailure, explain_recording, worst_violation,
+    Counterexample, RecordedFailure, explain_recording, most_serious,
 };
 use crate::explain::status::observed_status;
 use crate::i18n::{self, LANGUAGES};
@@ -35,14 +38,19 @@ pub struct Review {
     run: Run,
     recovery: RecoveryMonitor,
     missed_deadline: Option<RecordedFailure>,
+    expectations: ExpectationChecker,
 }
 
 impl Review {
     /// Starts playing `scenario` with its own seed.
     pub fn new(scenario: Arc<Scenario>) -> Review {
         let seed = scenario.seed;
+        let mut expectations = ExpectationChecker::new(Arc::clone(&scenario));
+        let run = Run::new(scenario, seed).with_event_index();
+        expectations.observe(run.world());
         Review {
-            run: Run::new(scenario, seed).with_event_index(),
+            run,
+            expectations,
             recovery: RecoveryMonitor::default(),
             missed_deadline: None,
         }
@@ -58,6 +66,7 @@ impl Review {
             return false;
         };
         self.recovery.observe(self.run.world());
+        self.expectations.observe(self.run.world());
         if self.missed_deadline.is_none() {
             let missed = self.recovery.verdict().and_then(|verdict| verdict.missed());
             let failure = missed.and_then(|missed| missed.failure.clone());
@@ -82,7 +91,9 @@ impl Review {
     pub fn finish(self) -> RecordedRun {
         let (world, missed) = (self.run.world(), self.missed_deadline);
         let implementation = self.run.scenario().implementation.as_ref();
+        let mut expectations = self.expectations.finish(world).into_iter();
         RecordedRun {
+            unmet_expectation: expectations.find(|it| !it.holds),
             name: implementation.map_or("", |it| it.name()).to_owned(),
             seed: Some(self.run.seed()),
             example: None,
@@ -94,18 +105,28 @@ impl Review {
     }
 }
 
+/// Returns the violations, except those in an event that ended with an adapter error. They say
+/// nothing about the library.
+fn valid_violations(world: &World) -> &[Violation] {
+    let all = world.violations();
+    match world.node_error() {
+        Some(error) if error.kind != NodeErrorKind::Panic => {
+            &all[..all.partition_point(|it| it.event + 1 < world.events())]
+        }
+        _ => all,
+    }
+}
+
 /// Returns the failure that the run was recorded for. A search stops at that failure, but may have
 /// been told to continue past earlier ones.
 fn main_failure(world: &World, missed: Option<RecordedFailure>) -> Option<RecordedFailure> {
     let is_last = |event: u64| event + 1 >= world.events();
-    let worst = worst_violation(world);
-    let mut violations = worst.into_iter().chain(world.violations());
-    let last = violations.find(|violation| is_last(violation.event));
-    let violation = last.or(worst.filter(|_| missed.is_none()));
-    violation
-        .cloned()
-        .map(RecordedFailure::Violation)
-        .or(missed)
+    let all = valid_violations(world);
+    let last = all.iter().filter(|violation| is_last(violation.event));
+    let earlier =
+        most_serious(all).filter(|_| missed.as_ref().is_none_or(|it| !is_last(it.event())));
+    let violation = most_serious(last).or(earlier).cloned();
+    violation.map(RecordedFailure::Violation).or(missed)
 }
 
 /// A recording that has been played to its end, and its verdicts.
@@ -122,6 +143,8 @@ pub struct RecordedRun {
     pub checks: Vec<(Check, Verdict)>,
     /// The failure at which the recording opens.
     pub failure: Option<RecordedFailure>,
+    /// The first `expect` line of the scenario that the run does not meet.
+    unmet_expectation: Option<ExpectationResult>,
     counterexamples: [OnceCell<Counterexample>; LANGUAGES.len()],
 }
 
@@ -187,6 +210,12 @@ impl RecordedRun {
     fn verdict_without_failure(&self) -> (String, String) {
         if let Some(error) = self.run.world().node_error() {
             return (t!("recording-cut-short").to_owned(), error.message.clone());
+        }
+        if let Some(unmet) = &self.unmet_expectation {
+            let outcome = unmet.failure.as_ref().map(describe::expectation_failure);
+            let (line, outcome) = (&unmet.text, outcome.unwrap_or_default());
+            let details = t!("recording-expectation-details", line, outcome);
+            return (t!("recording-expectation").to_owned(), details);
         }
         let is_unchecked =
             |(_, verdict): &&(Check, Verdict)| matches!(verdict, Verdict::NotChecked(_));

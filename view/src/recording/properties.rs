@@ -8,7 +8,7 @@ use raftworks_sim::external::Requirement;
 use raftworks_sim::{PROPERTIES, Property, Time, Violation, World};
 
 use crate::explain::counterexample::RecordedFailure;
-use crate::{describe, i18n, t};
+use crate::{i18n, t};
 
 /// Something that a run is checked for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -69,7 +69,11 @@ pub(super) fn verdicts(
 fn safety_verdict(world: &World, property: Property) -> Verdict {
     let first = |all: &[Violation]| all.iter().find(|it| it.property == property).cloned();
     let missing = world.capabilities().and_then(|it| it.missing_for(property));
-    match (first(world.violations()), first(world.warnings()), missing) {
+    match (
+        first(super::valid_violations(world)),
+        first(world.warnings()),
+        missing,
+    ) {
         (Some(violation), ..) => Verdict::Violated(RecordedFailure::Violation(violation)),
         (_, Some(warning), _) => Verdict::Warned(warning),
         (_, _, Some(requirement)) => Verdict::NotChecked(Reason::Missing(requirement)),
@@ -146,15 +150,11 @@ impl super::RecordedRun {
     fn finding(&self, failure: &RecordedFailure) -> Finding {
         let (event, index) = (failure.event(), self.run.event_index());
         let summary = index.and_then(|index| index.summaries().get(event as usize));
-        let detail = match failure {
-            RecordedFailure::Violation(violation) => describe::detail(&violation.detail),
-            RecordedFailure::Liveness(_, missed) => describe::liveness_failure(missed),
-        };
         Finding {
             name: failure.property(),
             event,
             time: i18n::time(summary.map_or(Time(0), |it| it.time).0),
-            detail: describe::capitalize(&detail) + ".",
+            detail: failure.observation(),
         }
     }
 }

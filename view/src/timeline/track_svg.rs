@@ -72,31 +72,66 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             draw_label(&mut drawing, class, (px(milestone.x), x), text);
         }
     } else {
-        let span_us = view.end_us.saturating_sub(view.start_us).max(1) as f64;
-        // Merge numbers that would overlap into one label.
-        let mut marks: Vec<(f64, bool, String)> = Vec::new();
-        for (index, step) in steps.iter().enumerate() {
-            let (x, number) = (
-                step.time_us.saturating_sub(view.start_us) as f64 / span_us * width,
-                (index + 1).to_string(),
+        for label in step_labels(view, width, steps) {
+            let class = if label.breaks_rule {
+                "beat is-bad"
+            } else {
+                "beat"
+            };
+            draw_label(
+                &mut drawing,
+                class,
+                (label.x, label.start(width)),
+                &label.text,
             );
-            match marks.last_mut() {
-                Some((at, breaks_rule, text))
-                    if x < *at + 11.0 + text.len() as f64 * CHAR_WIDTH =>
-                {
-                    *breaks_rule |= step.breaks_rule;
-                    text.push(' ');
-                    text.push_str(&number);
-                }
-                _ => marks.push((x, step.breaks_rule, number)),
-            }
-        }
-        for (x, breaks_rule, text) in marks {
-            let class = if breaks_rule { "beat is-bad" } else { "beat" };
-            draw_label(&mut drawing, class, (x, x), &text);
         }
     }
     drawing.into_markup()
+}
+
+/// The numbers of one or more steps that are too close to be labelled separately.
+struct StepLabel {
+    x: f64,
+    breaks_rule: bool,
+    text: String,
+}
+
+impl StepLabel {
+    fn width(&self) -> f64 {
+        11.0 + self.text.len() as f64 * CHAR_WIDTH
+    }
+
+    /// Returns the left edge. A label that does not fit to the right of its line goes to the left.
+    fn start(&self, timeline_width: f64) -> f64 {
+        if self.x + self.width() > timeline_width {
+            self.x - self.width()
+        } else {
+            self.x
+        }
+    }
+}
+
+/// Returns a label for each step, and merges those that would overlap.
+fn step_labels(view: &TimelineView, width: f64, steps: &[StepMarker]) -> Vec<StepLabel> {
+    let span_us = view.end_us.saturating_sub(view.start_us).max(1) as f64;
+    let mut labels: Vec<StepLabel> = Vec::new();
+    for (step, number) in steps.iter().zip(1_u32..) {
+        let mut label = StepLabel {
+            x: step.time_us.saturating_sub(view.start_us) as f64 / span_us * width,
+            breaks_rule: step.breaks_rule,
+            text: number.to_string(),
+        };
+        while let Some(last) = labels.pop_if(|it| label.start(width) < it.start(width) + it.width())
+        {
+            label.breaks_rule |= last.breaks_rule;
+            label.text = [last.text, label.text].join(" ");
+            if last.x + label.width() <= width {
+                label.x = last.x;
+            }
+        }
+        labels.push(label);
+    }
+    labels
 }
 
 /// Draws a line at `x` and a label at `label_x`. If the label has moved aside for another, the line

@@ -9,6 +9,7 @@ use crate::components::caption::{headline, notices};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
 use crate::components::{UiContext, use_view_model};
+use crate::platform;
 use crate::player::UpdateRate;
 
 /// The name of the implementation, and a description of the state at the playhead.
@@ -25,12 +26,14 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
             Some((recorded.name.clone(), caption, player.notice()))
         },
     );
+    let section = use_node_ref();
+    use_focus_on_opening(ui, &section);
     let Some((name, caption, notice)) = &*view else {
         return Html::default();
     };
     let class = classes!("sentence", caption.is_failure.then_some("broken"));
     html! {
-        <section class="narration" data-part="recording" aria-label={t!("player-caption")}>
+        <section ref={section} class="narration" tabindex="-1" data-part="recording" aria-label={t!("player-caption")}>
             { title_bar(ui, name) }
             <div class="narration-text" tabindex="0">
                 <div {class} data-part="sentence" aria-live="polite">
@@ -41,6 +44,22 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
             </div>
         </section>
     }
+}
+
+/// Moves the focus to `section` when a recording opens, so that a screen reader announces it. An
+/// embed must not take the focus from its page.
+#[hook]
+fn use_focus_on_opening(ui: &UiContext, section: &NodeRef) {
+    let (section, is_embed) = (section.clone(), ui.state.is_embed());
+    use_effect_with(ui.player.generation(), move |_| {
+        // Wait for the dialog to close, which moves the focus too.
+        let timeout = platform::Timeout::new(0, move || {
+            if let Some(section) = section.cast::<web_sys::Element>().filter(|_| !is_embed) {
+                platform::focus(&section);
+            }
+        });
+        move || drop(timeout)
+    });
 }
 
 fn title_bar(ui: &UiContext, name: &str) -> Html {

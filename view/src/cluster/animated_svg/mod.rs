@@ -6,6 +6,7 @@
 
 mod scene;
 mod sprite;
+mod steps;
 
 use std::fmt::Write as _;
 
@@ -13,6 +14,7 @@ use raftworks_sim::{Run, Time, World};
 pub use scene::ImageSubject;
 use scene::Scene;
 use sprite::{AnimationSheet, Keyframe, Sprite};
+pub use steps::{AnimationStep, record_steps};
 
 use super::{
     CaptionTopic, DrawOptions, ElectionTimers, Motion, SvgPart, Viewport, message_opacity,
@@ -34,7 +36,7 @@ const SMALL_FONT_SIZE: f64 = 15.0;
 const SMALL_LINE_HEIGHT: f64 = 21.0;
 /// Caption length, in characters, above which an animation shows only the first sentence.
 const MAX_CAPTION_CHARS: usize = 100;
-/// Identifies the selection outline, which recordings omit.
+/// Identifies the selection outline, which exported images omit.
 const SELECTION_CLASS: &str = "class=\"mark\"";
 /// Identifies the election timeout ring.
 const TIMEOUT_RING_CLASS: &str = "class=\"election-timer\"";
@@ -82,31 +84,17 @@ pub struct Animation {
     /// The captions that occur in the time range, in order.
     pub captions: Vec<String>,
     size: (f64, f64),
+    is_animated: bool,
 }
 
 /// Records `run` from its current position to the end of the time range in `options`.
 pub fn record(mut run: Run, options: &RecordOptions) -> Animation {
-    let mut viewport = options.viewport;
     let lines = if options.has_captions {
         max_small_lines(&run, options)
     } else {
         0
     };
-    if options.has_captions {
-        viewport.height -= CAPTION_HEIGHT + lines as f64 * SMALL_LINE_HEIGHT;
-    }
-    let mut recorder = Recorder {
-        lines,
-        scene: Scene::new(
-            options.subject,
-            viewport,
-            &run,
-            (options.from, options.until),
-        ),
-        options: *options,
-        sprites: Vec::new(),
-        captions: Vec::new(),
-    };
+    let mut recorder = Recorder::new(&run, options, lines);
     let (mut now_ms, mut reading_left_ms, mut speed) = (0.0, 0.0, DEFAULT_SPEED);
     let (mut last, mut next_caption) = (None, None);
     loop {
@@ -123,13 +111,22 @@ pub fn record(mut run: Run, options: &RecordOptions) -> Animation {
         let next = run.next_time().filter(|time| *time <= options.until);
         let until = next.unwrap_or(options.until).max(from);
         let interval_ms = (until.0 - from.0) as f64 / 1_000.0 / speed;
-        recorder.record_interval(world, (now_ms, now_ms + interval_ms), (from, until));
+        let topic = DrawOptions {
+            topic: world.caption().and_then(|caption| caption.about),
+            ..DrawOptions::default()
+        };
+        recorder.record_interval(world, topic, (now_ms, now_ms + interval_ms), (from, until));
         now_ms += interval_ms;
         reading_left_ms -= interval_ms;
         // Freeze the frame until there has been enough time to read the caption.
         let is_last = next.is_none() || next_caption == Some(run.moment());
         if is_last && reading_left_ms > 0.0 && options.from < options.until {
-            recorder.record_interval(world, (now_ms, now_ms + reading_left_ms), (until, until));
+            recorder.record_interval(
+                world,
+                topic,
+                (now_ms, now_ms + reading_left_ms),
+                (until, until),
+            );
             now_ms += reading_left_ms;
         }
         if next.is_none() || run.step_forward().is_none() {
@@ -186,7 +183,7 @@ fn wrap_small_print(text: &str, viewport: Viewport) -> Vec<String> {
     lines
 }
 
-/// A recording in progress.
+/// An animation in progress.
 struct Recorder {
     /// Number of lines reserved for the small print of captions.
     lines: usize,
@@ -197,6 +194,22 @@ struct Recorder {
 }
 
 impl Recorder {
+    /// Lays out the image, with room for `lines` lines of small print.
+    fn new(run: &Run, options: &RecordOptions, lines: usize) -> Recorder {
+        let mut viewport = options.viewport;
+        if options.has_captions {
+            viewport.height -= CAPTION_HEIGHT + lines as f64 * SMALL_LINE_HEIGHT;
+        }
+        let range = (options.from, options.until);
+        Recorder {
+            lines,
+            scene: Scene::new(options.subject, viewport, run, range),
+            options: *options,
+            sprites: Vec::new(),
+            captions: Vec::new(),
+        }
+    }
+
     /// Records the current caption and returns its localized text.
     fn record_caption(&mut self, world: &World) -> String {
         let text = world
@@ -210,16 +223,18 @@ impl Recorder {
 
     /// Records the interval between two events. `shown` is the interval in animation milliseconds;
     /// `from` and `until` are its bounds in simulated time.
-    fn record_interval(&mut self, world: &World, shown: (f64, f64), (from, until): (Time, Time)) {
+    fn record_interval(
+        &mut self,
+        world: &World,
+        draw_options: DrawOptions<'_>,
+        shown: (f64, f64),
+        (from, until): (Time, Time),
+    ) {
         let is_still = self.options.from == self.options.until;
         if shown.0 >= shown.1 && !is_still {
             return;
         }
-        let topic = world.caption().and_then(|caption| caption.about);
-        let draw_options = DrawOptions {
-            topic,
-            ..DrawOptions::default()
-        };
+        let topic = draw_options.topic;
         let timers = ElectionTimers::new(world);
         let ends = [(shown.0, from), (shown.1, until)];
         let mut cursor = 0;
@@ -279,7 +294,10 @@ impl Recorder {
                 }
             }
         }
-        let current_caption = self.captions.last().filter(|_| self.options.has_captions);
+        let current_caption = self
+            .captions
+            .last()
+            .filter(|it| self.options.has_captions && !it.is_empty());
         for markup in current_caption.map_or_else(Vec::new, |text| {
             caption(text, self.options.viewport, self.lines)
         }) {
@@ -306,6 +324,7 @@ impl Recorder {
             css: sheet.into_css(still_frame_ms),
             duration_ms,
             captions: self.captions,
+            is_animated: self.options.from < self.options.until,
             size: (self.options.viewport.width, self.options.viewport.height),
         }
     }
@@ -374,6 +393,11 @@ fn caption(text: &str, viewport: Viewport, lines: usize) -> Vec<String> {
 }
 
 impl Animation {
+    /// Returns whether this is an animation rather than a still image.
+    pub fn is_animated(&self) -> bool {
+        self.is_animated
+    }
+
     /// Returns the alternative text: the captions, or a generic description if there are none.
     pub fn alt_text(&self) -> String {
         if self.captions.is_empty() {

@@ -63,7 +63,14 @@ fn impact(property: Property) -> Impact {
 
 /// Returns the earliest of the most serious violations in `world`.
 pub fn worst_violation(world: &World) -> Option<&Violation> {
-    let all = world.violations().iter().enumerate();
+    most_serious(world.violations())
+}
+
+/// Returns the first of the most serious of `violations`.
+pub(crate) fn most_serious<'a>(
+    violations: impl IntoIterator<Item = &'a Violation>,
+) -> Option<&'a Violation> {
+    let all = violations.into_iter().enumerate();
     let worst = all.max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)));
     worst.map(|(_, violation)| violation)
 }

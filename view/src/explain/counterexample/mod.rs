@@ -14,6 +14,7 @@ mod steps;
 mod text;
 
 pub use demonstration::{demonstration, fails};
+pub(crate) use failure::most_serious;
 pub use failure::{property_violated_without, worst_violation};
 use raftworks_sim::{
     Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,

@@ -4,7 +4,7 @@
 //! and marks each step that violated a property. It predicts no consequences.
 
 use raftworks_sim::check::liveness::{self, LivenessFailure};
-use raftworks_sim::{Note, Run, ServerId, Violation, ViolationDetail};
+use raftworks_sim::{Event, EventKind, Note, Run, ServerId, Violation, ViolationDetail};
 
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, ViolationFocus};
 use super::text::{failure_text, to_sentence};
@@ -29,6 +29,22 @@ impl RecordedFailure {
         }
     }
 
+    /// Returns a sentence that states what was observed.
+    pub fn observation(&self) -> String {
+        to_sentence(&match self {
+            RecordedFailure::Violation(violation) => describe::detail(&violation.detail),
+            RecordedFailure::Liveness(_, missed) => {
+                let mut missed = missed.clone();
+                if let LivenessFailure::Leader { within_us, .. }
+                | LivenessFailure::Responses { within_us, .. } = &mut missed
+                {
+                    *within_us -= *within_us % 1_000;
+                }
+                describe::liveness_failure(&missed)
+            }
+        })
+    }
+
     /// Returns the name of the violated property.
     pub fn property(&self) -> &'static str {
         match self {
@@ -50,9 +66,9 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
                 violators(detail),
             )
         }
-        RecordedFailure::Liveness(_, missed) => (
+        RecordedFailure::Liveness(..) => (
             t!("recording-no-recovery").to_owned(),
-            to_sentence(&describe::liveness_failure(missed)),
+            failure.observation(),
             ViolationFocus::default(),
             Vec::new(),
         ),
@@ -62,8 +78,8 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
     let first = earlier.find(|event| event + MAX_LOOK_BACK_EVENTS >= last);
     let events = steps::key_events(run, &focus, first.unwrap_or(last).min(last), last);
     let mut steps = super::steps(&events, u64::MAX, "", "");
-    for step in &mut steps {
-        step.objection = objection(run, step.event);
+    for (step, key_event) in steps.iter_mut().zip(&events) {
+        mark_violations(step, &key_event.event, run.latest().violations());
     }
     if let (RecordedFailure::Liveness(..), Some(step)) = (failure, steps.last_mut()) {
         mark_liveness_failure(step);
@@ -96,16 +112,26 @@ fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
     (headline, details)
 }
 
-/// Returns a note that names each property that `event` violated, if any.
-fn objection(run: &Run, event: u64) -> Option<String> {
-    let violations = run.latest().violations().iter();
-    let mut violations: Vec<&Violation> = violations.filter(|it| it.event == event).collect();
-    violations.dedup_by_key(|it| it.property);
-    let notes = violations.iter().map(|it| {
-        let (property, detail) = (it.property.name(), describe::detail(&it.detail));
-        t!("recording-violates", property, detail)
-    });
-    Some(crate::i18n::join(notes, " ")).filter(|it| !it.is_empty())
+/// Adds a note to `step` that names each of the `violations` that its event caused.
+fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[Violation]) {
+    let own = violations.iter().filter(|it| it.event == event.number);
+    let mut own: Vec<&Violation> = own.collect();
+    own.dedup_by_key(|it| it.property);
+    let mut notes = Vec::new();
+    for violation in own {
+        let (property, detail) = (
+            violation.property.name(),
+            describe::detail(&violation.detail),
+        );
+        // A decision is checked once it is durable, and that disk write says nothing by itself.
+        if notes.is_empty() && matches!(event.kind, EventKind::Written { .. }) {
+            step.sentence = to_sentence(&detail);
+            notes.push(t!("counterexample-is-violated", property) + ".");
+        } else {
+            notes.push(t!("recording-violates", property, detail));
+        }
+    }
+    step.objection = (!notes.is_empty()).then(|| notes.join(" "));
 }
 
 /// Describes the last step as the missed deadline, because its event is merely the first after that.

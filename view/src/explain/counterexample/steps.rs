@@ -11,7 +11,7 @@ use crate::selection::lane_of;
 /// Maximum number of selected events, including the decisive event and the failure.
 const MAX_STEPS: usize = 6;
 /// Like [`MAX_STEPS`], for an external implementation. Its bug is unknown, so more context is needed.
-const MAX_EXTERNAL_STEPS: usize = 10;
+const MAX_EXTERNAL_STEPS: usize = 14;
 /// How many events before the failure are considered.
 pub(super) const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
 
@@ -247,7 +247,15 @@ impl ViolationFocus {
             .map(|effect| self.effect_weight(effect));
         let acted = match &event.kind {
             // A shrunk scenario contains only the actions that the failure needs.
-            EventKind::Acted { skipped: None, .. } if event.is_external => 5,
+            EventKind::Acted {
+                action,
+                skipped: None,
+                ..
+            } if event.is_external => match action {
+                Action::Abandon => 0,
+                _ if action.is_request() => 5,
+                _ => 7,
+            },
             EventKind::Acted {
                 action,
                 skipped: None,

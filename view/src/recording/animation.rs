@@ -1,0 +1,74 @@
+//! Draws a recording as an SVG for a bug report: the steps that led to the failure, and the failure.
+
+use raftworks_sim::Time;
+
+use super::RecordedRun;
+use crate::cluster::animated_svg::{Animation, AnimationStep, RecordOptions, record_steps};
+use crate::markup::shorten;
+use crate::timeline::Playhead;
+use crate::{i18n, t};
+
+/// Maximum length of a caption, in characters. A panic message can be much longer.
+const MAX_CAPTION_CHARS: usize = 260;
+
+impl RecordedRun {
+    /// Returns the time at which the recording [opens](RecordedRun::opening_moment).
+    pub fn opening_time(&self) -> Time {
+        self.run.world_at(self.opening_moment()).now()
+    }
+
+    /// Draws the steps from `options.from` on, and ends at the failure, which must be at
+    /// `options.until`. If the two times are equal, the result is a still image of the failure.
+    pub fn animation(&self, options: &RecordOptions) -> Animation {
+        let (last, mut steps) = (self.last_step(), Vec::new());
+        let all = self.counterexample().into_iter().flat_map(|it| &it.steps);
+        for (step, number) in all.zip(1_u32..) {
+            let is_last = step.event + 1 == last.moment;
+            let is_repeated = is_last && last.caption.contains(&step.sentence);
+            if options.from < options.until && step.time_us >= options.from.0 && !is_repeated {
+                let objection = step.objection.as_deref().filter(|_| !is_last);
+                let text = [step.sentence.as_str(), objection.unwrap_or_default()].join(" ");
+                let (time, text) = (
+                    i18n::time(step.time_us),
+                    shorten(text.trim_end(), MAX_CAPTION_CHARS),
+                );
+                steps.push(AnimationStep {
+                    moment: step.event + 1,
+                    caption: t!("recording-step-caption", number, time, text),
+                    ..AnimationStep::default()
+                });
+            }
+        }
+        steps.push(last);
+        let mut run = self.run.fork();
+        run.seek(0);
+        record_steps(run, options, &steps)
+    }
+
+    fn last_step(&self) -> AnimationStep {
+        let moment = self.opening_moment();
+        let world = self.run.world_at(moment);
+        let playhead = Playhead {
+            time_us: world.now().0,
+            playing: false,
+            speed: 1.0,
+        };
+        let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
+        let verdict = match failure {
+            Some(failure) => format!("{}: {}.", self.name, failure.property),
+            None => format!("({})", self.name),
+        };
+        let text = shorten(
+            &[caption.headline, caption.details].join(" "),
+            MAX_CAPTION_CHARS,
+        );
+        let marks = failure.and_then(|it| it.highlights_at(moment));
+        let marks = marks.cloned().unwrap_or_default();
+        AnimationStep {
+            moment,
+            caption: [text, verdict].join(" "),
+            violators: marks.servers,
+            arrows: marks.arrows,
+        }
+    }
+}
