@@ -10,6 +10,8 @@ export class RaftPlaygroundElement extends HTMLElement {
   text: string;
   /** A share link from the playground. */
   link: string;
+  /** URL of a recording (`.raftrec`) of another Raft implementation. */
+  recording: string;
   /** URL of the folder that contains `embed.html`. Defaults to the script's folder. */
   player: string;
   /** Overrides the scenario's seed. */
@@ -125,7 +127,7 @@ export interface RaftViolation {
 export type RaftPlaygroundProps = Partial<
   Pick<
     RaftPlaygroundElement,
-    "scenario" | "src" | "text" | "link" | "player" | "start" | "end" | "views" | "controls" | "theme" | "loading" | "autoplay" | "loop" | "together"
+    "scenario" | "src" | "text" | "link" | "recording" | "player" | "start" | "end" | "views" | "controls" | "theme" | "loading" | "autoplay" | "loop" | "together"
   > &
     Record<"seed" | "speed" | "width" | "height", string | number>
 > & {

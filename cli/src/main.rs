@@ -17,6 +17,7 @@ mod mdbook;
 mod merge;
 mod output;
 mod program;
+mod recording_file;
 mod render;
 mod run;
 mod scenario_or_link;
@@ -145,10 +146,11 @@ enum Command {
     /// Compare Raft with CRDTs (eventual consistency)
     #[command(after_help = examples!("crdt bank", "crdt likes --compare-sync"))]
     Crdt(lab::crdt::CrdtArguments),
-    /// Render a run as a static or animated SVG
+    /// Render a run or recording as a static or animated SVG
     #[command(after_help = examples!(
         "render scenarios/leader-crash.raft --at 1s -o crash.svg",
         "render scenarios/leader-crash.raft --from 500ms --to 1s -o failover.svg",
+        "render docs/recordings/noraft-0.4.0.raftrec -o bug.svg",
     ))]
     Render(render::RenderArguments),
     /// Print a playground URL for a point in a run

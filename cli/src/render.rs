@@ -1,17 +1,19 @@
-//! `raftworks render`: writes a run as a static or animated SVG for documents and slides.
+//! `raftworks render`: writes a run as a static or animated SVG for documents, slides and bug
+//! reports.
 
-use std::path::{MAIN_SEPARATOR, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 use raftworks_view::cluster::Viewport;
-use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
+use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::i18n::{self, Language};
 use raftworks_view::markup::escape;
 
 use crate::input::io_error;
 use crate::output::{SUCCESS, print, print_data, status};
+use crate::recording_file;
 use crate::scenario_or_link::RunSourceArguments;
 use crate::time_argument::resolve_time_option;
 
@@ -102,9 +104,9 @@ fn parse_language(code: &str) -> Result<Language, String> {
 fn time_range(
     run: &mut Run,
     arguments: &RenderArguments,
+    end: Time,
     link_time: Option<Time>,
 ) -> Result<(Time, Time), String> {
-    let end = run.scenario().until.max(link_time.unwrap_or_default());
     let mut find = |option: &str, when: Option<&str>| {
         let time = when.map(|when| resolve_time_option(run, end, option, when));
         time.transpose()
@@ -131,24 +133,60 @@ fn time_range(
     .to_owned())
 }
 
+impl RenderArguments {
+    fn options(&self, (from, until): (Time, Time)) -> RecordOptions {
+        RecordOptions {
+            subject: self.view.into(),
+            viewport: Viewport {
+                width: f64::from(self.width),
+                height: f64::from(self.height),
+                ..Viewport::default()
+            },
+            from,
+            until,
+            has_captions: !self.no_text,
+            css_prefix: "f",
+        }
+    }
+}
+
+fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
+    let (mut run, link_time) = arguments.played.open()?;
+    let end = run.scenario().until.max(link_time.unwrap_or_default());
+    let range = time_range(&mut run, arguments, end, link_time)?;
+    run.seek_time(range.0);
+    Ok(record(run, &arguments.options(range)))
+}
+
+/// Renders the steps that led to a recording's failure, unless the arguments name another time.
+fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animation, String> {
+    if arguments.played.has_seed() {
+        return Err("--seed cannot be used with a recording".to_owned());
+    }
+    let recorded = recording_file::play(path)?;
+    if [&arguments.at, &arguments.from, &arguments.to] == [&None; 3] {
+        let range = (Time(0), recorded.opening_time());
+        return Ok(recorded.animation(&arguments.options(range)));
+    }
+    let mut run = recorded.run;
+    run.seek(0);
+    let end = run.frontier_time();
+    let range = time_range(&mut run, arguments, end, None)?;
+    run.seek_time(range.0);
+    // The scenario's captions were written for another run.
+    let options = RecordOptions {
+        has_captions: false,
+        ..arguments.options(range)
+    };
+    Ok(record(run, &options))
+}
+
 pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
     i18n::set_language(arguments.lang);
-    let (mut run, link_time) = arguments.played.open()?;
-    let (from, until) = time_range(&mut run, arguments, link_time)?;
-    run.seek_time(from);
-    let options = RecordOptions {
-        subject: arguments.view.into(),
-        viewport: Viewport {
-            width: f64::from(arguments.width),
-            height: f64::from(arguments.height),
-            ..Viewport::default()
-        },
-        from,
-        until,
-        has_captions: !arguments.no_text,
-        css_prefix: "f",
+    let animation = match arguments.played.file() {
+        Some(path) if recording_file::is_recording(path) => render_recording(arguments, path)?,
+        _ => render_scenario(arguments)?,
     };
-    let animation = record(run, &options);
     let svg = animation.to_svg(match arguments.theme {
         Theme::Auto => None,
         Theme::Light => Some("light"),
@@ -166,7 +204,7 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         escape::url_path(&url)
     ))?;
     let (name, kilobytes) = (path.display(), svg.len().div_ceil(1_000));
-    status(&if from < until {
+    status(&if animation.is_animated() {
         let seconds = animation.duration_ms / 1_000.0;
         format!("Wrote {name} ({kilobytes} kB, loops every {seconds:.1} s)")
     } else {

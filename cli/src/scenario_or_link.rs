@@ -34,6 +34,11 @@ impl RunSourceArguments {
         self.file.as_deref()
     }
 
+    /// Returns whether `--seed` was given.
+    pub(crate) fn has_seed(&self) -> bool {
+        self.seed.is_some()
+    }
+
     /// Returns the run at its start and, for a link, the time that the link points to.
     pub(crate) fn open(&self) -> Result<(Run, Option<Time>), String> {
         if let Some(link) = &self.link {

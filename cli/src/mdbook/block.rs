@@ -6,9 +6,10 @@ use std::path::Path;
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 use raftworks_sim::Scenario;
+use raftworks_view::recording::RecordedRun;
 
 use crate::diagnostic::Diagnostic;
-use crate::input;
+use crate::{input, recording_file};
 
 /// The options that the preprocessor handles itself.
 pub(super) const PREPROCESSOR_OPTIONS: [&str; 3] = ["play", "file", "text"];
@@ -98,6 +99,14 @@ impl Block<'_> {
             rest = after.trim_start();
         }
         Ok(options)
+    }
+
+    /// Plays the recording in `file`, if this block is a player for one.
+    pub(super) fn recording(&self, file: &str) -> Option<Result<RecordedRun, String>> {
+        let path = self.chapter.file.with_file_name("").join(file);
+        let is_recording =
+            self.is_player() && self.body.trim().is_empty() && recording_file::is_recording(&path);
+        is_recording.then(|| recording_file::play(&path).map_err(|error| self.error(&error, None)))
     }
 
     /// Returns the block's scenario text: its body, or the contents of `file`.

@@ -4,16 +4,20 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
 use raftworks_view::app::state::Panel;
 use raftworks_view::cluster::Viewport;
-use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
+use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
+use raftworks_view::recording::RecordedRun;
 use raftworks_view::scenarios;
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
 use crate::time_argument::resolve_time;
+
+const POSTER_SIZE_PX: (f64, f64) = (800.0, 600.0);
 
 type Options<'a> = [(&'a str, Option<&'a str>)];
 
@@ -21,6 +25,10 @@ type Options<'a> = [(&'a str, Option<&'a str>)];
 pub(super) fn html(block: &Block<'_>) -> Result<String, String> {
     let options = block.options()?;
     let file = value(&options, "file");
+    if let Some((file, recorded)) = file.and_then(|file| Some((file, block.recording(file)?))) {
+        let html = recording_player(&recorded?, file, &options);
+        return html.map_err(|error| block.error(&error, None));
+    }
     // A browser would read a lone carriage return as a line break, but the parser does not.
     let text = block.text(file)?.replace("\r\n", "\n").replace('\r', " ");
     let mut html = String::new();
@@ -87,6 +95,36 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     Ok(format!("{html}>{poster}</raft-playground>"))
 }
 
+/// Returns an element that plays the recording in `file`, which mdBook copies next to the chapter.
+fn recording_player(
+    recorded: &RecordedRun,
+    file: &str,
+    options: &Options<'_>,
+) -> Result<String, String> {
+    check_player_options(options)?;
+    let mut html = format!(
+        "<raft-playground recording=\"{}\"",
+        escape::html(&escape::url_path(file))
+    );
+    let title = value(options, "title")
+        .is_none()
+        .then_some(("title", Some(recorded.name.as_str())));
+    for &(name, value) in options.iter().chain(&title) {
+        let _ = match (name, value) {
+            ("seed" | "text", _) => return Err(format!("{name} cannot be used with a recording")),
+            ("start" | "end", Some(time)) if parse_time(time).is_none() => {
+                return Err(format!("invalid {name}: expected a time such as 1.2s"));
+            }
+            _ if PREPROCESSOR_OPTIONS.contains(&name) => continue,
+            (_, Some(value)) => write!(html, " {name}=\"{}\"", escape::html(value)),
+            (_, None) => write!(html, " {name}"),
+        };
+    }
+    let subject = poster_subject(value(options, "views").unwrap_or_default())?;
+    let poster = recorded.animation(&poster_options(recorded.opening_time(), subject));
+    Ok(format!("{html}>{}</raft-playground>", image(&poster)))
+}
+
 /// Rejects values that would otherwise fail only in the user's browser.
 fn check_player_options(options: &Options<'_>) -> Result<(), String> {
     for name in ["speed", "theme", "controls"] {
@@ -118,8 +156,12 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
 /// Returns a self-contained image of the run at `time`.
 fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
     run.seek_time(time);
-    let (width, height) = (800.0, 600.0);
-    let options = RecordOptions {
+    image(&record(run, &poster_options(time, subject)))
+}
+
+fn poster_options(time: Time, subject: ImageSubject) -> RecordOptions {
+    let (width, height) = POSTER_SIZE_PX;
+    RecordOptions {
         subject,
         viewport: Viewport {
             width,
@@ -130,11 +172,14 @@ fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
         until: time,
         has_captions: true,
         css_prefix: "f",
-    };
-    let animation = record(run, &options);
+    }
+}
+
+fn image(poster: &Animation) -> String {
+    let (width, height) = POSTER_SIZE_PX;
     format!(
         "<img src=\"{}\" alt=\"{}\" width=\"{width}\" height=\"{height}\">",
-        escape::svg_data_url(&animation.to_svg(None)),
-        escape::html(&escape::terminal(&animation.alt_text()))
+        escape::svg_data_url(&poster.to_svg(None)),
+        escape::html(&escape::terminal(&poster.alt_text()))
     )
 }
