@@ -22,6 +22,7 @@ const DOCUMENTS: &[&str] = &[
     "docs/fuzz-on-many-machines.md",
     "docs/test-a-program.md",
     "docs/measure.md",
+    "docs/recordings.md",
     "docs/reproduce-an-outage.md",
     "docs/install.md",
     "docs/first-run.md",
@@ -124,7 +125,7 @@ fn the_examples_print_what_is_shown() {
             .join("documents")
             .join(path);
         let _ = std::fs::remove_dir_all(&folder);
-        for shared in ["scenarios", "clients/python"] {
+        for shared in ["scenarios", "clients/python", "docs/recordings"] {
             copy(&Path::new(ROOT).join(shared), &folder.join(shared));
         }
         let document = read(path);

@@ -177,3 +177,17 @@ fn only_the_html_renderer_is_supported() {
     let code = |renderer| raftworks(&["mdbook", "supports", renderer]).status.code();
     assert_eq!((code("html"), code("latex")), (Some(0), Some(1)));
 }
+
+#[test]
+fn a_recording_becomes_a_player_with_its_violation_as_the_poster() {
+    std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
+    let recording = include_bytes!("../../docs/recordings/noraft-0.4.0.raftrec");
+    file("src/a/bug.raftrec", recording);
+    let content = processed("```raft play file=bug.raftrec loading=click\n```\n");
+    for part in [
+        "<raft-playground recording=\"bug.raftrec\" loading=\"click\" title=\"noraft 0.4.0\">",
+        "Leader Completeness is violated.\"",
+    ] {
+        assert!(content.contains(part), "{part}");
+    }
+}

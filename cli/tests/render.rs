@@ -1,6 +1,6 @@
 //! Tests `raftworks render`.
 
-use crate::common::{raftworks, scenario, stderr, stdout};
+use crate::common::{file, raftworks, scenario, stderr, stdout};
 
 /// Renders the leader-crash scenario with these options.
 fn render(options: &[&str]) -> String {
@@ -117,5 +117,64 @@ fn invalid_options_are_errors() {
         let output = raftworks(&[&["render", &file][..], options].concat());
         assert_eq!(output.status.code(), Some(2), "{options:?}");
         assert!(stderr(&output).contains(message), "{}", stderr(&output));
+    }
+}
+
+const RECORDING: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../docs/recordings/noraft-0.4.0.raftrec"
+);
+
+#[test]
+fn a_recording_is_animated_up_to_its_violation() {
+    let output = raftworks(&["render", RECORDING]);
+    assert!(output.status.success(), "{}", stderr(&output));
+    let svg = stdout(&output);
+    let (title, _) = svg.split_once("</title>").expect("a title");
+    assert!(title.contains("Step 1, at "), "{title}");
+    assert!(
+        title.ends_with("noraft 0.4.0: Leader Completeness is violated."),
+        "{title}"
+    );
+    assert!(svg.contains("@keyframes") && svg.contains("violation-edge"));
+    assert!(svg.len() < 1_000_000, "{} bytes", svg.len());
+
+    let still = stdout(&raftworks(&["render", RECORDING, "--at", "10ms"]));
+    assert!(still.starts_with("<svg ") && !still.contains("@keyframes"));
+    let text = std::fs::read(RECORDING).expect("the recording");
+    let renamed = file("attachment.txt", &text);
+    assert!(stdout(&raftworks(&["render", &renamed])) == svg);
+}
+
+#[test]
+fn a_bad_recording_is_rejected_with_its_position() {
+    let text = std::fs::read_to_string(RECORDING).expect("the recording");
+    let line = text.lines().position(|it| it.contains("\"start\""));
+    let position = format!("bad.raftrec:{}:", line.expect("a start") + 1);
+    for (text, option, expected) in [
+        (
+            text.replacen("\"start\"", "\"begin\"", 1),
+            "--no-text",
+            position.as_str(),
+        ),
+        (
+            text.replacen("\"digest\":\"", "\"digest\":\"0", 1),
+            "--no-text",
+            "may be damaged",
+        ),
+        (
+            "servers 3".to_owned(),
+            "--no-text",
+            "not a Raftworks recording",
+        ),
+        (
+            text.clone(),
+            "--seed=3",
+            "--seed cannot be used with a recording",
+        ),
+    ] {
+        let output = raftworks(&["render", &file("bad.raftrec", text.as_bytes()), option]);
+        assert_eq!(output.status.code(), Some(2));
+        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
     }
 }

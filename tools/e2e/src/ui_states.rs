@@ -82,6 +82,9 @@ const fn view(name: &'static str, path: &'static str, script: &'static str) -> P
 /// A run in which the leader has crashed and a new one has been elected.
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
+/// A recording of another implementation.
+const RECORDING: &str = "index.html#recording=noraft-0.4.0";
+
 pub(crate) const VIEWS: &[PageView] = &[
     view("first", "index.html", "raftworks.pause()"),
     view("step", "index.html", "await onTo('[data-part=step]')"),
@@ -265,6 +268,21 @@ pub(crate) const VIEWS: &[PageView] = &[
         "traces",
         RUN,
         "await find('trace', 'trace'); const f = await there('[data-part=trace-text]'); f.value = ['anna', 'bert'].map(server => JSON.stringify({ server, started: true, role: 'leader', term: 1, voted_for: server, log: { from: 1, terms: [1] }, commit_index: 1 })).join('\\n'); await press('[data-action=read-trace]'); await press('[data-action=breach-next]'); await there('.observed-here .broken')",
+    ),
+    view(
+        "open-recording",
+        RUN,
+        "await find('open a recording', 'aufzeichnung öffnen'); await there('[data-recording]')",
+    ),
+    view(
+        "recording",
+        RECORDING,
+        "await there('[data-part=verdicts]')",
+    ),
+    view(
+        "recording-steps",
+        RECORDING,
+        "await press('[data-tab=steps]'); await press('[data-step]'); key('1'); await there('[data-part=inspector]')",
     ),
     view(
         "question",

@@ -99,3 +99,66 @@ impl Player {
         is_current
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use raftworks_sim::external::Recording;
+    use raftworks_sim::scenario::parse_action;
+
+    use super::*;
+    use crate::player::branches::tests::{digest, link, player};
+
+    fn example() -> RecordedRun {
+        let text = include_str!("../../../docs/recordings/noraft-0.4.0.raftrec");
+        RecordedRun::play(&Recording::parse(text).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn closing_a_recording_returns_to_the_users_run() {
+        let player = player();
+        player.act(parse_action("crash 1").unwrap());
+        let before = (link(&player), player.playhead(), player.undo_step());
+        player.switch_tab(Tab::Learn);
+        player.open_recording(example());
+        assert_eq!(player.tab(), Tab::Explore);
+        assert!(player.with(|run, at| !run.world().violations().is_empty() && !at.playing));
+        assert_eq!(player.in_explore(link), before.0);
+
+        let recorded = digest(&player);
+        player.act(parse_action("crash 2").unwrap());
+        player.undo();
+        assert_eq!(digest(&player), recorded);
+
+        assert_eq!(player.close_recording(), Tab::Learn);
+        assert_eq!(
+            (link(&player), player.playhead(), player.undo_step()),
+            before
+        );
+    }
+
+    #[test]
+    fn opening_a_scenario_closes_the_recording_and_can_be_undone() {
+        let player = player();
+        let own = digest(&player);
+        player.open_recording(example());
+        player.open_text("servers 7").unwrap();
+        assert!(!player.shows_recording());
+        player.undo();
+        assert_eq!(digest(&player), own);
+    }
+
+    #[test]
+    fn playing_starts_over_and_stops_at_the_end() {
+        let player = Player::new();
+        player.open_recording(example());
+        let end = digest(&player);
+        player.set_speed(100.0);
+        player.play();
+        assert_eq!(player.with(|run, _| run.moment()), 0);
+        for frame in 1..100 {
+            player.frame(f64::from(frame) * 10.0);
+        }
+        assert!(player.has_ended());
+        assert_eq!(digest(&player), end);
+    }
+}

@@ -19,6 +19,7 @@ mod panels;
 mod playback;
 mod questions;
 mod reachability;
+mod recordings;
 mod share;
 mod steps;
 mod traces;
@@ -91,6 +92,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     questions::TESTS,
     editor::TESTS,
     traces::TESTS,
+    recordings::TESTS,
     share::TESTS,
     element::TESTS,
     origins::TESTS,

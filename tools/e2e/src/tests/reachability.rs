@@ -115,6 +115,7 @@ const ROUTES: &[Route] = &[
     route("the help and legend", &[MORE, "[data-command='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
     route("presentation mode", &[MORE, "[data-command='Presentation mode']"], &["f"], "!!document.querySelector('.player.presenting')").changing_layout(),
     route("the trace dialog", &[MORE, "[data-command='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
+    route("the recordings dialog", &[MORE, "[data-command='Open a recording']"], &["/", ">open a recording"], "!!document.querySelector('dialog[open] [data-recording]')"),
     route("export the cluster view as SVG", &[MORE, "[data-command='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
     route("export the cluster view as PNG", &[MORE, "[data-command='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
     route("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),

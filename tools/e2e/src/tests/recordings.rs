@@ -1,0 +1,145 @@
+//! Tests recordings of other implementations: dropped, chosen, linked and named in the element.
+
+use serde_json::json;
+
+use super::element::script;
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    test("a_dropped_recording_plays_read_only", RUN, dropped),
+    test("a_bad_recording_leaves_the_run_unchanged", RUN, bad_file),
+    test("a_recording_example_has_a_link", "index.html", example),
+    test("element_plays_a_recording", "host.html", element),
+];
+
+const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
+const RECORDING: &str = include_str!("../../../../docs/recordings/noraft-0.4.0.raftrec");
+const IS_OPEN: &str = "return !!document.querySelector('[data-verdict=violated].is-bad')";
+const IS_CLOSED: &str = "return !!document.querySelector('.player.explore .toolbar')";
+
+fn drop_file(browser: &Browser<'_>, name: &str, text: &str) -> TestResult {
+    let script = "const dataTransfer = new DataTransfer(); dataTransfer.items.add(new File([arguments[1]], arguments[0])); \
+        const event = new DragEvent('drop', { bubbles: true, cancelable: true }); \
+        Object.defineProperty(event, 'dataTransfer', { value: dataTransfer }); document.body.dispatchEvent(event)";
+    browser.run_with(script, &json!([name, text])).map(drop)
+}
+
+fn digest(browser: &Browser<'_>) -> TestResult<serde_json::Value> {
+    browser.run("return raftworks.digest()")
+}
+
+fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("raftworks.act('crash 1')")?;
+    let own = digest(browser)?;
+    // Bug trackers make people rename their attachments.
+    drop_file(browser, "bug.txt", RECORDING)?;
+    browser.wait("the recording", IS_OPEN)?;
+    let headline = browser.text("[data-part=recording] .headline")?;
+    check(
+        &headline,
+        headline.starts_with("The new leader is missing entry"),
+    )?;
+    let verdicts = browser.text("[data-part=verdicts]")?;
+    for count in [
+        " violated",
+        " checked, no violation",
+        " could not be checked",
+    ] {
+        check(&verdicts, verdicts.contains(count))?;
+    }
+
+    let recorded = digest(browser)?;
+    for key in ["1", "c", "a", "u", "r"] {
+        browser.press(&[key])?;
+    }
+    browser.wait(
+        "the selection",
+        "return !!document.querySelector('[data-part=inspector]')",
+    )?;
+    let controls = "return document.querySelectorAll('.toolbar, [data-part=verbs], [data-menu^=cluster-menu]').length";
+    check_eq("the controls", browser.run(controls)?, json!(0))?;
+    check_eq("the recorded run", digest(browser)?, recorded)?;
+
+    browser.click("[data-tab=steps]")?;
+    browser.click("[data-step]")?;
+    browser.wait("the first step", "return raftworks.state().violations.length === 0 && !!document.querySelector('li:first-child > [aria-current=step]')")?;
+    browser.click("[data-command=close-recording]")?;
+    browser.wait("Explore", IS_CLOSED)?;
+    check_eq("the user's run", digest(browser)?, own.clone())?;
+
+    drop_file(browser, "bug.raftrec", RECORDING)?;
+    browser.wait(
+        "the URL",
+        "return location.hash === '#tab=explore&recording=file'",
+    )?;
+    browser.run("window.isOld = true; location.reload()")?;
+    browser.wait("the notice", "return !window.isOld && document.querySelector('[data-part=notice]')?.innerText.includes('cannot contain a recording')")?;
+    check_eq("the user's run after a reload", digest(browser)?, own)
+}
+
+fn bad_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let own = digest(browser)?;
+    for (text, message) in [
+        (
+            RECORDING.replacen("\"start\"", "\"<b>\"", 1),
+            "unknown variant `<b>`",
+        ),
+        (
+            RECORDING.replacen("\"digest\":\"", "\"digest\":\"0", 1),
+            "may be damaged",
+        ),
+        ("servers 3".to_owned(), "not a recording"),
+    ] {
+        drop_file(browser, "bad.raftrec", &text)?;
+        let error = "document.querySelector('dialog[open] [data-part=recording-error]')";
+        browser.wait(
+            message,
+            &format!("return {error}?.innerText.includes('{message}')"),
+        )?;
+    }
+    check_eq("the user's run", digest(browser)?, own)
+}
+
+fn example(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    browser.click("[data-menu=more] summary")?;
+    browser.click("[data-command='Open a recording']")?;
+    browser.click("[data-recording='raft-io-0.5.0']")?;
+    browser.wait("the recording", IS_OPEN)?;
+    let (recorded, link) = (digest(browser)?, browser.run("return raftworks.link()")?);
+    check_eq(
+        "the link",
+        link,
+        server.url("index.html#recording=raft-io-0.5.0").into(),
+    )?;
+    browser.click("[data-command=close-recording]")?;
+    browser.wait(
+        "the first tab",
+        "return !!document.querySelector('.player.learn')",
+    )?;
+
+    browser.navigate("about:blank")?;
+    browser.navigate(&server.url("index.html#recording=raft-io-0.5.0"))?;
+    browser.wait("the linked recording", IS_OPEN)?;
+    check_eq("the linked run", digest(browser)?, recorded)
+}
+
+fn element(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        await import("./raft-playground.js");
+        const [player, bad] = mount(`
+            <raft-playground recording="recordings/noraft-0.4.0.raftrec"></raft-playground>
+            <raft-playground recording="icon.svg" loading="eager"></raft-playground>`);
+        const state = await player.state();
+        same("the position", [state.playing, state.event], [false, state.events]);
+        same("the violation", state.violations.at(-1).property, "Leader Completeness");
+        await until(() => isShown(inside(player, "[data-verdict=unchecked] h2")));
+        contains("the error", await rejection(player.act("crash 1")), "not change it");
+        await player.seek(0);
+        same("the violations at the start", (await player.state()).violations, []);
+        await until(() => alertOf(bad).textContent.includes("not a recording"));"#;
+    script(browser, body)?;
+    // The element logs the error of the second player.
+    browser.take_console_errors().map(drop)
+}
