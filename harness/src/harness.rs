@@ -283,7 +283,7 @@ impl Harness {
         report
     }
 
-    fn generate(&self, seed: u64) -> Outcome {
+    pub(crate) fn generate(&self, seed: u64) -> Outcome {
         external::generate(&self.implementation, seed, &self.filter)
     }
 

@@ -1,5 +1,6 @@
 //! Turns a failing run into a finding: confirms it, shrinks it and saves it.
 
+use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -11,6 +12,27 @@ use raftworks_sim::fuzz::shrink::Shrinker;
 use crate::report::{Failure, Report};
 use crate::trial::Trial;
 use crate::{Hang, Harness, determinism, environment, watchdog};
+
+/// The number of steps above which a search looks for a failure that shrinks further.
+const SHORT_SCENARIO_STEPS: usize = 10;
+/// The number of seeds in which it looks, and of the failures that it shrinks.
+const EXTRA_SEEDS: u64 = 2_000;
+const EXTRA_FAILURES: usize = 3;
+
+/// The result of shrinking.
+struct Shrunk {
+    /// The run of the smallest scenario.
+    trial: Trial,
+    original_seed: u64,
+    original_steps: usize,
+    is_minimal: bool,
+}
+
+impl Shrunk {
+    fn steps(&self) -> usize {
+        self.trial.scenario.steps.len()
+    }
+}
 
 impl Harness {
     /// Runs `scenario` on a thread of its own. A hang becomes the run's failure.
@@ -66,9 +88,9 @@ impl Harness {
         let nondeterminism = is_repeatable.then(|| self.nondeterminism(trial)).flatten();
         let shrunk = nondeterminism
             .is_none()
-            .then(|| self.shrunk(trial, &first.kind, report));
+            .then(|| self.shortest(trial, &first.kind, report));
         let shrunk = shrunk.flatten();
-        let shown = shrunk.as_ref().unwrap_or(trial);
+        let shown = shrunk.as_ref().map_or(trial, |it| &it.trial);
         let found = shown.result.failure.as_ref().unwrap_or(first);
         let mut failure = Failure {
             seed: trial.result.seed,
@@ -79,7 +101,7 @@ impl Harness {
                 implementation: None,
                 ..Scenario::clone(&shown.scenario)
             },
-            original_steps: shrunk.as_ref().map(|_| trial.scenario.steps.len()),
+            original_steps: shrunk.as_ref().map(|it| it.original_steps),
             nondeterminism,
             scenario_path: None,
             recording_path: None,
@@ -101,8 +123,61 @@ impl Harness {
         report.failure = Some(failure);
     }
 
-    /// Returns the run of the smallest scenario that fails with `kind`, if it can be shrunk.
-    fn shrunk(&self, trial: &Trial, kind: &FailureKind, report: &mut Report) -> Option<Trial> {
+    /// Shrinks `trial`. Greedy shrinking can get stuck on a long scenario, so a search then tries
+    /// the next failures of the same kind too.
+    fn shortest(&self, trial: &Trial, kind: &FailureKind, report: &mut Report) -> Option<Shrunk> {
+        let (seed, mut best) = (trial.result.seed, self.shrunk(trial, kind)?);
+        let mut seeds = seed.saturating_add(1)..seed.saturating_add(EXTRA_SEEDS);
+        let is_search = report.first_seed.is_some();
+        for _ in 0..EXTRA_FAILURES {
+            let is_stuck = is_search && best.is_minimal && best.steps() > SHORT_SCENARIO_STEPS;
+            let Some(next) = is_stuck
+                .then(|| self.next_failure(seeds.clone(), kind))
+                .flatten()
+            else {
+                break;
+            };
+            seeds.start = next.result.seed + 1;
+            let shorter = self
+                .shrunk(&next, kind)
+                .filter(|it| it.steps() < best.steps());
+            best = shorter.unwrap_or(best);
+        }
+        if best.original_seed != seed {
+            report.notes.push(format!(
+                "The scenario comes from seed {}, which has the same kind of failure as seed {seed} \
+                 and shrinks further.",
+                best.original_seed
+            ));
+        }
+        if !best.is_minimal {
+            let note = "Shrinking stopped early, so the scenario may not be minimal.";
+            report.notes.push(note.to_owned());
+        }
+        Some(best)
+    }
+
+    /// Returns the run of the lowest of `seeds` that fails with `kind`.
+    fn next_failure(&self, seeds: Range<u64>, kind: &FailureKind) -> Option<Trial> {
+        let (harness, kind, mut found) = (self.clone(), kind.clone(), None);
+        let run = move |seed| {
+            let outcome = harness.generate(seed);
+            let is_wanted = outcome.failure.as_ref().is_some_and(|it| it.kind == kind);
+            is_wanted.then(|| Trial::new(&outcome))
+        };
+        // A hang only ends this extra search.
+        _ = self.pool.run(seeds, run, |_, trial| {
+            found = trial;
+            if found.is_some() || self.is_stopped() {
+                return ControlFlow::Break(());
+            }
+            ControlFlow::Continue(())
+        });
+        found
+    }
+
+    /// Shrinks `trial`, if its `kind` of failure can be shrunk.
+    fn shrunk(&self, trial: &Trial, kind: &FailureKind) -> Option<Shrunk> {
         let target = kind.shrink_target().filter(|_| self.shrink_runs > 0)?;
         // The smallest scenario so far and whether it is final. It outlives a candidate that hangs.
         let progress = Arc::new(Mutex::new(None));
@@ -127,14 +202,16 @@ impl Harness {
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .take()?;
-        if !is_done {
-            report
-                .notes
-                .push("Shrinking stopped early, so the scenario may not be minimal.".to_owned());
-        }
         let shrunk = self.trial(&best).ok()?;
         let failure = shrunk.result.failure.as_ref();
-        failure.is_some_and(|it| it.kind == *kind).then_some(shrunk)
+        failure
+            .is_some_and(|it| it.kind == *kind)
+            .then_some(Shrunk {
+                trial: shrunk,
+                original_seed: trial.result.seed,
+                original_steps: trial.scenario.steps.len(),
+                is_minimal: is_done,
+            })
     }
 
     /// Writes the scenario and the recording of `failure`, and stores their paths in it.

@@ -155,6 +155,15 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
 }
 
 #[test]
+fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
+    let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
+    let first = harness.clone().shrink_runs(0).fuzz().seeds();
+    let report = harness.seeds(first..first + 600).fuzz();
+    assert_contains(&report, "and shrinks further.");
+    assert!(report.failure().unwrap().steps() <= 10, "{report}");
+}
+
+#[test]
 fn the_lowest_failing_seed_is_reported_with_any_number_of_threads() {
     let harness = harness_for::<Textbook<true>>().seeds(0..200).shrink_runs(0);
     let counted = harness.count_failures();
