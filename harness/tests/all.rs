@@ -6,6 +6,7 @@ mod fixtures;
 mod guide;
 mod interrupted_step;
 mod liveness;
+mod resumed_leader;
 mod rules;
 mod search;
 mod simulator;

@@ -49,6 +49,8 @@ pub(super) struct ExternalRecord {
     promises: Promises,
     /// The node's log at the end of each recent term, oldest first.
     past_logs: Vec<(Term, HashedLog)>,
+    /// The highest index whose entry the node may have sent since it started.
+    highest_sent: Index,
     /// The changes that the node has appended as leader in the current step: its term, and the
     /// configurations before and after.
     appended: Vec<(Term, QuorumConfig, QuorumConfig)>,
@@ -91,9 +93,24 @@ impl Checker {
 
     /// Records that a node has lost its memory.
     pub(crate) fn on_external_stop(&mut self, server: ServerId) {
+        self.forget_private_entries(server);
         let record = self.record_mut(server);
         record.start();
         record.external.vote_requests.clear();
+    }
+
+    /// Forgets the entries that a crashing leader has neither stored nor sent. If it continues in
+    /// its term after the restart, it may safely create others in their place.
+    fn forget_private_entries(&mut self, server: ServerId) {
+        let record = &self.servers[server_slot(server)];
+        for index in (record.external.highest_sent.0 + 1..=record.memory.len()).map(Index) {
+            if let Some(entry) = record.memory.get(index)
+                && self.elections.leader(entry.term) == Some(server)
+                && self.ghost_entries.holders(index, entry) == 0
+            {
+                self.ghost_entries.forget(index, entry);
+            }
+        }
     }
 
     /// Records the state that a node has recovered, and checks that it keeps its promises.
@@ -720,6 +737,7 @@ impl Checker {
         if !self.external.is_some_and(|it| it.reports_status) {
             return;
         }
+        self.record_sent_entries(from, info);
         match info {
             MessageInfo::RequestVote { term, .. } => {
                 // A candidate's own vote binds it once that vote is durable or has elected it.
@@ -760,6 +778,21 @@ impl Checker {
             }
             _ => {}
         }
+    }
+
+    fn record_sent_entries(&mut self, server: ServerId, info: MessageInfo) {
+        let record = self.record_mut(server);
+        let last = match info {
+            MessageInfo::AppendEntries {
+                prev_log_index,
+                entries,
+                ..
+            } => prev_log_index.saturating_add(entries),
+            MessageInfo::Other => record.memory.len(),
+            _ => return,
+        };
+        let last = Index(last.min(record.memory.len()));
+        record.external.highest_sent = record.external.highest_sent.max(last);
     }
 
     fn check_term_durable(&mut self, server: ServerId, term: Term) {

@@ -142,6 +142,17 @@ impl GhostEntries {
         }
     }
 
+    /// Forgets an entry, so that another one may take its index and term.
+    pub(super) fn forget(&mut self, index: Index, record: HashedEntry) {
+        match self.first.get_mut(index.0 as usize - 1) {
+            // `first` cannot have gaps, so give the entry a term that never occurs.
+            Some(ghost) if ghost.record == record => ghost.record.term = Term(u64::MAX),
+            _ => {
+                self.others.remove(&(index, record.term));
+            }
+        }
+    }
+
     /// Looks up an entry by index and term.
     fn find(&self, index: Index, term: Term) -> Option<HashedEntry> {
         let first = self
