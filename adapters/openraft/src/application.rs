@@ -1,0 +1,83 @@
+//! The calls that an application makes on behalf of its clients and its operator.
+
+use std::collections::BTreeSet;
+
+use openraft::errors::{ClientWriteError, RaftError};
+use openraft::rt::WatchReceiver;
+use openraft::{ChangeMembers, EmptyNode, ReadPolicy};
+use raftworks_harness::Change;
+
+use crate::Raft;
+use crate::host::Host;
+
+pub(crate) async fn propose(raft: Raft, host: Host, command: u64) {
+    // After any other error, the command may still be committed.
+    let result = raft.client_write(command).await;
+    if let Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) = result {
+        host.io(move |io| io.reject(command));
+    }
+}
+
+pub(crate) async fn read(raft: Raft, host: Host, read: u64) {
+    let is_recovering = host.lock().is_recovering;
+    if !is_recovering
+        && raft
+            .ensure_linearizable(ReadPolicy::ReadIndex)
+            .await
+            .is_ok()
+    {
+        host.io(move |io| io.read_at(read, 0));
+    } else {
+        host.io(move |io| io.reject(read));
+    }
+}
+
+/// Allows reads once the state machine has caught up after a restart. openraft requires this of a
+/// node that may resume its leadership and does not flush its commit index.
+pub(crate) async fn recover(raft: Raft, host: Host) {
+    if raft.wait_for_recovery(None).await.is_ok() {
+        host.lock().is_recovering = false;
+    }
+}
+
+pub(crate) async fn change_membership(raft: Raft, change: Change) {
+    let current = raft.metrics().borrow_watched().membership_config.clone();
+    let old_voters = current.get_joint_config().last().cloned();
+    let old_voters = old_voters.unwrap_or_default();
+    let old_nodes: BTreeSet<u64> = current.nodes().map(|(id, _)| *id).collect();
+    let (mut voters, mut nodes) = (old_voters.clone(), old_nodes.clone());
+    match change {
+        Change::AddVoter(id) => drop((voters.insert(id), nodes.insert(id))),
+        Change::AddLearner(id) => drop((voters.remove(&id), nodes.insert(id))),
+        Change::Remove(id) => drop((voters.remove(&id), nodes.remove(&id))),
+        Change::Replace {
+            voters: new,
+            learners,
+        } => {
+            nodes = new.iter().copied().chain(learners).collect();
+            voters = new.into_iter().collect();
+        }
+    }
+    // openraft either removes all outgoing voters or keeps them all as learners.
+    let retain = old_voters.difference(&voters).any(|id| nodes.contains(id));
+    let added = nodes.iter().map(|&id| (id, EmptyNode {})).collect();
+    let changes = ChangeMembers::Batch(vec![
+        ChangeMembers::AddNodes(added),
+        ChangeMembers::ReplaceAllVoters(voters),
+    ]);
+    let mut removed = &old_nodes - &nodes;
+    if !retain {
+        removed = &removed - &old_voters;
+    }
+    if raft.change_membership(changes, retain).await.is_ok() && !removed.is_empty() {
+        let removal = ChangeMembers::RemoveNodes(removed);
+        drop(raft.change_membership(removal, false).await);
+    }
+}
+
+/// Leaves a joint configuration. openraft does so only within the call that has entered it, which
+/// fails if the leader changes.
+pub(crate) async fn leave_joint_configuration(raft: Raft) {
+    let no_change = ChangeMembers::AddVoterIds(BTreeSet::new());
+    drop(raft.change_membership(no_change, false).await);
+}

@@ -1,0 +1,152 @@
+//! Translates openraft's state and messages for the checkers.
+//!
+//! Indexes are reported unchanged. openraft's log starts at index 0, but that entry holds only the
+//! initial membership, which the simulator already knows.
+//!
+//! openraft's engine can run ahead of its storage, and its metrics lag while it waits for a vote to
+//! be saved. The term, log and commit index therefore come from the storage, which is consistent.
+
+use openraft::metrics::RaftDataMetrics;
+use openraft::raft::AppendEntriesResponse;
+use openraft::{EntryPayload, LogIdOptionExt, RaftMetrics, ServerState};
+use raftworks_harness::{
+    EntryInfo, EntryKind, Membership, MessageInfo, NodeRole, Progress, Status,
+};
+
+use crate::host::HostState;
+use crate::network::{Request, Response};
+use crate::{Entry, LogId, Members, Types};
+
+pub(crate) fn status(
+    host: &HostState,
+    metrics: &RaftMetrics<Types>,
+    data: &RaftDataMetrics<Types>,
+) -> Status {
+    let store = &host.store;
+    let (role, snapshot) = (role(host, metrics), store.snapshot_id());
+    let term_now = store.vote.map_or(0, |vote| vote.leader_id.term);
+    let leader = store.vote.filter(|vote| vote.committed);
+    let leader = leader.map(|vote| vote.leader_id.voted_for);
+    let members = if data.last_log == store.last_log_id() {
+        Some(metrics.membership_config.membership())
+    } else {
+        store.latest_members()
+    };
+    let is_leading = role == NodeRole::Leader && metrics.current_term == term_now;
+    let followers = metrics.replication.iter().flatten().filter(|_| is_leading);
+    let followers = followers.map(|(&id, &matched)| Progress {
+        id,
+        match_index: index(matched),
+        next_index: None,
+    });
+    Status {
+        term: term_now,
+        role,
+        voted_for: store.voted_for,
+        leader: leader.filter(|&leader| leader != metrics.id),
+        commit_index: index(store.committed.max(snapshot)),
+        last_index: index(store.last_log_id()).max(index(snapshot)),
+        snapshot_index: index(snapshot),
+        snapshot_term: term(snapshot),
+        membership: Some(members.map(membership).unwrap_or_default()),
+        followers: followers.collect(),
+        election_deadline_us: None,
+    }
+}
+
+fn role(host: &HostState, metrics: &RaftMetrics<Types>) -> NodeRole {
+    let vote = host.store.vote;
+    let own_vote = vote.filter(|vote| vote.leader_id.voted_for == metrics.id);
+    // A node keeps its own vote when it steps down or restarts.
+    let is = |state| host.is_saving_vote || metrics.state == state;
+    match own_vote {
+        Some(vote) if vote.committed && is(ServerState::Leader) => NodeRole::Leader,
+        Some(vote) if !vote.committed && is(ServerState::Candidate) => NodeRole::Candidate,
+        _ => NodeRole::Follower,
+    }
+}
+
+pub(crate) fn entry(entry: &Entry) -> EntryInfo {
+    let kind = match &entry.payload {
+        EntryPayload::Blank => EntryKind::Noop,
+        EntryPayload::Normal(command) => EntryKind::Command(*command),
+        EntryPayload::Membership(it) => EntryKind::Membership(Some(Box::new(membership(it)))),
+    };
+    let term = entry.log_id.leader_id.term;
+    EntryInfo { term, kind }
+}
+
+fn membership(members: &Members) -> Membership {
+    let configs = members.get_joint_config().iter().rev();
+    let mut configs = configs.map(|voters| voters.iter().copied().collect());
+    Membership {
+        voters: configs.next().unwrap_or_default(),
+        outgoing_voters: configs.next().unwrap_or_default(),
+        learners: members.learner_ids().collect(),
+    }
+}
+
+pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
+    match request {
+        Request::Vote(request) => MessageInfo::RequestVote {
+            term: request.vote.leader_id.term,
+            last_log_index: index(request.last_log_id),
+            last_log_term: term(request.last_log_id),
+        },
+        Request::PreVote(_) => MessageInfo::RequestPreVote,
+        Request::Append(request) => MessageInfo::AppendEntries {
+            term: request.vote.leader_id.term,
+            prev_log_index: index(request.prev_log_id),
+            prev_log_term: term(request.prev_log_id),
+            entries: (request.entries.iter().filter(|it| it.log_id.index > 0)).count() as u64,
+            leader_commit: index(request.leader_commit),
+        },
+        Request::Snapshot(vote, snapshot) => MessageInfo::InstallSnapshot {
+            term: vote.leader_id.term,
+            last_included_index: index(snapshot.meta.last_log_id),
+            last_included_term: term(snapshot.meta.last_log_id),
+        },
+        Request::Transfer(request) if *request.to_node_id() == to => MessageInfo::TimeoutNow,
+        // The other voters are only told to end the leader's lease.
+        Request::Transfer(_) => MessageInfo::Other,
+    }
+}
+
+pub(crate) fn response(request: &Request, response: &Response) -> MessageInfo {
+    match (request, response) {
+        (Request::Vote(_), Response::Vote(response)) => MessageInfo::RequestVoteReply {
+            term: response.vote.leader_id.term,
+            granted: response.vote_granted,
+        },
+        (_, Response::Vote(response)) => MessageInfo::RequestPreVoteReply {
+            granted: response.vote_granted,
+        },
+        (Request::Append(request), Response::Append(response)) => {
+            let last = request.entries.last().map(|entry| entry.log_id);
+            let vote = match response {
+                AppendEntriesResponse::HigherVote(vote) => vote,
+                _ => &request.vote,
+            };
+            MessageInfo::AppendEntriesReply {
+                term: vote.leader_id.term,
+                success: response.is_success(),
+                match_index: (response.is_success()).then(|| index(last.or(request.prev_log_id))),
+            }
+        }
+        (Request::Snapshot(vote, snapshot), Response::Snapshot(response)) => {
+            MessageInfo::InstallSnapshotReply {
+                term: response.vote.leader_id.term,
+                match_index: (response.vote == *vote).then(|| index(snapshot.meta.last_log_id)),
+            }
+        }
+        _ => MessageInfo::Other,
+    }
+}
+
+fn index(id: Option<LogId>) -> u64 {
+    id.index().unwrap_or(0)
+}
+
+fn term(id: Option<LogId>) -> u64 {
+    id.map_or(0, |id| id.leader_id.term)
+}

@@ -1,0 +1,133 @@
+//! Runs openraft in the simulator.
+
+use std::thread;
+
+use openraft_adapter::{OpenRaft, Options};
+use raftworks_harness::{Adapter, Capabilities, FailureKind, Harness, Input, Property, Setup};
+use raftworks_sim::external::{Implementation, Node, NodeError, Opaque, StepResult};
+
+/// The messages of the two assertions in `docs/findings.md`.
+const REMOVED_LEADER: &str = "Only leader is allowed to call update_effective_membership()";
+const SNAPSHOT_INSIDE_LOG: &str = "< new_submitted:";
+
+/// Returns a harness that passes over the known assertion failures.
+fn harness(options: Options) -> Harness {
+    let adapter =
+        Adapter::with_start(move |setup, disk, io| OpenRaft::start_with(options, setup, disk, io));
+    Harness::with_implementation(adapter)
+        .set_aside(REMOVED_LEADER)
+        .set_aside(SNAPSHOT_INSIDE_LOG)
+}
+
+#[test]
+fn the_adapter_conforms() {
+    Harness::new::<OpenRaft>().conformance().assert_passed();
+}
+
+#[test]
+fn a_short_search_finds_only_known_failures() {
+    let report = harness(Options::default()).seeds(0..100).fuzz();
+    report.assert_passed();
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn a_long_search_finds_only_known_failures() {
+    let report = harness(Options::default()).seeds(0..20_000).fuzz();
+    report.assert_passed();
+}
+
+#[test]
+fn the_search_finds_that_a_restored_leader_reuses_log_ids() {
+    let options = Options {
+        leader_restore: true,
+        ..Options::default()
+    };
+    let report = harness(options).threads(1).shrink_runs(600).fuzz();
+    let failure = report.failure().expect("the search finds a failure");
+    let expected = FailureKind::Violation(Property::LogMatching);
+    assert_eq!(failure.kind, expected, "{report}");
+    assert!(failure.steps() <= 10, "{report}");
+    println!("{report}");
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn the_search_finds_that_a_snapshot_is_acknowledged_too_early() {
+    let options = Options {
+        trust_snapshot_responses: true,
+        ..Options::default()
+    };
+    let report = harness(options).seeds(0..20_000).shrink_runs(0).fuzz();
+    let failure = report.failure().expect("the search finds a failure");
+    let expected = FailureKind::Violation(Property::AckTruthful);
+    assert_eq!(failure.kind, expected, "{report}");
+}
+
+#[test]
+fn the_search_finds_a_storage_that_acknowledges_before_it_flushes() {
+    let options = Options {
+        acknowledge_before_flush: true,
+        ..Options::default()
+    };
+    let report = harness(options).seeds(0..10).count_failures();
+    let mut kinds = report.failure_counts().iter().map(|count| &count.kind);
+    let expected = FailureKind::Violation(Property::AckTruthful);
+    assert!(kinds.any(|kind| *kind == expected), "{report}");
+}
+
+#[test]
+fn a_seed_always_has_the_same_digest() {
+    assert_same_digests(&Harness::new::<OpenRaft>(), 20);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn many_seeds_always_have_the_same_digest() {
+    assert_same_digests(&Harness::new::<OpenRaft>(), 500);
+}
+
+#[test]
+fn nodes_can_move_between_threads() {
+    assert_same_digests(&Harness::with_implementation(Migrating), 3);
+}
+
+/// Compares the runs of `other` with those of the plain adapter.
+fn assert_same_digests(other: &Harness, seeds: u64) {
+    let plain = Harness::new::<OpenRaft>();
+    for seed in 0..seeds {
+        let (first, second) = (plain.run_seed(seed).result, other.run_seed(seed).result);
+        assert!(first.events > 0, "seed {seed}");
+        assert_eq!(first.digest, second.digest, "seed {seed}");
+    }
+}
+
+/// The adapter, with each step on a new thread.
+struct Migrating;
+
+struct MigratingNode(Box<dyn Node>);
+
+impl Implementation for Migrating {
+    fn name(&self) -> &str {
+        "openraft on many threads"
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        Adapter::<OpenRaft>::new().capabilities()
+    }
+
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let (node, result) = Adapter::<OpenRaft>::new().start(setup, disk)?;
+        Ok((Box::new(MigratingNode(node)), result))
+    }
+}
+
+impl Node for MigratingNode {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        thread::scope(|scope| scope.spawn(|| self.0.step(now_us, input)).join().unwrap())
+    }
+}
