@@ -8,11 +8,13 @@ fn harness() -> Harness {
     Harness::new::<RaftIo>()
         // A new leader changes the membership too early.
         .set_aside("has not committed an entry from its own term")
+        // The last voter is removed.
+        .set_aside("by more than one step")
         // A leader that is removing itself serves a stale read.
         .set_aside("linearizability")
         // A restart during that removal prevents all elections.
         .ignore("no leader within")
-        // A leadership transfer never times out, or the last voter is removed.
+        // A leadership transfer never times out.
         .ignore("a client received no response")
 }
 
