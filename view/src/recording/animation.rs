@@ -55,8 +55,10 @@ impl RecordedRun {
         };
         let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
         let verdict = match failure {
-            Some(failure) => format!("{}: {}.", self.name, failure.property),
-            None => format!("({})", self.name),
+            Some(failure) if !caption.headline.starts_with(&failure.property) => {
+                format!("{}: {}.", self.name, failure.property)
+            }
+            _ => format!("({})", self.name),
         };
         let text = shorten(
             &[caption.headline, caption.details].join(" "),

@@ -12,6 +12,8 @@ use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
 
+const FOCUS_DELAY_MS: u32 = 50;
+
 /// The name of the implementation, and a description of the state at the playhead.
 #[component]
 pub(super) fn Caption(ui: &UiContext) -> Html {
@@ -50,14 +52,15 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
 /// embed must not take the focus from its page.
 #[hook]
 fn use_focus_on_opening(ui: &UiContext, section: &NodeRef) {
-    let (section, is_embed) = (section.clone(), ui.state.is_embed());
-    use_effect_with(ui.player.generation(), move |_| {
-        // Wait for the dialog to close, which moves the focus too.
-        let timeout = platform::Timeout::new(0, move || {
-            if let Some(section) = section.cast::<web_sys::Element>().filter(|_| !is_embed) {
-                platform::focus(&section);
-            }
-        });
+    let (section, focused) = (section.clone(), use_mut_ref(|| None));
+    let may_focus = !ui.state.is_embed() && ui.state.dialog.is_none();
+    let key = (ui.player.generation(), may_focus);
+    use_effect_with(key, move |&(generation, may_focus)| {
+        let is_due = may_focus && focused.replace(Some(generation)) != Some(generation);
+        let section = section.cast::<web_sys::Element>().filter(|_| is_due);
+        // A dialog that is closing moves the focus too.
+        let focus = |it| platform::Timeout::new(FOCUS_DELAY_MS, move || platform::focus(&it));
+        let timeout = section.map(focus);
         move || drop(timeout)
     });
 }

@@ -13,6 +13,7 @@ use yew::prelude::*;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
 use crate::panels::{self, Inspector, step_list};
+use crate::platform;
 use crate::player::{Player, UpdateRate};
 
 /// Number of checked properties that are named before the list is expanded.
@@ -33,6 +34,11 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
             Some((player.generation(), step))
         },
     );
+    use_effect_with(ui.state.panel, |panel| {
+        if *panel == Panel::Steps {
+            platform::scroll_into_view(".recording-panels [aria-current=step]");
+        }
+    });
     let Some(recorded) = player.recording() else {
         return Html::default();
     };

@@ -107,6 +107,8 @@ fn example(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-command='Open a recording']")?;
     browser.click("[data-recording='raft-io-0.5.0']")?;
     browser.wait("the recording", IS_OPEN)?;
+    let is_focused = "return document.activeElement.matches('[data-part=recording]')";
+    browser.wait("the focus to move to the recording", is_focused)?;
     let (recorded, link) = (digest(browser)?, browser.run("return raftworks.link()")?);
     check_eq(
         "the link",

@@ -98,18 +98,22 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
 fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
     let (headline, _) = failure_text(&violation.detail);
     let observation = to_sentence(&describe::detail(&violation.detail));
-    let details = match (violation.detail, run.latest().node_error()) {
+    match (violation.detail, run.latest().node_error()) {
         (ViolationDetail::Aborted(_), Some(error)) => {
             // The headline already names the server.
             let message = error.message.split_once(": ").map(|(_, message)| message);
-            message.unwrap_or(&error.message).to_owned()
+            (headline, message.unwrap_or(&error.message).to_owned())
         }
-        _ if observation != headline => observation,
-        _ => describe::property_text(violation.property)
-            .meaning
-            .to_owned(),
-    };
-    (headline, details)
+        // Only some violations have a short headline of their own.
+        _ if headline == observation => {
+            let property = violation.property.name();
+            (
+                t!("counterexample-is-violated", property) + ".",
+                observation,
+            )
+        }
+        _ => (headline, observation),
+    }
 }
 
 /// Adds a note to `step` that names each of the `violations` that its event caused.
