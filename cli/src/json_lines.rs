@@ -9,7 +9,7 @@ use raftworks_sim::scenario::parse_run_action;
 use raftworks_sim::trace::json::{MAX_LINE_BYTES, TraceErrorKind, decode};
 use serde_json::Value;
 
-use crate::diagnostic::{Diagnostic, parse_error, with_help};
+use crate::diagnostic::{Diagnostic, parse_error};
 use crate::input::{self, STANDARD_INPUT, io_error};
 
 const ONE_OBJECT_PER_LINE: &str = "each line must be one JSON object";
@@ -90,8 +90,9 @@ impl LineReader {
             self.error_at(byte, length, title, Some(help))
         };
         match kind {
-            TraceErrorKind::Empty => {
-                with_help(&format!("{}: {title}", self.name), ONE_OBJECT_PER_LINE)
+            TraceErrorKind::SeveralGroups(first, _) => {
+                let help = format!("select the lines of one group, such as {first}, with grep");
+                self.error_at(0, 1, &title, Some(&help))
             }
             TraceErrorKind::InvalidJson { column, message } => {
                 // serde_json appends the position, and reports column 0 after the newline.

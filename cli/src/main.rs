@@ -106,8 +106,11 @@ enum Command {
     ))]
     #[expect(clippy::doc_markdown, reason = "help text is not Markdown")]
     Trace(trace::TraceArguments),
-    /// Check a trace from any Raft implementation for violations
-    #[command(after_help = examples!("check-trace cluster.jsonl", "check-trace - < cluster.jsonl"))]
+    /// Check the logs or traces of a Raft cluster for violations
+    #[command(after_help = examples!(
+        "check-trace m1.log m2.log m3.log",
+        "check-trace - < cluster.jsonl",
+    ))]
     CheckTrace(check_trace::CheckTraceArguments),
     /// Check a Jepsen history for linearizability
     #[command(after_help = examples!(

@@ -21,6 +21,7 @@ mod program_schema;
 mod render;
 mod run;
 mod trace;
+mod trace_logs;
 mod trace_others;
 mod trace_schema;
 mod trace_verdicts;

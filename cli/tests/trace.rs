@@ -152,14 +152,14 @@ fn invalid_trace_is_rejected_with_its_line_number() {
     let header = trace("clean-election", "raftworks");
     let header = std::fs::read_to_string(header).expect("the trace");
     let header = header.lines().next().expect("a header");
-    let deep = "[".repeat(100_000);
+    let deep = format!("{{\"server\": {}", "[".repeat(100_000));
     let long = format!("\"{}\"", "x".repeat(2_000_000));
     let newer = header.replace("\"version\":1", "\"version\":2");
     let wrong = header.replace("\"seed\":\"3\"", "\"seed\":\"many\"");
     let typo = header.replace("servers 5", "srvers 5");
     for (text, expected) in [
         ("", "the trace is empty"),
-        ("not json\n", "invalid JSON"),
+        ("{\"server\": 1}\nnot json\n", "invalid JSON"),
         (deep.as_str(), "nested too deeply"),
         (long.as_str(), "longer than 1 MiB"),
         ("{\"server\": 1}\n[1]\n", "expected a JSON object"),

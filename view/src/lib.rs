@@ -7,7 +7,7 @@
 //! Each module imports only those listed after it, which `cargo xtask check` enforces.
 //!
 //! - `app`: UI state, commands and their keyboard shortcuts, share links and branches.
-//! - `trace`: imported traces and their viewer.
+//! - `trace`: imports traces and logs, and describes them in the player.
 //! - `recording`: the verdicts and captions of a recorded run of another implementation.
 //! - `explain`: status text, captions, counterexamples and answers to "why" questions.
 //! - `cluster`: the drawing of the cluster, its colours and its export as SVG.

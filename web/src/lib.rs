@@ -9,7 +9,7 @@
 //! - `tabs`: Learn, Explore and "Break it", and the entry points of the lazily loaded code.
 //! - `labs`: the pages of the labs.
 //! - `dialogs`: command palette, contents, scenario editor, sharing and help.
-//! - `trace`: the trace dialog and viewer.
+//! - `trace`: imports and exports traces.
 //! - `recording`: opens and shows recordings of other implementations.
 //! - `panels`: logs, events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.

@@ -30,6 +30,7 @@ mod requests;
 mod storage;
 mod tape;
 
+use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
@@ -44,7 +45,7 @@ pub use recording::{Recording, RecordingError};
 pub use tape::{Tape, TapeStep};
 
 /// A Raft implementation that can run in the simulator.
-pub trait Implementation: Send + Sync {
+pub trait Implementation: Any + Send + Sync {
     /// Returns the name to show in reports, such as `raft-rs 0.7.0`.
     fn name(&self) -> &str;
 
@@ -72,6 +73,12 @@ pub trait Implementation: Send + Sync {
     /// Returns the number of events after which the run ends, if this is a recording.
     fn recorded_events(&self) -> Option<u64> {
         None
+    }
+
+    /// Returns whether the nodes only report states that were observed elsewhere, such as in log
+    /// files. The simulator then checks no property, because it does not see every change.
+    fn is_observed(&self) -> bool {
+        false
     }
 }
 

@@ -118,6 +118,9 @@ pub enum InvariantStatus {
 pub struct TraceViolation {
     /// The line number that was passed with the observation.
     pub line: u64,
+    /// The line of the earlier observation that this one contradicts, if it names another leader
+    /// or another vote.
+    pub conflicting_line: Option<u64>,
     /// The observed facts that show the violation.
     pub detail: ViolationEvidence,
 }
@@ -144,37 +147,47 @@ pub struct Inconclusive {
     pub missing: MissingData,
 }
 
+impl InvariantResult {
+    /// Describes the result, with one more line for each violation. `position` formats a line
+    /// number.
+    pub fn describe(&self, position: impl Fn(u64) -> String) -> String {
+        let verdict = match &self.verdict {
+            InvariantStatus::Held { checks: 1 } => "passed (1 check)".to_owned(),
+            InvariantStatus::Held { checks } => format!("passed ({checks} checks)"),
+            InvariantStatus::Violated { .. } => "violated".to_owned(),
+            InvariantStatus::NotChecked if self.inconclusive.is_some() => "not checked".to_owned(),
+            InvariantStatus::NotChecked => {
+                format!("not checked (needs {})", self.invariant.required_data())
+            }
+        };
+        let mut lines = vec![format!("{}: {verdict}", self.invariant.name())];
+        for violation in self.violations() {
+            let (line, detail) = (position(violation.line), &violation.detail);
+            lines.push(format!("{line}: {detail}"));
+            let other = violation.conflicting_line.map(&position);
+            lines.extend(other.map(|other| format!("    conflicts with {other}")));
+        }
+        if let Some(inconclusive) = &self.inconclusive {
+            let (line, missing) = (position(inconclusive.line), &inconclusive.missing);
+            lines.push(match inconclusive.count {
+                1 => format!("{line}: inconclusive: {missing}"),
+                count => format!("{line}: inconclusive: {missing} (first of {count} occurrences)"),
+            });
+        }
+        lines.join("\n    ")
+    }
+
+    /// Returns the first few violations.
+    pub fn violations(&self) -> &[TraceViolation] {
+        match &self.verdict {
+            InvariantStatus::Violated { violations } => violations,
+            _ => &[],
+        }
+    }
+}
+
 impl fmt::Display for InvariantResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.invariant.name();
-        match &self.verdict {
-            InvariantStatus::Held { checks: 1 } => write!(f, "{name}: passed (1 check)"),
-            InvariantStatus::Held { checks } => write!(f, "{name}: passed ({checks} checks)"),
-            InvariantStatus::Violated { violations } => {
-                write!(f, "{name}: violated")?;
-                let mut violations = violations.iter();
-                violations.try_for_each(|v| write!(f, "\n    line {}: {}", v.line, v.detail))
-            }
-            InvariantStatus::NotChecked if self.inconclusive.is_some() => {
-                write!(f, "{name}: not checked")
-            }
-            InvariantStatus::NotChecked => {
-                let needs = self.invariant.required_data();
-                write!(f, "{name}: not checked (needs {needs})")
-            }
-        }?;
-        let Some(inconclusive) = &self.inconclusive else {
-            return Ok(());
-        };
-        let Inconclusive {
-            count,
-            line,
-            missing,
-        } = inconclusive;
-        write!(f, "\n    line {line}: inconclusive: {missing}")?;
-        match count {
-            1 => Ok(()),
-            _ => write!(f, " (first of {count} occurrences)"),
-        }
+        f.write_str(&self.describe(|line| format!("line {line}")))
     }
 }

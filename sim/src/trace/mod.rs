@@ -11,18 +11,26 @@
 //! - `observation` and `observer`: the observation type, and observing a simulated cluster.
 //! - `checker` and `observed_server`: the trace checker, and its reconstruction of each server.
 //! - `invariant` and `violation_details`: the invariants, and the details of their results.
+//! - `imported` and `logs`: the observations of imported files, and the logs of etcd and raft-rs.
 //! - `json`: import, export and replay of JSON Lines.
+//! - `playback`: plays an imported trace in the simulator.
 //! - `etcd`, `etcd_event` and `shiviz`: the formats of other tools.
 
 mod checker;
 mod etcd;
 mod etcd_event;
+#[cfg(feature = "json")]
+mod imported;
 mod invariant;
 #[cfg(feature = "json")]
 pub mod json;
+#[cfg(feature = "json")]
+mod logs;
 mod observation;
 mod observed_server;
 mod observer;
+#[cfg(feature = "json")]
+pub mod playback;
 mod shiviz;
 mod violation_details;
 
@@ -31,13 +39,14 @@ use std::sync::Arc;
 pub use checker::TraceChecker;
 pub use etcd::EtcdTrace;
 pub use etcd_event::{ConfChange, ConfChangeBody, EtcdEvent, EtcdMessage, EtcdState, SingleChange};
+#[cfg(feature = "json")]
+pub use imported::{ImportedObservation, TraceFile, TraceFiles, TraceFormat};
 pub use invariant::{
     INVARIANTS, Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
 };
 pub use observation::{
     AppliedCommand, LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName, SnapshotEnd,
 };
-pub use observed_server::ObservedServer;
 pub use observer::ClusterObserver;
 pub use shiviz::{SHIVIZ_HEADER, ShiViz};
 pub use violation_details::{MissingData, ViolationEvidence};

@@ -10,6 +10,7 @@ pub type ServerName = Arc<str>;
 /// A partial record of one server's state at one point in time. `None` means that a value was not
 /// reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct Observation {
     /// The observed server.
     pub server: ServerName,
@@ -43,6 +44,17 @@ pub struct Observation {
     pub last_applied: Option<u64>,
     /// Entries applied since the previous observation.
     pub applied: Vec<AppliedCommand>,
+    /// The learners in the configuration of `members`.
+    pub learners: Vec<ServerName>,
+    /// Another server that this one knows to be the leader of its term.
+    pub leader: Option<ServerName>,
+    /// Another server whose vote this candidate has just received.
+    pub vote_from: Option<ServerName>,
+    /// Whether a crash may have undone the vote or the leadership before any other server learned
+    /// of it.
+    pub tentative: bool,
+    /// For a restart, a term that the server is known to have persisted before.
+    pub persisted_term: Option<u64>,
 }
 
 /// A set of voters and its quorum sizes.
@@ -68,11 +80,13 @@ impl ObservedVoters {
     }
 }
 
-/// A server's role, reduced to the distinctions that matter for safety.
+/// A server's role.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ObservedRole {
-    /// A follower or pre-candidate.
+    /// A follower, or a pre-candidate in a format that does not distinguish them.
     Follower,
+    /// A server that is requesting pre-votes.
+    PreCandidate,
     /// A candidate in an election.
     Candidate,
     /// The leader of the current term.
@@ -83,7 +97,7 @@ impl ObservedRole {
     /// Returns the name of the role as it appears in JSON.
     pub fn name(self) -> &'static str {
         match self {
-            ObservedRole::Follower => "follower",
+            ObservedRole::Follower | ObservedRole::PreCandidate => "follower",
             ObservedRole::Candidate => "candidate",
             ObservedRole::Leader => "leader",
         }

@@ -2,22 +2,17 @@
 //! cluster). Each line of a trace reveals only part of that state, so some values may remain
 //! unknown.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::observation::{
-    LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName, SnapshotEnd,
-};
+use super::observation::{LogSuffix, Observation, ObservedRole, ObservedVoters, SnapshotEnd};
 
 /// The accumulated knowledge of one server's state. A field is `None` if its value is unknown.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct ObservedServer {
+pub(super) struct ObservedServer {
     /// Current role.
     pub role: Option<ObservedRole>,
     /// Current term.
     pub term: Option<u64>,
-    /// Vote in the current term. `Some(None)` means that the server is known not to have voted.
-    pub voted_for: Option<Option<ServerName>>,
     /// The current term, if the server is its leader.
     pub(super) leader_term: Option<u64>,
     /// Commit index.
@@ -25,8 +20,6 @@ pub struct ObservedServer {
     /// Highest index applied to the state machine.
     pub last_applied: Option<u64>,
     log: PartialLog,
-    /// Terms of individual entries known to be in the log, by index.
-    known_entries: BTreeMap<u64, u64>,
     /// The voters in the server's configuration.
     pub(super) members: Option<Arc<[ObservedVoters]>>,
     pub(super) completeness: TraceCompleteness,
@@ -83,47 +76,6 @@ struct PartialLog {
 }
 
 impl ObservedServer {
-    /// Merges a whole observation into the state, for display. The checker instead applies and
-    /// checks one field at a time.
-    pub fn update(&mut self, observation: &Observation) {
-        self.invalidate(observation);
-        if observation.term.is_some() && observation.term != self.term {
-            self.term = observation.term;
-            self.voted_for = None;
-        }
-        self.role = observation.role.or(self.role);
-        if let Some(vote) = &observation.voted_for {
-            self.voted_for = Some(vote.clone());
-        }
-        if let Some(end) = observation.snapshot {
-            self.restore(end);
-        }
-        if let Some(suffix) = &observation.log {
-            self.replace_suffix(suffix);
-            self.known_entries.retain(|&index, _| index < suffix.from);
-        }
-        if let Some(last) = observation.last_index {
-            self.set_last_index(last);
-            self.known_entries.retain(|&index, _| index <= last);
-        }
-        self.known_entries.extend(observation.has.iter().copied());
-        self.commit_index = observation.commit_index.or(self.commit_index);
-        self.last_applied = observation.last_applied.or(self.last_applied);
-    }
-
-    /// Returns the term of the log entry at `index`, if it is known.
-    pub fn entry_term(&self, index: u64) -> Option<u64> {
-        let single = || self.known_entries.get(&index).copied();
-        self.term_at(index)
-            .filter(|_| index > self.base())
-            .or_else(single)
-    }
-
-    /// Returns whether the entry at `index` has been replaced by a snapshot.
-    pub fn in_snapshot(&self, index: u64) -> bool {
-        self.log.base_term.is_some() && (1..=self.log.base).contains(&index)
-    }
-
     /// Discards the state that `observation` invalidates.
     ///
     /// A restart loses all volatile state. That includes the term, which may not have been
@@ -135,7 +87,6 @@ impl ObservedServer {
             self.completeness = before.completeness;
             if keeps_disk {
                 self.log = before.log;
-                self.known_entries = before.known_entries;
                 self.members = before.members;
             }
         }
@@ -165,7 +116,6 @@ impl ObservedServer {
                 last_index,
                 ..PartialLog::default()
             };
-            self.known_entries.clear();
         }
     }
 
@@ -198,7 +148,7 @@ impl ObservedServer {
     }
 
     /// Returns the last log index, if it is known.
-    pub fn last_index(&self) -> Option<u64> {
+    pub(super) fn last_index(&self) -> Option<u64> {
         let log = &self.log;
         let terms = log.terms.as_ref();
         terms

@@ -177,6 +177,16 @@ pub enum MissingData {
     Order,
     /// The set of voters is unknown.
     Members,
+    /// The files have no common clock, so it is unknown what the voters had stored at the time of a
+    /// commit.
+    CommonClock,
+    /// A server lost a term or vote in a crash. That is safe if it had not been persisted yet.
+    Persistence {
+        /// The server.
+        server: ServerName,
+        /// The lost term, or the term of the lost vote.
+        term: u64,
+    },
 }
 
 impl fmt::Display for MissingData {
@@ -205,6 +215,14 @@ impl fmt::Display for MissingData {
                  unknown",
             ),
             MissingData::Members => f.write_str("the trace does not list the voters"),
+            MissingData::CommonClock => f.write_str(
+                "separate files do not show what the voters had stored at the time of the commit",
+            ),
+            MissingData::Persistence { server, term } => write!(
+                f,
+                "server {server} did not keep its term or vote of term {term}, which is safe if it \
+                 crashed before persisting it"
+            ),
         }
     }
 }

@@ -267,7 +267,17 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "traces",
         RUN,
-        "await find('trace', 'trace'); const f = await there('[data-part=trace-text]'); f.value = ['anna', 'bert'].map(server => JSON.stringify({ server, started: true, role: 'leader', term: 1, voted_for: server, log: { from: 1, terms: [1] }, commit_index: 1 })).join('\\n'); await press('[data-action=read-trace]'); await press('[data-action=breach-next]'); await there('.observed-here .broken')",
+        "await find('trace', 'trace'); (await there('[data-part=trace-text]')).value = 'Dear diary'; await press('[data-action=read-trace]'); await there('[data-part=trace-formats]')",
+    ),
+    view(
+        "logs-elections",
+        RUN,
+        "await find('trace', 'trace'); (await there('[data-part=trace-text]')).value = [1, 2, 3, 1].map((id, n) => `Mar 1 12:0${n}:00.000 INFO became leader at term ${n + 2}, raft_id: ${id}`).join('\\n'); await press('[data-action=read-trace]'); await press('[data-part=elections] li:nth-child(2) button')",
+    ),
+    view(
+        "logs-violation",
+        RUN,
+        "await find('trace', 'trace'); (await there('[data-part=trace-text]')).value = ['anna', 'bert'].map(server => JSON.stringify({ server, started: true, role: 'leader', term: 1, voted_for: server })).join('\\n'); await press('[data-action=read-trace]'); await there('[data-verdict=violated].is-bad')",
     ),
     view(
         "open-recording",

@@ -68,6 +68,7 @@ drawing-follower = Follower
 drawing-candidate = Kandidat
 drawing-pre-candidate = Vorkandidat
 drawing-transferring = übergibt
+drawing-no-data = keine Daten
 drawing-crashed = abgestürzt
 drawing-paused = pausiert
 drawing-forgot = Einträge verloren

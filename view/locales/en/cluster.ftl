@@ -68,6 +68,7 @@ drawing-follower = follower
 drawing-candidate = candidate
 drawing-pre-candidate = pre-candidate
 drawing-transferring = transferring
+drawing-no-data = no data
 drawing-crashed = crashed
 drawing-paused = paused
 drawing-forgot = lost entries

@@ -5,6 +5,7 @@
 //! election, its votes. While the caption is about values, they replace the role.
 
 use raftworks_sim::external::MessageInfo;
+use raftworks_sim::trace::playback::TracePlayback;
 use raftworks_sim::{Body, DeliveryOutcome, Host, Message, Packet, Role, ServerId, Term, World};
 
 use super::cells::CellStyle;
@@ -165,7 +166,7 @@ pub(super) fn servers(
         super::SvgPart {
             key: format!("server-{id}"),
             class: drawer.class(),
-            accessible_name: accessible_name(host, &drawer.role_label()),
+            accessible_name: accessible_name(world, host, &drawer.role_label()),
             selection: selection::Selection::Server(id),
             hover_target: HoverTarget::server(lane_of(id)).to_string(),
             markup: drawer.draw(),
@@ -250,7 +251,8 @@ impl ServerDrawer<'_> {
         let is_about_timers = self.options.topic == Some(CaptionTopic::ElectionTimer);
         ServerShape {
             id,
-            term: node.reports_status().then(|| node.term()),
+            term: (node.reports_status() && !is_unknown(self.world, self.host))
+                .then(|| node.term()),
             role: self.is_up().then_some(self.role()),
             membership: effective_configuration(self.world)
                 .map_or(MemberRole::Voter, |it| member_role(it, id)),
@@ -319,6 +321,9 @@ impl ServerDrawer<'_> {
         }
         if host.is_paused() {
             return t!("drawing-paused").to_owned();
+        }
+        if is_unknown(self.world, host) {
+            return t!("drawing-no-data").to_owned();
         }
         if !node.reports_status() {
             return String::new();
@@ -510,9 +515,14 @@ impl ServerDrawer<'_> {
     }
 }
 
+/// Returns whether `world` plays a trace that says nothing about the server's current state.
+fn is_unknown(world: &World, host: &Host) -> bool {
+    TracePlayback::of(world.scenario()).is_some_and(|trace| !trace.is_known(host.id(), world.now()))
+}
+
 /// Returns the accessible name of a server: its role, term and status, and the last and committed
 /// indexes of its log, as far as they are known.
-fn accessible_name(host: &Host, status: &str) -> String {
+fn accessible_name(world: &World, host: &Host, status: &str) -> String {
     let (server, node) = (host.id(), host.node());
     let (role, term) = (role_name(node.role()), node.term());
     // The status may begin with the role.
@@ -530,7 +540,7 @@ fn accessible_name(host: &Host, status: &str) -> String {
             last,
             committed
         )
-    } else if node.reports_status() {
+    } else if node.reports_status() && !is_unknown(world, host) {
         t!("external-server", server, role, term, status)
     } else {
         t!("event-one-server", server) + &status

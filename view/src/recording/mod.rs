@@ -23,7 +23,8 @@ use properties::{Check, Verdict};
 use raftworks_sim::check::liveness::RecoveryMonitor;
 use raftworks_sim::external::{NodeErrorKind, Recording, RecordingError};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Run, Scenario, Violation, World};
+use raftworks_sim::trace::playback::TracePlayback;
+use raftworks_sim::{EventIndex, Run, Scenario, Time, Violation, World};
 
 use crate::explain::counterexample::{
     Counterexample, RecordedFailure, explain_recording, most_serious,
@@ -95,7 +96,8 @@ impl Review {
         RecordedRun {
             unmet_expectation: expectations.find(|it| !it.holds),
             name: implementation.map_or("", |it| it.name()).to_owned(),
-            seed: Some(self.run.seed()),
+            seed: Some(self.run.seed())
+                .filter(|_| TracePlayback::of(self.run.scenario()).is_none()),
             example: None,
             checks: properties::verdicts(world, &self.recovery, missed.as_ref()),
             failure: main_failure(world, missed),
@@ -172,7 +174,17 @@ impl RecordedRun {
     /// end.
     pub fn opening_moment(&self) -> u64 {
         let failed = self.failure.as_ref().map(|failure| failure.event() + 1);
+        let trace = TracePlayback::of(self.run.scenario());
+        let violated = trace.and_then(|trace| trace.violations.first());
+        let failed = failed.or(violated.map(|&time| self.event_at(time) + 1));
         failed.unwrap_or(u64::MAX).min(self.run.frontier())
+    }
+
+    /// Returns the number of the last event at or before `time`.
+    pub fn event_at(&self, time: Time) -> u64 {
+        let summaries = self.run.event_index().map(EventIndex::summaries);
+        let count = summaries.map_or(0, |all| all.partition_point(|it| it.time <= time));
+        count.saturating_sub(1) as u64
     }
 
     /// Returns the explanation of the failure in the current language.

@@ -112,7 +112,7 @@ pub struct Finding {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UncheckedGroup {
     /// The reason, as a sentence.
-    pub reason: &'static str,
+    pub reason: String,
     /// The names of the properties.
     pub names: Vec<&'static str>,
 }
@@ -140,7 +140,7 @@ impl super::RecordedRun {
         let groups = unchecked
             .chunk_by(|a, b| a.0 == b.0)
             .map(|group| UncheckedGroup {
-                reason: group[0].0.text(),
+                reason: group[0].0.text().to_owned(),
                 names: group.iter().map(|(_, name)| *name).collect(),
             });
         view.unchecked = groups.collect();

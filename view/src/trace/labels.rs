@@ -1,16 +1,18 @@
-//! User-facing text for the trace viewer, which shows recorded executions of a Raft cluster. It
-//! covers summaries of trace lines, the results of invariant checks, and import errors.
+//! User-facing text for traces, which are recorded executions of a Raft cluster. It covers
+//! summaries of trace lines, the results of invariant checks, and import errors.
 
 use std::fmt::Display;
 
-use raftworks_sim::Role;
 use raftworks_sim::trace::json::{
-    ImportedObservation, MAX_ACTIONS, MAX_EVENTS, MismatchKind, ReplayResult, TraceErrorKind,
-    VERSION,
+    MAX_ACTIONS, MAX_EVENTS, MismatchKind, OtherFormat, ReplayResult, TraceErrorKind, VERSION,
 };
-use raftworks_sim::trace::{AppliedCommand, Invariant, ObservedRole, ViolationEvidence};
+use raftworks_sim::trace::playback::PlaybackError;
+use raftworks_sim::trace::{
+    AppliedCommand, ImportedObservation, Inconclusive, Invariant, MissingData, ObservedRole,
+    TraceFormat, ViolationEvidence,
+};
+use raftworks_sim::world::settings::MAX_SERVERS;
 
-use super::MAX_OBSERVATIONS;
 use super::reader::{MAX_FILE_BYTES, TraceFileError};
 use crate::describe::{parse_error, parse_problem};
 use crate::t;
@@ -21,13 +23,13 @@ pub const TRACE_FILE: &str = "raftworks-trace.jsonl";
 /// Maximum number of terms, entries or values to list for one observation.
 const MAX_LISTED: usize = 12;
 
-/// Returns the simulator's role for an observed role, and a noun phrase for it, such as "a
-/// follower".
-pub fn observed_role(role: ObservedRole) -> (Role, &'static str) {
+/// Returns a noun phrase for a role, such as "a follower".
+fn observed_role(role: ObservedRole) -> &'static str {
     match role {
-        ObservedRole::Follower => (Role::Follower, t!("trace-a-follower")),
-        ObservedRole::Candidate => (Role::Candidate, t!("trace-a-candidate")),
-        ObservedRole::Leader => (Role::Leader, t!("trace-the-leader")),
+        ObservedRole::Follower => t!("trace-a-follower"),
+        ObservedRole::PreCandidate => t!("trace-a-pre-candidate"),
+        ObservedRole::Candidate => t!("trace-a-candidate"),
+        ObservedRole::Leader => t!("trace-the-leader"),
     }
 }
 
@@ -51,7 +53,7 @@ pub fn observation_summary(imported: &ImportedObservation) -> String {
         parts.push(t!("trace-starts").to_owned());
     }
     if let Some(role) = state.role {
-        parts.push(t!("trace-is-role", role = observed_role(role).1));
+        parts.push(t!("trace-is-role", role = observed_role(role)));
     }
     parts.extend(state.term.map(|term| t!("trace-in-term", term)));
     parts.extend(state.voted_for.as_ref().map(|vote| match vote {
@@ -94,8 +96,8 @@ pub fn observation_summary(imported: &ImportedObservation) -> String {
         parts.push(t!("trace-applies", values = join_truncated(&values)));
     }
     let parts = parts.join(", ");
-    match &imported.event {
-        Some(event) => format!("{event}: {parts}"),
+    match &imported.text {
+        Some(event) => format!("{parts} ({event})"),
         None => parts,
     }
 }
@@ -233,6 +235,25 @@ pub fn not_checked(invariant: Invariant) -> String {
     )
 }
 
+/// Explains why some checks of an invariant were inconclusive.
+pub fn inconclusive(inconclusive: &Inconclusive) -> String {
+    let reason = match &inconclusive.missing {
+        MissingData::Votes {
+            server,
+            term,
+            voters,
+        } => t!("missing-votes", names = voters.join(", "), server, term),
+        MissingData::Entry { index, voters } => {
+            t!("missing-entry", names = voters.join(", "), index)
+        }
+        MissingData::Order => t!("missing-order").to_owned(),
+        MissingData::Members => t!("missing-members").to_owned(),
+        MissingData::CommonClock => t!("missing-common-clock").to_owned(),
+        MissingData::Persistence { server, term } => t!("missing-persistence", server, term),
+    };
+    t!("trace-inconclusive", count = inconclusive.count, reason)
+}
+
 /// Returns the scenario title and seed of the run that a trace recorded.
 pub fn traced_run(replay: &ReplayResult) -> String {
     let title = match replay.title.as_str() {
@@ -282,21 +303,57 @@ fn mismatch_text(kind: &MismatchKind) -> String {
 pub fn file_error(failure: &TraceFileError) -> String {
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
     match failure {
-        TraceFileError::Malformed(error) if error.line == 0 => trace_error_kind(&error.kind),
-        TraceFileError::Malformed(error) => t!(
-            "trace-wrong",
-            line = error.line,
-            problem = trace_error_kind(&error.kind)
-        ),
+        TraceFileError::Malformed(file, error) => {
+            let (line, problem) = (error.line, trace_error_kind(&error.kind));
+            match (file.as_str(), line) {
+                ("", 0) => problem,
+                ("", _) => t!("trace-wrong", line, problem),
+                (_, 0) => format!("{file}: {problem}"),
+                _ => format!("{file}:{line}: {problem}"),
+            }
+        }
         TraceFileError::TooLarge(bytes) => t!(
             "trace-too-large",
             bytes = mebibytes(*bytes),
             limit = mebibytes(MAX_FILE_BYTES)
         ),
-        TraceFileError::TooManyObservations => t!("trace-too-many", limit = MAX_OBSERVATIONS),
-        TraceFileError::NoObservations => t!("trace-no-observations").to_owned(),
+        TraceFileError::Unplayable(error) => match error {
+            PlaybackError::Empty => t!("trace-no-observations").to_owned(),
+            PlaybackError::TooManyServers => t!("trace-too-many-servers", limit = MAX_SERVERS),
+            PlaybackError::OutOfRange => t!("trace-out-of-range").to_owned(),
+        },
         TraceFileError::Unreadable => t!("trace-unreadable").to_owned(),
         TraceFileError::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
+    }
+}
+
+/// Returns the formats that can be read, if `failure` is that a file has none of them.
+pub fn readable_formats(
+    failure: &TraceFileError,
+) -> Option<[&'static str; TraceFormat::ALL.len()]> {
+    let TraceFileError::Malformed(_, error) = failure else {
+        return None;
+    };
+    matches!(error.kind, TraceErrorKind::Unrecognized(_)).then(|| TraceFormat::ALL.map(format_name))
+}
+
+fn format_name(format: TraceFormat) -> &'static str {
+    match format {
+        TraceFormat::EtcdLog => t!("trace-format-etcd-log"),
+        TraceFormat::RaftRsLog => t!("trace-format-raft-rs-log"),
+        TraceFormat::EtcdTla => t!("trace-format-etcd-tla"),
+        TraceFormat::Observations => t!("trace-format-observations"),
+        TraceFormat::Raftworks => t!("trace-format-raftworks"),
+    }
+}
+
+fn unrecognized(other: Option<OtherFormat>) -> &'static str {
+    match other {
+        None => t!("trace-unknown-format"),
+        Some(OtherFormat::Recording) => t!("trace-is-recording"),
+        Some(OtherFormat::History) => t!("trace-is-history"),
+        Some(OtherFormat::Compressed) => t!("trace-is-compressed"),
+        Some(OtherFormat::OtherLog) => t!("trace-is-other-log"),
     }
 }
 
@@ -304,6 +361,10 @@ pub fn file_error(failure: &TraceFileError) -> String {
 fn trace_error_kind(kind: &TraceErrorKind) -> String {
     match kind {
         TraceErrorKind::Empty => t!("trace-empty").to_owned(),
+        TraceErrorKind::Unrecognized(other) => unrecognized(*other).to_owned(),
+        TraceErrorKind::MixedFormats { .. } => t!("trace-mixed-formats").to_owned(),
+        TraceErrorKind::SeveralGroups(first, second) => t!("trace-several-groups", first, second),
+        TraceErrorKind::TooManyObservations(limit) => t!("trace-too-many", limit),
         TraceErrorKind::LineTooLong => t!("trace-line-too-long").to_owned(),
         TraceErrorKind::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
         TraceErrorKind::TooDeep => t!("trace-too-deep").to_owned(),
@@ -438,6 +499,8 @@ mod tests {
         let parse = Scenario::parse("srvers 3").expect_err("no word");
         vec![
             TraceErrorKind::Empty,
+            TraceErrorKind::SeveralGroups(2, 3),
+            TraceErrorKind::TooManyObservations(7),
             TraceErrorKind::LineTooLong,
             TraceErrorKind::TooManyLines,
             TraceErrorKind::TooDeep,
@@ -467,20 +530,26 @@ mod tests {
     #[test]
     fn errors_include_the_line_number_in_every_language() {
         for problem in error_kinds() {
-            let error = TraceFileError::Malformed(TraceError {
-                line: 1234,
-                kind: problem,
-            });
+            let error = TraceFileError::Malformed(
+                String::new(),
+                TraceError {
+                    line: 1234,
+                    kind: problem,
+                },
+            );
             let english = file_error(&error);
             let german = in_german(|| file_error(&error));
             assert_ne!(english, german);
             assert_eq!(numbers(&english), numbers(&german), "{german}");
             assert!(english.starts_with("Line 1234: ") && german.starts_with("Zeile 1234: "));
         }
-        let empty = TraceFileError::Malformed(TraceError {
-            line: 0,
-            kind: TraceErrorKind::Empty,
-        });
+        let empty = TraceFileError::Malformed(
+            String::new(),
+            TraceError {
+                line: 0,
+                kind: TraceErrorKind::Empty,
+            },
+        );
         assert!(in_german(|| file_error(&empty)).starts_with("Der Trace ist leer"));
     }
 }

@@ -1,38 +1,38 @@
-//! Parses and checks a trace file, which is a recorded execution of a Raft cluster. The reader
-//! handles one line at a time, so that a large file does not block the UI.
+//! Parses and checks the files of a trace, which is a recorded execution of a Raft cluster. The
+//! reader handles one line at a time, so that a large file does not block the UI.
 //!
 //! ```
 //! use raftworks_view::trace::reader::TraceReader;
 //!
 //! let mut reader = TraceReader::default();
+//! reader.begin_file("cluster.jsonl");
 //! reader.feed(b"{\"server\": 1, \"term\": 1}\n{\"server\": 2, ");
 //! while reader.step().unwrap() {}
 //! assert_eq!(reader.lines(), 1);
 //!
 //! reader.feed(b"\"term\": 1}\n");
+//! reader.end_file().unwrap();
 //! assert!(reader.finish().is_ok());
 //! ```
 
-use std::rc::Rc;
+use std::sync::Arc;
 
-use raftworks_sim::Run;
 use raftworks_sim::trace::InvariantResult;
-use raftworks_sim::trace::json::{
-    MAX_LINE_BYTES, ReplayResult, TraceError, TraceFormat, TraceImporter,
-};
+use raftworks_sim::trace::json::{MAX_LINE_BYTES, ReplayResult, TraceError, TraceImporter};
+use raftworks_sim::trace::playback::{PlaybackError, TracePlayback};
+use raftworks_sim::{Run, Scenario};
 
-use super::{MAX_OBSERVATIONS, Trace, TraceBuilder};
+use super::MAX_OBSERVATIONS;
 
-/// Maximum size of a trace file. The limit exists because much of the trace is kept in memory.
+/// Maximum total size of a trace's files. The limit exists because much of a trace may be kept in
+/// memory.
 pub const MAX_FILE_BYTES: u64 = 128 << 20;
 
-/// Parses and checks a trace that arrives in chunks.
+/// Parses and checks a trace whose files arrive in chunks.
 pub struct TraceReader {
     importer: TraceImporter,
-    /// The observations collected for the viewer.
-    builder: TraceBuilder,
-    /// Whether the limit on observations has been reached.
-    full: bool,
+    /// The name of the current file. It is empty for pasted text.
+    name: String,
     /// Buffered input.
     bytes: Vec<u8>,
     /// Offset of the first unread byte in `bytes`.
@@ -43,8 +43,8 @@ pub struct TraceReader {
 pub enum LoadedTrace {
     /// A trace exported by Raftworks, which has been replayed.
     Raftworks(Box<ReplayedTrace>),
-    /// A trace from another Raft implementation.
-    External(Rc<Trace>),
+    /// A trace from another Raft implementation, as the scenario that plays it.
+    External(Arc<Scenario>),
 }
 
 /// A Raftworks trace and the result of replaying it.
@@ -57,21 +57,19 @@ pub struct ReplayedTrace {
     pub run: Run,
     /// The source text of the scenario.
     pub scenario_text: String,
-    /// The trace as recorded. Set only if the replay diverged from it.
-    pub trace: Option<Rc<Trace>>,
+    /// The scenario that plays the states in the trace. Set only if the replay diverged from it.
+    pub recorded: Option<Arc<Scenario>>,
 }
 
 /// An error from loading or saving a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TraceFileError {
-    /// The trace is malformed.
-    Malformed(TraceError),
+    /// The trace is malformed. Holds the name of the file, which may be empty.
+    Malformed(String, TraceError),
     /// The file is too large. Holds its size in bytes.
     TooLarge(u64),
-    /// The trace has more observations than the viewer can hold.
-    TooManyObservations,
-    /// The trace contains no observations of any server.
-    NoObservations,
+    /// The trace is valid, but the player cannot show it.
+    Unplayable(PlaybackError),
     /// The browser could not read the file.
     Unreadable,
     /// The run is too long to export, because the file could not be loaded again.
@@ -81,9 +79,8 @@ pub enum TraceFileError {
 impl Default for TraceReader {
     fn default() -> TraceReader {
         TraceReader {
-            importer: TraceImporter::new().with_event_index(),
-            builder: TraceBuilder::default(),
-            full: false,
+            importer: TraceImporter::new().for_player(MAX_OBSERVATIONS),
+            name: String::new(),
             bytes: Vec::new(),
             offset: 0,
         }
@@ -91,6 +88,11 @@ impl Default for TraceReader {
 }
 
 impl TraceReader {
+    /// Starts the next file.
+    pub fn begin_file(&mut self, name: &str) {
+        name.clone_into(&mut self.name);
+    }
+
     /// Appends the next chunk of the file to the input buffer.
     pub fn feed(&mut self, bytes: &[u8]) {
         self.bytes.drain(..self.offset);
@@ -121,75 +123,73 @@ impl TraceReader {
         self.importer.lines()
     }
 
-    /// Processes the remaining input and returns the loaded trace.
+    /// Processes the rest of the current file.
     ///
     /// # Errors
     ///
-    /// Fails like [`Self::step`], or if the trace is empty or has no observations.
-    pub fn finish(mut self) -> Result<LoadedTrace, TraceFileError> {
+    /// Fails like [`Self::step`], or if the file's format is unknown.
+    pub fn end_file(&mut self) -> Result<(), TraceFileError> {
         while self.step()? {}
         let rest = self.bytes.len() - self.offset;
         if rest > 0 {
             self.read_line(rest)?;
         }
-        let imported = self.importer.finish().map_err(TraceFileError::Malformed)?;
-        let builder = Some(self.builder).filter(|it| !it.observations.is_empty());
-        let observations = imported.observations;
-        let results = imported.results;
-        let (Some(replay), Some((run, text))) = (imported.replay, imported.run) else {
-            let builder = builder.ok_or(TraceFileError::NoObservations)?;
-            let trace = builder.finish(imported.format, observations, results);
-            return Ok(LoadedTrace::External(Rc::new(trace)));
+        let ended = self.importer.end_file(&self.name);
+        ended.map_err(|error| TraceFileError::Malformed(self.name.clone(), error))
+    }
+
+    /// Returns the loaded trace, after the last file has ended.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no file was a trace, or if the trace cannot be played.
+    pub fn finish(self) -> Result<LoadedTrace, TraceFileError> {
+        let imported = self.importer.finish();
+        let mut imported = imported.map_err(|it| TraceFileError::Malformed(String::new(), it))?;
+        let Some((replay, (run, scenario_text))) = imported.replay.take().zip(imported.run.take())
+        else {
+            let scenario = TracePlayback::scenario_for(imported);
+            let scenario = scenario.map_err(TraceFileError::Unplayable)?;
+            return Ok(LoadedTrace::External(Arc::new(scenario)));
         };
-        let builder = builder.filter(|_| !replay.is_match());
-        let trace =
-            builder.map(|it| it.finish(TraceFormat::Raftworks, observations, results.clone()));
+        let results = imported.results.clone();
+        let recorded = (!replay.is_match()).then(|| TracePlayback::scenario_for(imported).ok());
         Ok(LoadedTrace::Raftworks(Box::new(ReplayedTrace {
             replay,
             results,
             run,
-            scenario_text: text,
-            trace: trace.map(Rc::new),
+            scenario_text,
+            recorded: recorded.flatten().map(Arc::new),
         })))
     }
 
     fn read_line(&mut self, count: usize) -> Result<(), TraceFileError> {
         let line = self.bytes.get(self.offset..self.offset + count);
-        let observed = self.importer.line(line.unwrap_or_default());
+        let result = self.importer.line(line.unwrap_or_default());
         self.offset += count;
-        let observed = observed.map_err(TraceFileError::Malformed)?;
-        self.full |= self.builder.observations.len() + observed.len() > MAX_OBSERVATIONS;
-        if self.full {
-            // A Raftworks trace can still be replayed without keeping its observations.
-            return match self.importer.format() {
-                Some(TraceFormat::Raftworks) => Ok(()),
-                _ => Err(TraceFileError::TooManyObservations),
-            };
-        }
-        for observed in observed {
-            self.builder.add(observed);
-        }
-        Ok(())
+        result.map_err(|error| TraceFileError::Malformed(self.name.clone(), error))
     }
 }
 
-/// Reads a whole trace, feeding it in small chunks.
+/// Reads the files `1.log`, `2.log` and so on, feeding them in small chunks.
 #[cfg(test)]
-pub(super) fn read(text: &str) -> Result<LoadedTrace, TraceFileError> {
+pub(super) fn read(files: &[&str]) -> Result<LoadedTrace, TraceFileError> {
     let mut reader = TraceReader::default();
-    for bytes in text.as_bytes().chunks(700) {
-        reader.feed(bytes);
-        while reader.step()? {}
+    for (text, number) in files.iter().zip(1..) {
+        reader.begin_file(&format!("{number}.log"));
+        for bytes in text.as_bytes().chunks(700) {
+            reader.feed(bytes);
+            while reader.step()? {}
+        }
+        reader.end_file()?;
     }
     reader.finish()
 }
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
+    use raftworks_sim::Time;
     use raftworks_sim::trace::json::{MismatchKind, TraceErrorKind, TraceWriter};
-    use raftworks_sim::{Scenario, Time};
 
     use super::*;
 
@@ -207,7 +207,7 @@ mod tests {
     }
 
     fn replayed(lines: &[String]) -> Box<ReplayedTrace> {
-        match read(&lines.join("\n")) {
+        match read(&[&lines.join("\n")]) {
             Ok(LoadedTrace::Raftworks(loaded)) => loaded,
             _ => panic!("expected a native trace"),
         }
@@ -217,7 +217,7 @@ mod tests {
     fn raftworks_trace_replays_as_a_run() {
         let lines = exported_lines();
         let loaded = replayed(&lines);
-        assert!(loaded.replay.is_match() && loaded.trace.is_none());
+        assert!(loaded.replay.is_match() && loaded.recorded.is_none());
         assert_eq!(loaded.replay.events, lines.len() as u64 - 2);
         assert_eq!(loaded.run.moment(), loaded.replay.events);
         assert_eq!(
@@ -236,7 +236,8 @@ mod tests {
         let mismatch = loaded.replay.mismatch.unwrap();
         assert_eq!(mismatch.line, altered as u64 + 1);
         assert!(matches!(mismatch.kind, MismatchKind::Value { path, .. } if path == "time_us"));
-        assert!(loaded.trace.unwrap().total() > 3);
+        let recorded = loaded.recorded.unwrap();
+        assert!(TracePlayback::of(&recorded).unwrap().steps.len() > 3);
         lines = self::exported_lines();
         lines.pop();
         let mismatch = replayed(&lines).replay.mismatch.unwrap();
@@ -272,15 +273,16 @@ mod tests {
         let many = vec![observed; 1_000].join(", ");
         let long = format!("{{\"event\": 0, \"observed\": [{many}]}}");
         lines.extend(vec![long; MAX_OBSERVATIONS / 1_000 + 5]);
-        let trace = replayed(&lines).trace.unwrap();
-        assert!(trace.total() <= MAX_OBSERVATIONS && trace.total() > MAX_OBSERVATIONS - 1_000);
-        assert_eq!(trace.omitted, 6_000, "whole lines are shown");
+        let recorded = replayed(&lines).recorded.unwrap();
+        let trace = TracePlayback::of(&recorded).unwrap();
+        assert_eq!(trace.steps.len(), MAX_OBSERVATIONS);
+        assert!((5_000..5_010).contains(&trace.omitted), "{}", trace.omitted);
     }
 
     #[test]
     fn malformed_trace_is_rejected_with_its_line_number() {
-        let error_of = |text: &str| match read(text) {
-            Err(TraceFileError::Malformed(error)) => (error.line, error.kind),
+        let error_of = |text: &str| match read(&[text]) {
+            Err(TraceFileError::Malformed(_, error)) => (error.line, error.kind),
             _ => panic!("{text} is wrong"),
         };
         assert_eq!(error_of(""), (0, TraceErrorKind::Empty));
@@ -294,9 +296,7 @@ mod tests {
         assert_eq!(error_of(&long), (1, TraceErrorKind::LineTooLong));
         let line = "{\"server\": 1}\n";
         let many = line.repeat(MAX_OBSERVATIONS + 1);
-        assert!(matches!(
-            read(&many),
-            Err(TraceFileError::TooManyObservations)
-        ));
+        let too_many = TraceErrorKind::TooManyObservations(MAX_OBSERVATIONS);
+        assert_eq!(error_of(&many).1, too_many);
     }
 }

@@ -27,14 +27,14 @@ use crate::platform;
 use crate::player::Player;
 use crate::recording::open::{Source, is_recording};
 use crate::trace::dialog::TraceDialog;
-use crate::trace::import_export::{TraceInput, TraceIo, TraceTask};
+use crate::trace::import_export::{TraceIo, TraceTask};
 
 /// Properties of [`Dialogs`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct DialogsProps {
     pub(crate) ui: UiContext,
-    /// The file that was last dropped on the page.
-    pub(crate) dropped: Option<web_sys::File>,
+    /// The files that were last dropped on the page.
+    pub(crate) dropped: Vec<web_sys::File>,
 }
 
 /// Renders the open dialog, if any, in a single `<dialog>` element.
@@ -56,14 +56,17 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         let (trace_io, open) = ((*trace_io).clone(), open.clone());
         let open_recording = open_recording.clone();
         use_effect_with(dropped.clone(), move |dropped| {
-            let Some(file) = dropped.clone() else {
+            let files = dropped.clone();
+            if files.is_empty() {
                 return;
-            };
+            }
             wasm_bindgen_futures::spawn_local(async move {
-                if is_recording(&file).await {
-                    return open_recording.emit(Source::File(file));
+                if let [file] = &files[..]
+                    && is_recording(file).await
+                {
+                    return open_recording.emit(Source::File(file.clone()));
                 }
-                trace_io.queue(TraceTask::Read(TraceInput::File(file)));
+                trace_io.queue(TraceTask::read_files(files));
                 open.emit(Dialog::Traces);
             });
         });
@@ -205,6 +208,6 @@ fn title(dialog: Dialog) -> &'static str {
 }
 
 /// Renders the open dialog, if any.
-pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>) -> Html {
+pub(crate) fn dialog(ui: &UiContext, dropped: Vec<web_sys::File>) -> Html {
     html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} /> }
 }

@@ -2,6 +2,7 @@
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::recording::RecordedRun;
+use raftworks_view::trace::playback::TraceView;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
@@ -24,7 +25,10 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
         player.clone(),
         |player, run, playhead| {
             let recorded = player.recording()?;
-            let caption = recorded.caption(run.world(), playhead);
+            let caption = match TraceView::of(&recorded) {
+                Some(trace) => trace.caption(run.world(), playhead),
+                None => recorded.caption(run.world(), playhead),
+            };
             Some((recorded.name.clone(), caption, player.notice()))
         },
     );
@@ -120,6 +124,9 @@ pub(super) fn Overlay(ui: &UiContext) -> Html {
 
 /// Returns the violated property and the failing event, if that is among the first `moment` events.
 fn violated_by(recorded: &RecordedRun, moment: u64) -> Option<(&'static str, u64)> {
+    if let Some(trace) = TraceView::of(recorded) {
+        return trace.first_violation().filter(|&(_, event)| event < moment);
+    }
     let failure = recorded.failure.as_ref();
     let failure = failure.filter(|_| moment >= recorded.opening_moment())?;
     Some((failure.property(), failure.event()))

@@ -59,11 +59,17 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
             { tab_list(ui, &tabs, chosen) }
             <div class="bodies"><div key={chosen.key()} class="panel-body" tabindex="0" role="group" aria-label={label}>{ body }</div></div>
             { selection_card(ui) }
-            if !ui.state.is_embed() {
-                <p class="read-only">{ t!("recording-note") }
-                    <button type="button" class="plain" data-command="close-recording" onclick={ui.run_on_click(UiCommand::CloseRecording)}>{ t!("command-close-recording") }</button></p>
-            }
+            { read_only_note(ui) }
         </section>
+    }
+}
+
+pub(super) fn read_only_note(ui: &UiContext) -> Html {
+    html! {
+        if !ui.state.is_embed() {
+            <p class="read-only">{ t!("recording-note") }
+                <button type="button" class="plain" data-command="close-recording" onclick={ui.run_on_click(UiCommand::CloseRecording)}>{ t!("command-close-recording") }</button></p>
+        }
     }
 }
 
@@ -107,7 +113,7 @@ fn selection_card(ui: &UiContext) -> Html {
 }
 
 /// Renders the three counts, even if they are zero, and the warnings if there are any.
-fn properties(player: &Player, view: &PropertiesView) -> Html {
+pub(super) fn properties(player: &Player, view: &PropertiesView) -> Html {
     let findings = |all: &[Finding]| all.iter().map(|it| finding(player, it)).collect::<Html>();
     let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
     let is_violated = !view.violated.is_empty();
@@ -145,7 +151,7 @@ fn finding(player: &Player, finding: &Finding) -> Html {
 }
 
 fn unchecked_group(group: &UncheckedGroup) -> Html {
-    html! { <div>{ name_list(&group.names, 1) }<p class="quiet">{ group.reason }</p></div> }
+    html! { <div>{ name_list(&group.names, 1) }<p class="quiet">{ &group.reason }</p></div> }
 }
 
 /// Renders the first `shown` names, and a disclosure for the rest.

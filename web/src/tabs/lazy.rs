@@ -36,8 +36,8 @@ type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;
 pub(crate) struct LazyModule {
     /// Renders the open panel.
     pub(crate) panel: fn(&UiContext) -> Html,
-    /// Renders the open dialog, if any, given the file that was last dropped on the page.
-    pub(crate) dialog: fn(&UiContext, Option<web_sys::File>) -> Html,
+    /// Renders the open dialog, if any, given the files that were last dropped on the page.
+    pub(crate) dialog: fn(&UiContext, Vec<web_sys::File>) -> Html,
     /// Renders the sequence diagram or the branch comparison.
     pub(crate) main_view: fn(&UiContext) -> Html,
     /// Summarizes the selection.

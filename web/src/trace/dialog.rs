@@ -1,5 +1,5 @@
 //! The dialog for traces, which are recorded executions of a Raft cluster. The user can export the
-//! current run as a trace, or import a trace and see the results of checking it.
+//! current run as a trace, or import a trace or log files.
 
 use raftworks_sim::trace::{InvariantResult, InvariantStatus};
 use raftworks_view::{t, trace};
@@ -7,14 +7,13 @@ use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::import_export::{ReplaySummary, TraceInput, TraceIo, TraceIoState, TraceTask};
-use super::viewer::TraceViewer;
+use crate::components::file_drop::file_list;
 use crate::components::{button, button_if, use_language};
 use crate::platform;
 use crate::player::Player;
 
 /// Selector for the element that shows an imported trace.
-const RESULT_SELECTOR: &str =
-    "[data-part=trace-outcome], [data-part=traces] > [data-part=observed]";
+const RESULT_SELECTOR: &str = "[data-part=trace-outcome]";
 
 /// Properties of [`TraceDialog`].
 #[derive(Properties, PartialEq)]
@@ -43,14 +42,11 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
         let trace_io = props.trace_io.clone();
         use_effect(move || trace_io.start_queued());
     }
-    let is_shown = matches!(
-        props.trace_io.state(),
-        TraceIoState::Replayed(_) | TraceIoState::External(_)
-    );
+    let is_shown = matches!(props.trace_io.state(), TraceIoState::Replayed(_));
     use_effect_with(is_shown, |is_shown| {
         let document = platform::document().filter(|_| *is_shown);
         let shown = document.and_then(|it| it.query_selector(RESULT_SELECTOR).ok().flatten());
-        // The focused form is gone. Focus the result, so that keys move its playhead.
+        // The focused form is gone. Focus the result instead.
         if let Some(shown) = shown {
             platform::focus(&shown);
             if let Some(dialog) = shown.closest("dialog").ok().flatten() {
@@ -62,7 +58,6 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
     let state = props.trace_io.state();
     let shown = match &state {
         TraceIoState::Replayed(summary) => Some(replay_result(props, summary)),
-        TraceIoState::External(trace) => Some(html! { <TraceViewer trace={trace.clone()} /> }),
         _ => None,
     };
     html! {
@@ -80,6 +75,12 @@ pub(crate) fn TraceDialog(props: &TraceDialogProps) -> Html {
             <div class="error-place" role="alert">
                 if let TraceIoState::Failed(error) = &state {
                     <p class="notice" data-part="trace-error">{ trace::labels::file_error(error) }</p>
+                    if let Some(formats) = trace::labels::readable_formats(error) {
+                        <p>{ t!("trace-formats") }</p>
+                        <ul data-part="trace-formats">
+                            { for formats.into_iter().chain([t!("trace-format-recording")]).map(|format| html! { <li>{ format }</li> }) }
+                        </ul>
+                    }
                 }
             </div>
         </div>
@@ -97,17 +98,17 @@ fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html
         let (trace_io, field) = (props.trace_io.clone(), field.clone());
         Callback::from(move |()| {
             if let Some(field) = field.cast::<HtmlTextAreaElement>() {
-                trace_io.queue(TraceTask::Read(TraceInput::Text(field.value())));
+                trace_io.queue(TraceTask::Read(vec![TraceInput::Text(field.value())]));
             }
         })
     };
-    let (page, label) = ("book/trace.html", t!("trace-help"));
+    let (page, label) = ("book/check-logs.html", t!("trace-help"));
     html! {
         <>
             <p class="quiet">{ t!("trace-hint") }{ " " }<a href={page} target="_blank" rel="noopener">{ label }</a></p>
             <div class="actions">
                 <label class="button file"><span>{ t!("trace-choose") }</span>
-                    <input type="file" class="hidden" data-part="trace-file" accept=".jsonl,.json,.ndjson,.log,.txt,text/plain" disabled={!idle} onchange={on_file_selected(props)} /></label>
+                    <input type="file" class="hidden" data-part="trace-file" multiple=true disabled={!idle} onchange={on_file_selected(props)} /></label>
                 <span class="quiet">{ t!("trace-drop") }</span>
             </div>
             <label class="paste">{ t!("trace-paste") }
@@ -161,6 +162,11 @@ fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
             close.emit(());
         })
     };
+    let play_recorded = summary.recorded.clone().map(|scenario| {
+        let trace_io = props.trace_io.clone();
+        let play = Callback::from(move |()| trace_io.queue(TraceTask::Play(scenario.clone())));
+        button(t!("trace-play-recorded"), "play-recorded", "", play)
+    });
     let mismatch_line = replay.mismatch.as_ref().map(|it| it.line);
     html! {
         <div class="trace-outcome" data-part="trace-outcome" tabindex="-1">
@@ -168,18 +174,15 @@ fn replay_result(props: &TraceDialogProps, summary: &ReplaySummary) -> Html {
             <p role="status" class={mismatch_line.is_some().then_some("broken")}>{ trace::labels::replay_summary(replay) }</p>
             if mismatch_line.is_some() && !replay.same_engine { <p>{ t!("trace-other-engine") }</p> }
             if let Some(line) = mismatch_line {
-                <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", seek.reform(move |()| line)) }</div>
+                <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", seek.reform(move |()| line)) }{ play_recorded }</div>
             }
             { invariant_list(&summary.results, &seek) }
-            if let Some(trace) = &summary.trace {
-                <details class="folded" data-part="trace-says"><summary>{ t!("trace-contents") }</summary><TraceViewer trace={trace.clone()} shows_invariants=false /></details>
-            }
         </div>
     }
 }
 
 /// Renders the verdict for each invariant. Clicking a violation calls `seek` with its line number.
-pub(super) fn invariant_list(results: &[InvariantResult], seek: &Callback<u64>) -> Html {
+fn invariant_list(results: &[InvariantResult], seek: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">
             <h3>{ t!("trace-properties") }</h3>
@@ -228,14 +231,14 @@ fn invariant_row(result: &InvariantResult, seek: &Callback<u64>) -> Html {
     }
 }
 
-/// Returns a handler that imports the selected file.
+/// Returns a handler that imports the selected files.
 fn on_file_selected(props: &TraceDialogProps) -> Callback<Event> {
     let trace_io = props.trace_io.clone();
     Callback::from(move |event: Event| {
         let input = event.target_dyn_into::<HtmlInputElement>();
-        let file = input.as_ref().and_then(|input| input.files()?.get(0));
-        if let Some(file) = file {
-            trace_io.queue(TraceTask::Read(TraceInput::File(file)));
+        let files = file_list(input.as_ref().and_then(HtmlInputElement::files));
+        if !files.is_empty() {
+            trace_io.queue(TraceTask::read_files(files));
         }
         // Reset the input, so that selecting the same file again fires another `change` event.
         if let Some(input) = input {

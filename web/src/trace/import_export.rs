@@ -7,18 +7,21 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::Run;
 use raftworks_sim::trace::InvariantResult;
 use raftworks_sim::trace::json::{MAX_EVENTS, ReplayResult, TraceWriter};
+use raftworks_sim::{Run, Scenario};
+use raftworks_view::recording::Review;
 use raftworks_view::trace;
-use raftworks_view::trace::Trace;
-use raftworks_view::trace::reader::{LoadedTrace, MAX_FILE_BYTES, TraceFileError, TraceReader};
+use raftworks_view::trace::reader::{
+    LoadedTrace, MAX_FILE_BYTES, ReplayedTrace, TraceFileError, TraceReader,
+};
 use web_sys::File;
 use yew::Callback;
 
 use crate::platform;
 use crate::platform::{TimeoutFuture, now_ms};
 use crate::player::Player;
+use crate::recording::open::play;
 
 /// Time budget of one slice, in milliseconds.
 const SLICE_MS: f64 = 8.0;
@@ -56,8 +59,6 @@ pub(crate) enum TraceIoState {
     Saved(u64),
     /// A Raftworks trace was replayed and loaded into the player.
     Replayed(Rc<ReplaySummary>),
-    /// A trace of another implementation was imported.
-    External(Rc<Trace>),
 }
 
 /// Result of importing a Raftworks trace.
@@ -67,13 +68,13 @@ pub(crate) struct ReplaySummary {
     pub replay: ReplayResult,
     /// Verdict for each invariant.
     pub results: Vec<InvariantResult>,
-    /// The recorded trace, if the replay diverged from it.
-    pub trace: Option<Rc<Trace>>,
+    /// The scenario that plays the states in the trace, if the replay diverged from them.
+    pub recorded: Option<Arc<Scenario>>,
     /// Player generation of the replayed run.
     generation: u64,
 }
 
-/// Input to import a trace from.
+/// One of the files of a trace.
 pub(crate) enum TraceInput {
     /// A selected or dropped file.
     File(File),
@@ -83,13 +84,29 @@ pub(crate) enum TraceInput {
 
 /// A queued task, which the trace dialog starts once it has loaded.
 pub(crate) enum TraceTask {
-    /// Imports a trace. A Raftworks trace is then loaded into the player.
-    Read(TraceInput),
+    /// Imports a trace and opens it in the player.
+    Read(Vec<TraceInput>),
+    /// Opens the scenario that plays an imported trace.
+    Play(Arc<Scenario>),
     /// Exports all simulated events of the current run.
     Save,
 }
 
+impl TraceTask {
+    /// Returns the task that imports these files as one trace.
+    pub(crate) fn read_files(files: Vec<File>) -> TraceTask {
+        TraceTask::Read(files.into_iter().map(TraceInput::File).collect())
+    }
+}
+
 impl TraceInput {
+    fn name(&self) -> String {
+        match self {
+            TraceInput::File(file) => file.name(),
+            TraceInput::Text(_) => String::new(),
+        }
+    }
+
     fn len(&self) -> u64 {
         match self {
             TraceInput::File(file) => file.size() as u64,
@@ -143,6 +160,7 @@ impl TraceIo {
 
     /// Cancels the current task.
     pub(crate) fn cancel(&self) {
+        self.0.player.cancel_replay();
         self.begin(TraceIoState::Cancelled);
     }
 
@@ -161,18 +179,22 @@ impl TraceIo {
     pub(crate) fn start_queued(&self) {
         let task = self.0.queued.take();
         match task {
-            Some(TraceTask::Read(source)) => self.read(source),
+            Some(TraceTask::Read(sources)) => self.read(sources),
+            Some(TraceTask::Play(scenario)) => self.play(scenario, 0),
             Some(TraceTask::Save) => self.save(),
             None => {}
         }
     }
 
-    fn read(&self, source: TraceInput) {
+    fn read(&self, sources: Vec<TraceInput>) {
         let task_id = self.begin(TraceIoState::Reading(0, 0));
         let trace_io = self.clone();
         wasm_bindgen_futures::spawn_local(async move {
-            match read(&trace_io, task_id, source).await {
-                Some(Ok(loaded)) => trace_io.finish_import(loaded),
+            match read(&trace_io, task_id, &sources).await {
+                Some(Ok((LoadedTrace::External(scenario), lines))) => {
+                    trace_io.play(scenario, lines)
+                }
+                Some(Ok((LoadedTrace::Raftworks(native), _))) => trace_io.open_replay(*native),
                 Some(Err(error)) => trace_io.set(TraceIoState::Failed(error)),
                 None => {}
             }
@@ -194,21 +216,37 @@ impl TraceIo {
         });
     }
 
-    fn finish_import(&self, loaded: LoadedTrace) {
-        let state = match loaded {
-            LoadedTrace::External(trace) => TraceIoState::External(trace),
-            LoadedTrace::Raftworks(native) => {
-                self.0.player.open_run(native.scenario_text, native.run);
-                self.0.player.seek(native.replay.events);
-                TraceIoState::Replayed(Rc::new(ReplaySummary {
-                    replay: native.replay,
-                    results: native.results,
-                    trace: native.trace,
-                    generation: self.0.player.generation(),
-                }))
+    /// Plays a trace of `lines` lines to its end, and then shows it in the player.
+    fn play(&self, scenario: Arc<Scenario>, lines: u64) {
+        let task_id = self.begin(TraceIoState::Reading(100, lines));
+        let (trace_io, player) = (self.clone(), self.0.player.clone());
+        wasm_bindgen_futures::spawn_local(async move {
+            let (id, mut review) = (player.begin_loading(), Review::new(scenario));
+            let played = play(&player, id, &mut review).await;
+            if player.continue_loading(id, 100) {
+                player.cancel_replay();
             }
-        };
-        self.set(state);
+            match played {
+                _ if trace_io.0.task_id.get() != task_id => {}
+                Ok(true) => {
+                    trace_io.close();
+                    player.open_recording(review.finish());
+                }
+                Ok(false) => trace_io.set(TraceIoState::Cancelled),
+                Err(_) => trace_io.set(TraceIoState::Failed(TraceFileError::Unreadable)),
+            }
+        });
+    }
+
+    fn open_replay(&self, native: ReplayedTrace) {
+        self.0.player.open_run(native.scenario_text, native.run);
+        self.0.player.seek(native.replay.events);
+        self.set(TraceIoState::Replayed(Rc::new(ReplaySummary {
+            replay: native.replay,
+            results: native.results,
+            recorded: native.recorded,
+            generation: self.0.player.generation(),
+        })));
     }
 
     /// Cancels the current task, sets the state, and returns the next task ID.
@@ -246,20 +284,41 @@ fn percent(done: u64, total: u64) -> u64 {
     (done * 100).checked_div(total).unwrap_or(100).min(100)
 }
 
-/// Reads a whole trace. Returns `None` if the task is cancelled.
+/// Reads a whole trace, and returns it and its number of lines. Returns `None` if the task is
+/// cancelled.
 async fn read(
     trace_io: &TraceIo,
     task_id: u64,
-    source: TraceInput,
-) -> Option<Result<LoadedTrace, TraceFileError>> {
-    let size = source.len();
+    sources: &[TraceInput],
+) -> Option<Result<(LoadedTrace, u64), TraceFileError>> {
+    let size = sources.iter().map(TraceInput::len).sum();
     if size > MAX_FILE_BYTES {
         return Some(Err(TraceFileError::TooLarge(size)));
     }
-    let mut reader = TraceReader::default();
+    let (mut reader, mut done) = (TraceReader::default(), 0);
+    for source in sources {
+        let progress = |bytes: u64| percent(done + bytes, size);
+        if let Err(error) = read_file(trace_io, task_id, source, &mut reader, &progress).await? {
+            return Some(Err(error));
+        }
+        done += source.len();
+    }
+    let lines = reader.lines();
+    (trace_io.0.task_id.get() == task_id).then(|| Ok((reader.finish()?, lines)))
+}
+
+/// Reads one file. `progress` converts a position in it to a percentage of the whole trace.
+async fn read_file(
+    trace_io: &TraceIo,
+    task_id: u64,
+    source: &TraceInput,
+    reader: &mut TraceReader,
+    progress: &dyn Fn(u64) -> u64,
+) -> Option<Result<(), TraceFileError>> {
+    reader.begin_file(&source.name());
     let (mut from, mut deadline_ms) = (0, now_ms() + SLICE_MS);
-    while from < size {
-        let to = (from + CHUNK_BYTES).min(size);
+    while from < source.len() {
+        let to = (from + CHUNK_BYTES).min(source.len());
         let Some(bytes) = source.read_range(from, to).await else {
             return Some(Err(TraceFileError::Unreadable));
         };
@@ -272,7 +331,7 @@ async fn read(
                 Err(error) => return Some(Err(error)),
             }
             if now_ms() >= deadline_ms {
-                let state = TraceIoState::Reading(percent(from, size), reader.lines());
+                let state = TraceIoState::Reading(progress(from), reader.lines());
                 if !trace_io.yield_with_progress(task_id, state).await {
                     return None;
                 }
@@ -280,7 +339,7 @@ async fn read(
             }
         }
     }
-    (trace_io.0.task_id.get() == task_id).then(|| reader.finish())
+    Some(reader.end_file())
 }
 
 /// Serializes the current run, and returns the text and its number of events. Returns `None` if the

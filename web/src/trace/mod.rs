@@ -1,10 +1,8 @@
-//! Imports, exports and displays traces: files that record the events of a run, either in this
+//! Imports and exports traces: files that record the events of a run, either in this
 //! simulator or in another Raft implementation.
 //!
 //! - `dialog`: the trace dialog.
 //! - `import_export`: reads and writes traces without blocking the page.
-//! - `viewer`: steps through a trace from another Raft implementation.
 
 pub(crate) mod dialog;
 pub(crate) mod import_export;
-mod viewer;

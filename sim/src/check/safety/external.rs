@@ -91,6 +91,11 @@ impl Checker {
         self.results.disable(unchecked);
     }
 
+    /// Stops reporting violations of any property.
+    pub(crate) fn disable_all(&mut self) {
+        self.results.disable(super::PROPERTIES.into_iter());
+    }
+
     /// Records that a node has lost its memory.
     pub(crate) fn on_external_stop(&mut self, server: ServerId) {
         self.forget_private_entries(server);

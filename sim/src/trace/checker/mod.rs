@@ -24,17 +24,19 @@
 //! assert!(matches!(result.verdict, InvariantStatus::Violated { .. }));
 //! ```
 
+mod elections;
 mod pending;
 mod quorum;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use self::elections::Vote;
 use self::quorum::QuorumCheck;
 use super::invariant::{
     INVARIANTS, Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
 };
-use super::observation::{LogSuffix, Observation, ObservedRole, ObservedVoters, ServerName};
+use super::observation::{LogSuffix, Observation, ObservedVoters, ServerName};
 use super::observed_server::ObservedServer;
 use super::violation_details::ViolationEvidence;
 
@@ -48,9 +50,12 @@ const MAX_VIOLATIONS: usize = 10;
 #[derive(Clone, Debug, Default)]
 pub struct TraceChecker {
     servers: BTreeMap<ServerName, ObservedServer>,
-    /// The first observed leader of each term.
-    leaders: BTreeMap<u64, ServerName>,
-    votes: BTreeMap<(ServerName, u64), ServerName>,
+    /// The first observed leader of each term, and its line.
+    leaders: BTreeMap<u64, (ServerName, u64)>,
+    /// The first observed vote of each server in each term, and its line.
+    votes: BTreeMap<(ServerName, u64), (ServerName, u64)>,
+    /// Votes that a crash may have undone. They are checked after all others.
+    tentative_votes: Vec<Vote>,
     /// Maps an entry's `(index, term)` to the term of the preceding entry.
     previous_terms: BTreeMap<(u64, u64), u64>,
     committed: BTreeMap<u64, ReportedCommit>,
@@ -64,6 +69,8 @@ pub struct TraceChecker {
     members: Option<Arc<[ObservedVoters]>>,
     /// Whether the trace reports votes at all.
     reports_votes: bool,
+    /// Whether the order of the observations is meaningful only within each server.
+    has_separate_clocks: bool,
     now_us: Option<u64>,
     compared: u64,
     line: u64,
@@ -85,6 +92,19 @@ impl TraceChecker {
         TraceChecker::default()
     }
 
+    /// Makes the checker ignore timestamps, and draw no conclusion from the order of different
+    /// servers' observations. Pass them in order of term, so that the most can be checked.
+    #[must_use]
+    pub fn with_separate_clocks(mut self) -> TraceChecker {
+        self.has_separate_clocks = true;
+        self
+    }
+
+    /// Forgets the state of a server, because some of its observations may be missing.
+    pub fn skip_gap(&mut self, server: &ServerName) {
+        self.servers.remove(server);
+    }
+
     /// Checks one observation. Observations must be passed in chronological order. `line` is used
     /// only to report results.
     pub fn observe(&mut self, line: u64, observation: &Observation) {
@@ -92,10 +112,11 @@ impl TraceChecker {
         self.line = line;
         let mut state = self.servers.remove(&observation.server).unwrap_or_default();
         let members = state.members.clone();
+        self.check_restart(&state, observation);
         state.invalidate(observation);
         let (previous_leader_term, committed) = (state.leader_term, state.commit_index);
         self.check_term(&mut state, observation);
-        self.check_vote(&state, observation);
+        self.check_votes(&state, observation);
         self.check_role(&mut state, observation);
         self.check_log(&mut state, previous_leader_term, observation);
         self.check_leader_completeness(&state, previous_leader_term, observation);
@@ -103,7 +124,7 @@ impl TraceChecker {
         self.check_applied(&mut state, observation);
         let elected = state
             .leader_term
-            .filter(|_| state.leader_term != previous_leader_term);
+            .filter(|_| state.leader_term != previous_leader_term && !observation.tentative);
         let commits = state
             .commits_since(committed)
             .filter(|_| !observation.started);
@@ -127,6 +148,7 @@ impl TraceChecker {
 
     /// Returns the result for each invariant, in the order of [`INVARIANTS`].
     pub fn finish(mut self) -> Vec<InvariantResult> {
+        self.check_tentative_votes();
         self.resolve_pending();
         let result_of = |invariant: Invariant| {
             let violations = self.violations.remove(&invariant);
@@ -145,69 +167,6 @@ impl TraceChecker {
         INVARIANTS.map(result_of).into()
     }
 
-    fn check_term(&mut self, state: &mut ObservedServer, observation: &Observation) {
-        let Some(term) = observation.term else { return };
-        if let Some(before) = state.term {
-            self.record_check(Invariant::TermMonotonic, before <= term, || {
-                let server = Arc::clone(&observation.server);
-                ViolationEvidence::TermDecreased {
-                    server,
-                    before,
-                    term,
-                }
-            });
-        }
-        if state.term != Some(term) {
-            state.leader_term = None;
-        }
-        state.term = Some(term);
-    }
-
-    fn check_vote(&mut self, state: &ObservedServer, observation: &Observation) {
-        let (Some(Some(candidate)), Some(term)) = (&observation.voted_for, state.term) else {
-            return;
-        };
-        let key = (Arc::clone(&observation.server), term);
-        let own = || Arc::clone(candidate);
-        let first = Arc::clone(self.votes.entry(key).or_insert_with(own));
-        self.record_check(Invariant::OneVote, first == *candidate, || {
-            let (server, second) = (Arc::clone(&observation.server), Arc::clone(candidate));
-            ViolationEvidence::TwoVotes {
-                server,
-                term,
-                first: Arc::clone(&first),
-                second,
-            }
-        });
-    }
-
-    fn check_role(&mut self, state: &mut ObservedServer, observation: &Observation) {
-        state.role = observation.role.or(state.role);
-        if state.role != Some(ObservedRole::Leader) {
-            state.leader_term = None;
-            return;
-        }
-        let Some(term) = state.term else { return };
-        if state.leader_term == Some(term) {
-            return;
-        }
-        state.leader_term = Some(term);
-        let own = || Arc::clone(&observation.server);
-        let first = Arc::clone(self.leaders.entry(term).or_insert_with(own));
-        self.record_check(
-            Invariant::ElectionSafety,
-            first == observation.server,
-            || {
-                let (first, second) = (Arc::clone(&first), Arc::clone(&observation.server));
-                ViolationEvidence::TwoLeaders {
-                    term,
-                    first,
-                    second,
-                }
-            },
-        );
-    }
-
     fn check_log(
         &mut self,
         state: &mut ObservedServer,
@@ -217,6 +176,7 @@ impl TraceChecker {
         if let Some(snapshot) = observation.snapshot {
             state.restore(snapshot);
         }
+        let is_comparable = !state.is_sampled() || state.last_index().is_some();
         let mut removed = None;
         if let Some(suffix) = &observation.log {
             removed = state.replace_suffix(suffix);
@@ -228,7 +188,7 @@ impl TraceChecker {
         state.update_max_last_index();
         let same_leader_term = state
             .leader_term
-            .filter(|_| state.leader_term == previous_leader_term);
+            .filter(|_| state.leader_term == previous_leader_term && is_comparable);
         if let (Some(term), true) = (
             same_leader_term,
             observation.log.is_some() || observation.last_index.is_some(),
@@ -438,15 +398,28 @@ impl TraceChecker {
         holds: bool,
         detail: impl FnOnce() -> ViolationEvidence,
     ) {
-        *self.checks.entry(invariant).or_default() += 1;
         if holds {
-            return;
+            *self.checks.entry(invariant).or_default() += 1;
+        } else {
+            self.record_violation(invariant, detail(), None);
         }
+    }
+
+    fn record_violation(
+        &mut self,
+        invariant: Invariant,
+        detail: ViolationEvidence,
+        conflicting_line: Option<u64>,
+    ) {
         let violations = self.violations.entry(invariant).or_default();
-        if violations.len() < MAX_VIOLATIONS {
+        // Many lines can repeat the same two leaders or votes.
+        let is_repeated =
+            conflicting_line.is_some() && violations.iter().any(|it| it.detail == detail);
+        if violations.len() < MAX_VIOLATIONS && !is_repeated {
             violations.push(TraceViolation {
                 line: self.line,
-                detail: detail(),
+                conflicting_line,
+                detail,
             });
         }
     }

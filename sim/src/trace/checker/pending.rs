@@ -26,11 +26,14 @@ impl TraceChecker {
     /// Advances to the time of `observation`. Earlier times are then complete, so their pending
     /// checks are resolved.
     pub(super) fn advance_to(&mut self, observation: &Observation) {
+        self.reports_votes |= observation.voted_for.is_some();
+        if self.has_separate_clocks {
+            return;
+        }
         if observation.time_us > self.now_us {
             self.resolve_pending();
             self.now_us = observation.time_us;
         }
-        self.reports_votes |= observation.voted_for.is_some();
         self.members = observation.members.clone().or(self.members.take());
     }
 
@@ -60,19 +63,22 @@ impl TraceChecker {
             let result = check.evaluate(|voter| self.voter_status(voter, &check));
             self.line = check.line;
             match result {
-                QuorumResult::Confirmed if self.now_us.is_none() => {
+                QuorumResult::Confirmed if self.now_us.is_none() && !self.has_separate_clocks => {
                     self.record_inconclusive(invariant, MissingData::Order);
                 }
                 QuorumResult::Confirmed => *self.checks.entry(invariant).or_default() += 1,
                 QuorumResult::Impossible(evidence) => {
                     self.record_check(invariant, false, || evidence);
                 }
+                QuorumResult::Unknown(MissingData::Entry { .. }) if self.has_separate_clocks => {
+                    self.record_inconclusive(invariant, MissingData::CommonClock);
+                }
                 QuorumResult::Unknown(missing) => self.record_inconclusive(invariant, missing),
             }
         }
     }
 
-    fn record_inconclusive(&mut self, invariant: Invariant, missing: MissingData) {
+    pub(super) fn record_inconclusive(&mut self, invariant: Invariant, missing: MissingData) {
         match self.inconclusive.entry(invariant) {
             Entry::Occupied(mut inconclusive) => inconclusive.get_mut().count += 1,
             Entry::Vacant(slot) => {
@@ -91,13 +97,14 @@ impl TraceChecker {
         }
         match check.entry {
             None => self.vote_status(voter, check),
+            Some(_) if self.has_separate_clocks => VoterStatus::Unknown,
             Some((index, term)) => self.entry_status(voter, (index, term), check.term),
         }
     }
 
     fn vote_status(&self, voter: &ServerName, check: &QuorumCheck) -> VoterStatus {
         let term = check.term;
-        if let Some(candidate) = self.votes.get(&(Arc::clone(voter), term)) {
+        if let Some((candidate, _)) = self.votes.get(&(Arc::clone(voter), term)) {
             let for_leader = *candidate == check.server;
             return if for_leader {
                 VoterStatus::Contributed
@@ -107,7 +114,9 @@ impl TraceChecker {
         }
         let state = self.servers.get(voter);
         let votes_covered = state.is_some_and(|state| state.completeness.covers_votes_in(term));
-        if votes_covered && self.reports_votes {
+        // Without a common clock, the voter's file may end before the election does.
+        let is_over = !self.has_separate_clocks || state.and_then(|it| it.term) > Some(term);
+        if votes_covered && is_over && self.reports_votes {
             VoterStatus::NotContributed
         } else {
             VoterStatus::Unknown

@@ -6,11 +6,12 @@ use super::lines::MAX_LINES;
 use super::replay::MAX_ACTIONS;
 use super::writer::VERSION;
 use crate::scenario::ParseError;
+use crate::trace::TraceFormat;
 
 /// An error in a trace, with its line number.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TraceError {
-    /// Line number, starting at 1, or 0 if the trace has no lines.
+    /// Line number within the current file, starting at 1, or 0 if the error is in no one line.
     pub line: u64,
     /// The kind of error.
     pub kind: TraceErrorKind,
@@ -21,6 +22,19 @@ pub struct TraceError {
 pub enum TraceErrorKind {
     /// The trace has no non-blank lines.
     Empty,
+    /// The file is in none of the [formats](TraceFormat::ALL). Holds what it looks like.
+    Unrecognized(Option<OtherFormat>),
+    /// The file cannot be combined with the preceding ones.
+    MixedFormats {
+        /// The format of the preceding files.
+        first: TraceFormat,
+        /// The format of this file.
+        second: TraceFormat,
+    },
+    /// The logs have messages of these two Raft groups, whose terms are unrelated.
+    SeveralGroups(u64, u64),
+    /// The trace has more observations than this limit.
+    TooManyObservations(usize),
     /// The line is longer than 1 MiB.
     LineTooLong,
     /// The trace has too many lines.
@@ -67,6 +81,19 @@ pub enum TraceErrorKind {
     InvalidSeed,
 }
 
+/// A kind of file that is easily mistaken for a trace.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum OtherFormat {
+    /// A [`Recording`](crate::external::Recording).
+    Recording,
+    /// A Jepsen history.
+    History,
+    /// A compressed file.
+    Compressed,
+    /// A log without any message of etcd/raft or raft-rs.
+    OtherLog,
+}
+
 impl TraceErrorKind {
     /// Attaches a line number to the error.
     pub(super) fn at(self, line: u64) -> TraceError {
@@ -78,6 +105,24 @@ impl fmt::Display for TraceErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             TraceErrorKind::Empty => f.write_str("the trace is empty"),
+            TraceErrorKind::Unrecognized(_) => f.write_str("unknown file format"),
+            TraceErrorKind::MixedFormats {
+                first: TraceFormat::Raftworks,
+                second: TraceFormat::Raftworks,
+            } => f.write_str("a Raftworks trace must be checked on its own"),
+            TraceErrorKind::MixedFormats { first, second } => write!(
+                f,
+                "the format is {}, but that of the preceding files is {}",
+                second.name(),
+                first.name()
+            ),
+            TraceErrorKind::SeveralGroups(first, second) => write!(
+                f,
+                "the logs have messages of several Raft groups, such as {first} and {second}"
+            ),
+            TraceErrorKind::TooManyObservations(limit) => {
+                write!(f, "the trace has more than {limit} observations")
+            }
             TraceErrorKind::LineTooLong => f.write_str("the line is longer than 1 MiB"),
             TraceErrorKind::TooManyLines => write!(f, "the trace has more than {MAX_LINES} lines"),
             TraceErrorKind::TooDeep => f.write_str("the JSON is nested too deeply"),

@@ -23,7 +23,7 @@ pub fn etcd_line(time: Time, event: &EtcdEvent) -> Value {
 }
 
 /// Returns the etcd event in `line`, which may be bare or wrapped in a logger's `event` field.
-pub(super) fn event_of(line: &Value) -> Option<&Value> {
+fn event_of(line: &Value) -> Option<&Value> {
     let is_event = |value: &Value| value.get("nid").is_some() && value.get("state").is_some();
     match line.get("event") {
         Some(event) if is_event(event) => Some(event),
@@ -48,10 +48,7 @@ pub(super) fn observation(line: &Value) -> Result<Option<Observation>, TraceErro
     Ok(Some(Observation {
         has: entries_of(kind, event, &server),
         server,
-        time_us: line
-            .get("time_us")
-            .and_then(number)
-            .or_else(|| timestamp_us(line)),
+        time_us: line.get("time_us").and_then(number),
         members: line
             .get("members")
             .map_or_else(|| members_in(event), members),
@@ -86,14 +83,6 @@ pub(super) fn describe(line: &Value) -> Option<String> {
     ))
 }
 
-/// Returns the logger's `ts` timestamp, converted from seconds to microseconds.
-fn timestamp_us(line: &Value) -> Option<u64> {
-    let seconds = line.get("ts")?.as_f64()?;
-    let us = seconds * 1e6;
-    // Above about 2^53, an `f64` cannot represent every integer.
-    (0.0..9e15).contains(&us).then_some(us as u64)
-}
-
 /// Returns the voters and the outgoing voters, or `None` if the server has no configuration yet.
 fn members_in(event: &Value) -> Option<Arc<[ObservedVoters]>> {
     let groups = event.get("conf")?.as_array()?.iter().take(2);
@@ -111,7 +100,8 @@ fn nonzero_vote(vote: ServerName) -> Option<ServerName> {
 
 fn role_of(role: &str) -> Result<ObservedRole, TraceErrorKind> {
     match role.strip_prefix("State").unwrap_or(role) {
-        "Follower" | "PreCandidate" => Ok(ObservedRole::Follower),
+        "Follower" => Ok(ObservedRole::Follower),
+        "PreCandidate" => Ok(ObservedRole::PreCandidate),
         "Candidate" => Ok(ObservedRole::Candidate),
         "Leader" => Ok(ObservedRole::Leader),
         _ => Err(TraceErrorKind::UnknownRole(role.chars().take(40).collect())),

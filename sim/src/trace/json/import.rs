@@ -1,15 +1,19 @@
-//! Imports a trace (a recorded execution of a Raft cluster) from JSON, one line at a time.
+//! Imports a trace (a recorded execution of a Raft cluster) from one or more files, line by line.
 //!
-//! The format is detected from the first non-blank line. Every trace is checked against the
-//! invariants as far as its data allows. A Raftworks trace is also replayed and compared line by
-//! line.
+//! The format is detected from the contents. Every trace is checked against the invariants as far
+//! as its data allows. A Raftworks trace is also replayed and compared line by line.
+//!
+//! Timestamps order the servers' observations only if they are all in one file and that file is
+//! not an ordinary log. Otherwise, the clocks may be skewed, and the checker ignores them.
 //!
 //! ```
 //! use raftworks_sim::trace::json::TraceImporter;
 //!
 //! let mut importer = TraceImporter::new();
-//! importer.line(br#"{"server": 1, "role": "leader", "term": 2}"#).unwrap();
-//! importer.line(br#"{"server": 2, "role": "leader", "term": 2}"#).unwrap();
+//! importer.line(b"12:00:00 INFO: 1a became leader at term 2").unwrap();
+//! importer.end_file("m1.log").unwrap();
+//! importer.line(b"11:59:58 INFO: 2b became leader at term 2").unwrap();
+//! importer.end_file("m2.log").unwrap();
 //!
 //! // Two leaders in one term violate Election Safety.
 //! assert!(!importer.finish().unwrap().passed());
@@ -19,78 +23,44 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::error::{TraceError, TraceErrorKind};
-use super::lines::decode;
+use super::error::{OtherFormat, TraceError, TraceErrorKind};
+use super::file::{OpenFile, etcd_event, native_observations};
+use super::lines::{MAX_EVENTS, decode};
+use super::observation;
 use super::replay::{ReplayResult, Replayer};
 use super::unknown_fields::{UnknownField, UnknownFields};
-use super::{etcd, observation};
 use crate::replay::run::Run;
-use crate::trace::{InvariantResult, InvariantStatus, Observation, ServerName, TraceChecker};
+use crate::trace::imported::{into_segments, merge_by_term, sort_by_time};
+use crate::trace::logs::mark_durability;
+use crate::trace::{
+    ImportedObservation, InvariantResult, InvariantStatus, ServerName, TraceChecker, TraceFile,
+    TraceFiles, TraceFormat,
+};
 
-/// The format of a trace.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TraceFormat {
-    /// A trace exported by Raftworks.
-    Raftworks,
-    /// Output of etcd/raft's TLA+ trace logger.
-    Etcd,
-    /// The implementation-neutral format, with one observation per line.
-    Observations,
-}
-
-impl TraceFormat {
-    /// Detects the format from the first line.
-    fn detect(line: &Value) -> TraceFormat {
-        if line.get("trace").is_some() {
-            TraceFormat::Raftworks
-        } else if etcd::event_of(line).is_some() {
-            TraceFormat::Etcd
-        } else {
-            TraceFormat::Observations
-        }
-    }
-
-    /// Returns the name of the format, such as `etcd-tla`.
-    pub fn name(self) -> &'static str {
-        match self {
-            TraceFormat::Raftworks => "raftworks",
-            TraceFormat::Etcd => "etcd-tla",
-            TraceFormat::Observations => "observations",
-        }
-    }
-}
-
-/// An observation parsed from a trace, with its source line.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ImportedObservation {
-    /// Line number, starting at 1.
-    pub line: u64,
-    /// The observed server state.
-    pub observation: Observation,
-    /// Summary of the etcd/raft event, if this is an etcd trace.
-    pub event: Option<String>,
-}
-
-/// An incremental trace reader. Pass it each line in order, then call [`finish`](Self::finish).
+/// An incremental trace reader. Pass it each line of a file and call [`end_file`](Self::end_file).
+/// After the last file, call [`finish`](Self::finish).
 #[derive(Debug, Default)]
 pub struct TraceImporter {
-    line: u64,
+    /// The limit on observations, if the trace is imported for the player.
+    player_limit: Option<usize>,
+    files: TraceFiles,
+    /// The format of the finished files.
+    format: Option<TraceFormat>,
+    /// The number of lines in the finished files.
+    lines_before: u64,
+    file: OpenFile,
+    /// Whether a finished file was a log without any Raft message.
+    has_other_log: bool,
+    /// The Raft group of the log messages, if they name one.
+    group: Option<u64>,
+    replayer: Option<Box<Replayer>>,
     blank_lines: Vec<u64>,
-    with_index: bool,
-    state: Option<FormatState>,
     checker: TraceChecker,
-    /// Observations from external traces, with their line numbers. They are buffered and sorted by
-    /// time because lines may be out of order.
-    buffered: Vec<(u64, Observation)>,
-    unknown: UnknownFields,
+    /// The observations, which are sorted and checked at the end. Those of a Raftworks trace are
+    /// checked at once, and kept only for the player.
+    observed: Vec<ImportedObservation>,
     observations: u64,
-}
-
-#[derive(Debug)]
-enum FormatState {
-    Native(Box<Replayer>),
-    Etcd,
-    Observations,
+    unknown: UnknownFields,
 }
 
 /// The result of importing a trace.
@@ -98,8 +68,13 @@ enum FormatState {
 pub struct ImportResult {
     /// The detected format.
     pub format: TraceFormat,
+    /// The files that were read.
+    pub files: TraceFiles,
     /// Number of observations in the trace.
     pub observations: u64,
+    /// The observations, in the order in which they were checked. A Raftworks trace has them only
+    /// [for the player](TraceImporter::for_player), and only up to its limit.
+    pub observed: Vec<ImportedObservation>,
     /// The result for each invariant.
     pub results: Vec<InvariantResult>,
     /// Unrecognized field names, which were ignored.
@@ -112,6 +87,11 @@ pub struct ImportResult {
 }
 
 impl ImportResult {
+    /// Returns whether each server's timestamps may come from a different clock.
+    pub fn has_separate_clocks(&self) -> bool {
+        has_separate_clocks(self.format, &self.files)
+    }
+
     /// Returns whether the trace was replayed or at least one invariant could be checked.
     pub fn is_checked(&self) -> bool {
         let checked = |r: &InvariantResult| r.verdict != InvariantStatus::NotChecked;
@@ -133,70 +113,84 @@ impl TraceImporter {
         TraceImporter::default()
     }
 
-    /// Enables the event index on the run that replays a Raftworks trace.
+    /// Prepares the result for the player: a replayed run gets an event index, and the observations
+    /// are kept. More than `max_observations` are an error, except in a Raftworks trace.
     #[must_use]
-    pub fn with_event_index(mut self) -> TraceImporter {
-        self.with_index = true;
+    pub fn for_player(mut self, max_observations: usize) -> TraceImporter {
+        self.player_limit = Some(max_observations);
         self
     }
 
-    /// Returns the format of the trace, or `None` before the first non-blank line.
-    pub fn format(&self) -> Option<TraceFormat> {
-        self.state.as_ref().map(|state| match state {
-            FormatState::Native(_) => TraceFormat::Raftworks,
-            FormatState::Etcd => TraceFormat::Etcd,
-            FormatState::Observations => TraceFormat::Observations,
-        })
-    }
-
-    /// Returns the number of lines read so far.
+    /// Returns the number of lines read so far, in all files.
     pub fn lines(&self) -> u64 {
-        self.line
+        self.lines_before + self.file.lines
     }
 
-    /// Reads the next line, with or without its terminator, and returns its observations.
+    /// Reads the next line of the current file, including its terminator.
     ///
     /// # Errors
     ///
     /// Returns an error if the line is malformed or exceeds a size limit.
-    pub fn line(&mut self, bytes: &[u8]) -> Result<Vec<ImportedObservation>, TraceError> {
-        self.line += 1;
-        let line = self.line;
-        let imported = decode(bytes, line).and_then(|value| {
-            if let Some(value) = value {
-                return self.read_value(&value);
-            }
-            self.blank_lines.push(line);
-            Ok(Vec::new())
-        });
-        imported.map_err(|kind| kind.at(line))
+    pub fn line(&mut self, bytes: &[u8]) -> Result<(), TraceError> {
+        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+        self.read_line(bytes).map_err(|kind| match kind {
+            TraceErrorKind::Unrecognized(_) => kind.at(0),
+            _ => kind.at(self.file.lines),
+        })
     }
 
-    /// Ends the input and completes the checks.
+    /// Ends the current file, and gives it the name to use in results.
     ///
     /// # Errors
     ///
-    /// Returns an error if the trace has no non-blank lines.
+    /// Returns an error if the file's format is unknown. An empty file or a log without Raft
+    /// messages is accepted, because log rotation produces both.
+    pub fn end_file(&mut self, name: &str) -> Result<(), TraceError> {
+        let mut file = std::mem::take(&mut self.file);
+        match (file.format(), file.other_format()) {
+            (Some(format), _) => self.set_format(format).map_err(|kind| kind.at(0))?,
+            (None, Some(OtherFormat::OtherLog)) => self.has_other_log = true,
+            (None, _) if !file.has_content => {}
+            (None, other) => return Err(TraceErrorKind::Unrecognized(other).at(0)),
+        }
+        let member_name = file.log.member_name.take();
+        for imported in file.log.finish() {
+            self.observations += 1;
+            self.observed.push(imported);
+        }
+        let before: u64 = self.files.0.iter().map(|it| it.observations).sum();
+        self.files.0.push(TraceFile {
+            name: name.to_owned(),
+            lines_before: self.lines_before,
+            member_name,
+            observations: self.observations - before,
+        });
+        self.lines_before += file.lines;
+        Ok(())
+    }
+
+    /// Completes the checks.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if no file was a trace.
     pub fn finish(mut self) -> Result<ImportResult, TraceError> {
-        let Some(format) = self.format() else {
-            return Err(TraceErrorKind::Empty.at(self.line));
-        };
-        if format == TraceFormat::Observations {
-            self.checker = self.checker.with_voters(server_names(&self.buffered));
+        let format = self.format.ok_or_else(|| {
+            let other_log = TraceErrorKind::Unrecognized(Some(OtherFormat::OtherLog));
+            let other_log = self.has_other_log.then_some(other_log);
+            other_log.unwrap_or(TraceErrorKind::Empty).at(0)
+        })?;
+        if format != TraceFormat::Raftworks {
+            self.check_observed(format);
         }
-        for (line, observation) in sorted_by_time(self.buffered) {
-            self.checker.observe(line, &observation);
-        }
-        let replayed = match self.state {
-            Some(FormatState::Native(replayer)) => {
-                Some(replayer.finish(self.line, self.blank_lines))
-            }
-            _ => None,
-        };
+        let replayer = self.replayer;
+        let replayed = replayer.map(|it| it.finish(self.lines_before, self.blank_lines));
         let (replay, run) = replayed.unzip();
         Ok(ImportResult {
             format,
+            files: self.files,
             observations: self.observations,
+            observed: self.observed,
             results: self.checker.finish(),
             unknown_fields: self.unknown.finish(),
             replay,
@@ -204,80 +198,130 @@ impl TraceImporter {
         })
     }
 
-    fn read_value(&mut self, value: &Value) -> Result<Vec<ImportedObservation>, TraceErrorKind> {
-        let is_first = self.state.is_none();
-        if is_first {
-            self.state = Some(match TraceFormat::detect(value) {
-                TraceFormat::Raftworks => {
-                    FormatState::Native(Box::new(Replayer::new(value, self.with_index)?))
-                }
-                TraceFormat::Etcd => FormatState::Etcd,
-                TraceFormat::Observations => FormatState::Observations,
-            });
+    fn read_line(&mut self, bytes: &[u8]) -> Result<(), TraceErrorKind> {
+        let line = String::from_utf8_lossy(bytes);
+        self.file.detect(bytes, &line)?;
+        let number = self.lines();
+        let may_be_native = !self.file.has_content || self.replayer.is_some();
+        if may_be_native && line.trim().is_empty() {
+            // This enforces the limit on lines.
+            decode(bytes, self.file.lines)?;
+            self.blank_lines.push(number);
+            return Ok(());
         }
-        let mut all = Vec::new();
-        match &mut self.state {
-            Some(FormatState::Native(replayer)) => {
-                for observation in native_observations(value) {
-                    all.push((observation?, None));
+        match self.file.json_format {
+            None => self.read_log_line(&line)?,
+            Some(TraceFormat::EtcdTla) => self.add(etcd_event(number, &line)?),
+            Some(format) => match decode(bytes, self.file.lines)? {
+                None => {}
+                Some(value) if format == TraceFormat::Raftworks => return self.read_native(&value),
+                Some(value) => {
+                    let observation = observation::from_json(&value)?;
+                    self.unknown.record(number, &value);
+                    self.add(Some(ImportedObservation::new(number, observation)));
                 }
-                if !is_first {
-                    replayer.line(self.line, value)?;
-                }
-            }
-            Some(FormatState::Etcd) => {
-                let observation = etcd::observation(value)?;
-                all.extend(observation.map(|observation| (observation, etcd::describe(value))));
-            }
-            _ => {
-                all.push((observation::from_json(value)?, None));
-                self.unknown.record(self.line, value);
-            }
+            },
         }
-        let is_native = matches!(self.state, Some(FormatState::Native(_)));
-        let imported = all.into_iter().map(|(observation, event)| {
-            self.observations += 1;
-            if is_native {
-                self.checker.observe(self.line, &observation);
-            } else {
-                self.buffered.push((self.line, observation.clone()));
-            }
-            ImportedObservation {
-                line: self.line,
-                observation,
-                event,
-            }
-        });
-        Ok(imported.collect())
+        self.check_limit()
     }
+
+    fn set_format(&mut self, second: TraceFormat) -> Result<(), TraceErrorKind> {
+        match self.format.replace(second) {
+            Some(first) if first != second || first == TraceFormat::Raftworks => {
+                Err(TraceErrorKind::MixedFormats { first, second })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn check_limit(&self) -> Result<(), TraceErrorKind> {
+        let limit = self.player_limit.unwrap_or(MAX_EVENTS as usize);
+        if self.observations + self.file.log.messages > limit as u64 {
+            return Err(TraceErrorKind::TooManyObservations(limit));
+        }
+        Ok(())
+    }
+
+    fn read_log_line(&mut self, line: &str) -> Result<(), TraceErrorKind> {
+        let group = self.file.log.line(self.lines(), line);
+        match (self.group, group) {
+            (Some(first), Some(second)) if first != second => {
+                return Err(TraceErrorKind::SeveralGroups(first, second));
+            }
+            _ => self.group = self.group.or(group),
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, imported: Option<ImportedObservation>) {
+        self.observations += u64::from(imported.is_some());
+        self.observed.extend(imported);
+    }
+
+    fn read_native(&mut self, value: &Value) -> Result<(), TraceErrorKind> {
+        if self.format.is_some() {
+            self.set_format(TraceFormat::Raftworks)?;
+        }
+        let number = self.lines();
+        match &mut self.replayer {
+            Some(replayer) => replayer.line(number, value)?,
+            None => {
+                let replayer = Replayer::new(value, self.player_limit.is_some())?;
+                self.replayer = Some(Box::new(replayer));
+            }
+        }
+        for imported in native_observations(number, value) {
+            let mut imported = imported?;
+            // The lines are in order of events, and several events can have the same time.
+            let time_us = imported.observation.time_us.take();
+            self.checker.observe(number, &imported.observation);
+            imported.observation.time_us = time_us;
+            self.observations += 1;
+            if self.observed.len() < self.player_limit.unwrap_or(0) {
+                self.observed.push(imported);
+            }
+        }
+        Ok(())
+    }
+
+    fn check_observed(&mut self, format: TraceFormat) {
+        let mut checker = TraceChecker::new();
+        if format == TraceFormat::Observations {
+            checker = checker.with_voters(server_names(&self.observed));
+        }
+        if has_separate_clocks(format, &self.files) {
+            checker = checker.with_separate_clocks();
+            let mut segments = into_segments(std::mem::take(&mut self.observed), &self.files);
+            if format.is_log() {
+                mark_durability(&mut segments);
+            }
+            self.observed = merge_by_term(segments);
+        } else {
+            sort_by_time(&mut self.observed);
+        }
+        for imported in &self.observed {
+            if imported.follows_gap {
+                checker.skip_gap(&imported.observation.server);
+            }
+            checker.observe(imported.line, &imported.observation);
+        }
+        self.checker = checker;
+    }
+}
+
+fn has_separate_clocks(format: TraceFormat, files: &TraceFiles) -> bool {
+    let with_data = files.all().iter().filter(|file| file.observations > 0);
+    format.is_log() || with_data.count() > 1
 }
 
 /// Returns every server that was observed or received a vote.
-fn server_names(all: &[(u64, Observation)]) -> Vec<ServerName> {
-    let names = all.iter().flat_map(|(_, observation)| {
-        let candidate = observation.voted_for.as_ref().and_then(Option::as_ref);
-        [Some(&observation.server), candidate]
-    });
+fn server_names(all: &[ImportedObservation]) -> Vec<ServerName> {
+    let names = all
+        .iter()
+        .flat_map(|ImportedObservation { observation, .. }| {
+            let candidate = observation.voted_for.as_ref().and_then(Option::as_ref);
+            [Some(&observation.server), candidate]
+        });
     let names: BTreeSet<&ServerName> = names.flatten().collect();
     names.into_iter().cloned().collect()
-}
-
-/// Sorts observations by time, keeping line order for ties. An observation without a timestamp
-/// inherits that of the preceding line.
-fn sorted_by_time(mut all: Vec<(u64, Observation)>) -> Vec<(u64, Observation)> {
-    let mut latest = None;
-    for (_, observation) in &mut all {
-        observation.time_us = observation.time_us.or(latest);
-        latest = observation.time_us;
-    }
-    if !all.is_sorted_by_key(|(_, observation)| observation.time_us) {
-        all.sort_by_key(|(_, observation)| observation.time_us);
-    }
-    all
-}
-
-/// Parses the `observed` array of a line in a Raftworks trace.
-fn native_observations(line: &Value) -> impl Iterator<Item = Result<Observation, TraceErrorKind>> {
-    let all = line.get("observed").and_then(Value::as_array);
-    all.into_iter().flatten().map(observation::from_json)
 }

@@ -9,6 +9,7 @@
 mod error;
 mod etcd;
 mod events;
+mod file;
 mod import;
 mod lines;
 mod observation;
@@ -16,10 +17,10 @@ mod replay;
 mod unknown_fields;
 mod writer;
 
-pub use error::{TraceError, TraceErrorKind};
+pub use error::{OtherFormat, TraceError, TraceErrorKind};
 pub use etcd::etcd_line;
 pub use events::json_line;
-pub use import::{ImportResult, ImportedObservation, TraceFormat, TraceImporter};
+pub use import::{ImportResult, TraceImporter};
 pub use lines::{MAX_EVENTS, MAX_LINE_BYTES, decode};
 pub use replay::{MAX_ACTIONS, MismatchKind, ReplayMismatch, ReplayResult};
 pub use unknown_fields::UnknownField;

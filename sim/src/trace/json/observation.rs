@@ -138,6 +138,7 @@ pub(super) fn from_json(value: &Value) -> Result<Observation, TraceErrorKind> {
         commit_index: fields.field("commit_index", number)?,
         last_applied: fields.field("last_applied", number)?,
         applied: applied.unwrap_or_default(),
+        ..Observation::default()
     })
 }
 

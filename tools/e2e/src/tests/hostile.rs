@@ -166,26 +166,25 @@ fn traces(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
         const [text] = arguments;
         const choose = async (contents) => {
-            $('[data-action=another-trace]')?.click();
-            await until(() => $('[data-part=trace-file]:enabled'));
             const transfer = new DataTransfer();
             transfer.items.add(new File([contents], text));
-            $('[data-part=trace-file]').files = transfer.files;
-            $('[data-part=trace-file]').dispatchEvent(new Event('change', { bubbles: true }));
+            document.body.dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: transfer }));
         };
         await choose(JSON.stringify({ server: 1, role: text }));
         await until(() => $('[data-part=trace-error]'));
-        const found = injected(document);
+        let found = injected(document);
         // Names are limited to 64 bytes.
         const name = text.slice(-64);
         await choose([name, 'b'].map(server => JSON.stringify({
             server, role: 'leader', term: 1, voted_for: name, applied: [{ index: 1, value: server }],
         })).join('\\n'));
-        await until(() => $('[data-part=observed]'));
-        $('[data-part=observed]').dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
-        await frame();
+        await until(() => !$('dialog[open]') && $('[data-part=trace-panels]'));
+        for (const tab of ['properties', 'elections', 'servers']) {
+            $(`[data-tab=${tab}]`).click();
+            await frame();
+            found ??= injected(document);
+        }
         return found;";
-    super::reachability::run_command(browser, "import export etcd")?;
     for (text, _) in cases()? {
         assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text]))?;
     }

@@ -338,5 +338,5 @@ fn dropped_trace(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let drop_file = "const data = new DataTransfer(); data.items.add(new File([arguments[0]], 'a.jsonl')); document.querySelector('.cluster').dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }))";
     let trace = json!(["{\"server\": 1, \"term\": 1, \"last_index\": 1}\n"]);
     browser.run_with(drop_file, &trace)?;
-    wait_for(browser, "dialog[open] [data-part=observed]")
+    wait_for(browser, "[data-part=trace-panels]")
 }

@@ -1,5 +1,5 @@
-//! Tests the playground's trace dialog: export and import, replay mismatches, third-party traces
-//! and invalid input.
+//! Tests the playground's trace dialog: export and import, replay mismatches, logs and third-party
+//! traces in the player, and invalid input.
 
 use serde_json::json;
 
@@ -25,6 +25,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         by_keyboard,
     ),
+    test(
+        "dropped_etcd_logs_show_their_elections",
+        "index.html",
+        etcd_logs,
+    ),
+    chromium_only(test(
+        "logs_of_several_days_can_be_played",
+        "index.html",
+        long_logs,
+    )),
     chromium_only(test(
         "an_etcd_raft_trace_is_displayed_and_checked",
         "index.html",
@@ -68,6 +78,26 @@ const ETCD: &str = r#"{"tag":"trace","event":{"name":"InitState","nid":"1","stat
 {"tag":"trace","event":{"name":"SendRequestVoteRequest","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateCandidate","log":0,"msg":{"type":"MsgVote","term":1,"from":"1","to":"2"}}}
 {"tag":"trace","event":{"name":"BecomeLeader","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateLeader","log":1,"conf":[["1","2","3"],[]]}}
 "#;
+
+/// The logs of a real etcd cluster, which the tests of `check-trace` describe.
+const ETCD_LOGS: [(&str, &str); 4] = [
+    (
+        "m1.log",
+        include_str!("../../../../cli/tests/logs/etcd-text/m1.log"),
+    ),
+    (
+        "m2.log",
+        include_str!("../../../../cli/tests/logs/etcd-text/m2.log"),
+    ),
+    (
+        "m3.log",
+        include_str!("../../../../cli/tests/logs/etcd-text/m3.log"),
+    ),
+    (
+        "m4.log",
+        include_str!("../../../../cli/tests/logs/etcd-text/m4.log"),
+    ),
+];
 
 /// Opens the trace dialog.
 fn open(browser: &Browser<'_>) -> TestResult {
@@ -122,7 +152,34 @@ fn export_trace(browser: &Browser<'_>) -> TestResult<String> {
 }
 
 const OUTCOME: &str = "document.querySelector('[data-part=trace-outcome]')?.innerText";
-const CURRENT_OBSERVATION: &str = "document.querySelector('[data-part=told-here]')?.innerText";
+
+/// Waits until the caption of the player contains `text`, and no dialog covers it.
+fn await_caption(browser: &Browser<'_>, text: &str) -> TestResult {
+    let caption = "document.querySelector('[data-part=recording] [data-part=sentence]')";
+    let script = format!(
+        "return !document.querySelector('dialog[open]') && {caption}?.innerText.includes({})",
+        json!(text)
+    );
+    browser.wait(text, &script).map(drop)
+}
+
+/// Waits until the element that `selector` matches contains `text`.
+fn await_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
+    let (selector, quoted) = (json!(selector), json!(text));
+    let script =
+        format!("return document.querySelector({selector})?.textContent.includes({quoted})");
+    browser.wait(text, &script).map(drop)
+}
+
+/// Drops files with these names and contents on the page.
+fn drop_files(browser: &Browser<'_>, files: &[(&str, &str)]) -> TestResult {
+    let prevented = browser.run_with("const t = new DataTransfer(); for (const [name, text] of arguments[0]) t.items.add(new File([text], name)); return ['dragover', 'drop'].map(kind => !document.body.dispatchEvent(new DragEvent(kind, {bubbles: true, cancelable: true, dataTransfer: t})))", &json!([files]))?;
+    check_eq(
+        "defaultPrevented of dragover and drop",
+        prevented,
+        json!([true, true]),
+    )
+}
 
 fn round_trip(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(900000); raftworks.act('crash 2'); raftworks.seekTime(1500000)")?;
@@ -182,12 +239,6 @@ fn replay_mismatch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the first differing line",
         &format!("const t = {OUTCOME}; return t?.includes('{line}') && t.includes('time_us is 9')"),
     )?;
-    check(
-        "the trace's own observations are shown",
-        browser.run(
-            "return !!document.querySelector('[data-part=trace-says] [data-part=observed]')",
-        )? == true,
-    )?;
     browser.click("[data-action=trace-moment]")?;
     browser.wait(
         "the playhead to move to the first difference",
@@ -202,12 +253,15 @@ fn replay_mismatch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map_or("", |(before, _)| before);
     open_again(browser)?;
     choose_file(browser, truncated)?;
-    browser
-        .wait(
-            "the truncation error",
-            &format!("return {OUTCOME}?.includes('the trace is truncated')"),
-        )
-        .map(drop)
+    await_text(
+        browser,
+        "[data-part=trace-outcome]",
+        "the trace is truncated",
+    )?;
+    // The states in the trace can be watched instead of the replay.
+    browser.click("[data-action=play-recorded]")?;
+    await_caption(browser, "No violation was found")?;
+    await_text(browser, "[data-part=elections]", "Term 1: S")
 }
 
 /// Closes the current trace and waits for the form.
@@ -228,101 +282,95 @@ fn open_again(browser: &Browser<'_>) -> TestResult {
 }
 
 fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("raftworks.pause()")?;
     open(browser)?;
     let digest = browser.run("return raftworks.digest()")?;
     paste(browser, TWO_LEADERS)?;
-    browser.wait(
-        "the trace to be displayed",
-        &format!("return {CURRENT_OBSERVATION}?.includes('observation 1 of 6')"),
+    await_caption(
+        browser,
+        "Servers anna and bert are both leaders of term 1 (line 4, line 5)",
     )?;
-    let rows = "return [...document.querySelectorAll('[data-trace-event]')].map(r => [r.dataset.traceEvent, r.querySelector('.term').textContent, r.querySelector('.role-letter').textContent])";
-    check_eq(
-        "the servers",
-        browser.run(rows)?,
-        json!([["anna", "0", "F"], ["bert", "?", "?"]]),
+    await_text(browser, "[data-part=violation]", "Election Safety")?;
+    await_text(browser, "[data-verdict=violated]", "Election Safety")?;
+    await_text(browser, "[data-verdict=checked]", "One Vote per Term")?;
+    await_text(browser, "[data-verdict=unchecked]", "State Machine Safety")?;
+    browser.press(&["Left"])?;
+    await_caption(
+        browser,
+        "line 4: S1 (anna) is the leader, has entries with terms 1",
     )?;
-    browser.press(&["Right"])?;
-    browser.wait(
-        "the next observation",
-        &format!(
-            "return {CURRENT_OBSERVATION}?.includes('observation 2 of 6') && {CURRENT_OBSERVATION}.includes('is a candidate')"
-        ),
+    browser.press(&["Left"])?;
+    await_caption(browser, "No leader is known")?;
+    browser.click("[data-verdict=violated] .finding")?;
+    await_caption(browser, "Election Safety is violated")?;
+    browser.click("[data-command=close-recording]")?;
+    let is_back = format!("return raftworks.digest() === {digest}");
+    browser.wait("the previous run", &is_back).map(drop)
+}
+
+fn etcd_logs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let mut files = ETCD_LOGS;
+    let skewed = files[2].1.replace(" 21:3", " 19:3");
+    files[2].1 = &skewed;
+    drop_files(browser, &files)?;
+    await_caption(browser, "No violation was found")?;
+    let titles =
+        "return [...document.querySelectorAll('[data-part=elections] b')].map(it => it.innerText)";
+    let expected = json!(["Term 2: S1 (m1)", "Term 3: S2 (m2)", "Term 4: S1 (m1)"]);
+    check_eq("the elections", browser.run(titles)?, expected)?;
+    await_text(
+        browser,
+        "[data-part=trace-panels]",
+        "The clock of m3.log seems to be about",
     )?;
-    browser.press(&["Shift+Right"])?;
-    browser.wait("the violation", &format!("const t = {CURRENT_OBSERVATION}; return t?.includes('observation 5 of 6') && t.includes('Election Safety: servers anna and bert are both leaders of term 1')"))?;
-    check_eq(
-        "the servers",
-        browser.run(rows)?,
-        json!([["anna", "1", "L"], ["bert", "1", "L"]]),
+    for term in ["term 2", "term 3", "term 4"] {
+        await_text(browser, ".time", term)?;
+    }
+    browser.click("[data-part=elections] li:nth-child(2) button")?;
+    await_caption(
+        browser,
+        "m2.log:57, 2026/12/25 21:31:03: 772a670f0ba4aeb8 became leader at term 3",
     )?;
-    // One server has an entry from term 1; the other has three entries with unknown terms.
-    let cells = "return [...document.querySelectorAll('[data-trace-event]')].map(r => [...r.querySelectorAll('td')].slice(0, 3).map(c => c.innerText.trim()).join(''))";
-    check_eq("the logs", browser.run(cells)?, json!(["1", "???"]))?;
-    browser.press(&["Home"])?;
-    browser.wait(
-        "the first observation",
-        &format!("return {CURRENT_OBSERVATION}?.includes('observation 1 of 6')"),
+    for label in ["crashed", "leader", "no data"] {
+        await_text(browser, ".cluster", label)?;
+    }
+    browser.click("[data-tab=servers]")?;
+    await_text(
+        browser,
+        "[data-part=trace-servers]",
+        "ID 1af7a5607117008f, in m4.log",
+    )
+}
+
+fn long_logs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let line = |hour: u64| {
+        let (day, id, term) = (1 + hour / 24, 1 + hour % 3, hour + 1);
+        let hour = hour % 24;
+        format!("Mar {day} {hour:02}:00:00.000 INFO became leader at term {term}, raft_id: {id}\n")
+    };
+    drop_files(
+        browser,
+        &[("all.log", &(0..72).map(line).collect::<String>())],
     )?;
-    browser.press(&["End"])?;
-    browser.wait(
-        "the last observation",
-        &format!("return {CURRENT_OBSERVATION}?.includes('observation 6 of 6')"),
+    await_text(
+        browser,
+        "[data-part=elections] [aria-current]",
+        "Term 72: S3",
     )?;
-    browser.click("[data-claim=\"Election Safety\"] [data-line=\"5\"]")?;
-    browser.wait(
-        "the observation that violates the property",
-        &format!("return {CURRENT_OBSERVATION}?.includes('observation 5 of 6')"),
-    )?;
-    browser.click("[data-part=observed] [role=option][data-line=\"3\"]")?;
-    browser.wait(
-        "the clicked observation",
-        &format!("return {CURRENT_OBSERVATION}?.includes('observation 3 of 6')"),
-    )?;
-    let verdicts = browser.run("return ['One Vote per Term', 'State Machine Safety'].map(c => document.querySelector(`[data-claim='${c}']`).className)")?;
-    check_eq(
-        "the results of other properties",
-        verdicts,
-        json!(["holds", "quiet"]),
-    )?;
-    check_eq(
-        "the digest",
-        browser.run("return raftworks.digest()")?,
-        digest,
-    )?;
-    // The trace survives closing the dialog.
-    browser.press(&["Escape"])?;
-    open(browser)?;
-    browser
-        .wait(
-            "the trace to be restored",
-            &format!("return {CURRENT_OBSERVATION}?.includes('of 6')"),
-        )
-        .map(drop)
+    browser.click("[data-part=elections] li:first-child button")?;
+    await_caption(browser, "line 50, Mar 3 01:00:00.000")
 }
 
 fn etcd(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
-    paste(browser, ETCD)?;
-    browser.wait("the trace to be displayed", "return document.querySelector('[data-part=observed]')?.innerText.includes('etcd/raft trace, 4 observations')")?;
-    browser.click("[data-action=told-next]")?;
-    browser.click("[data-action=told-next]")?;
-    browser.wait(
-        "the etcd event name",
-        &format!("return {CURRENT_OBSERVATION}?.includes('SendRequestVoteRequest MsgVote 1 → 2')"),
-    )?;
-    browser.run("const s = document.querySelector('[data-part=told-playhead]'); s.value = 3; s.dispatchEvent(new InputEvent('input', {bubbles: true}))")?;
-    browser.wait(
-        "the observation at the slider's position",
-        &format!("return {CURRENT_OBSERVATION}?.includes('BecomeLeader')"),
-    )?;
-    let missing =
-        browser.run("return document.querySelector(\"[data-claim='Log Matching']\").innerText")?;
-    check(
-        "Log Matching is reported as unchecked",
-        missing
-            .as_str()
-            .is_some_and(|text| text.contains("not checked")),
-    )
+    paste(browser, &format!("{{\"tag\":\"config\"}}\n{ETCD}"))?;
+    await_caption(browser, "No violation was found")?;
+    browser.click("[data-part=elections] button")?;
+    await_caption(browser, "BecomeLeader")?;
+    browser.press(&["Left"])?;
+    await_caption(browser, "SendRequestVoteRequest MsgVote 1 → 2")?;
+    browser.click("[data-tab=properties]")?;
+    await_text(browser, "[data-verdict=unchecked]", "Log Matching")
 }
 
 fn invalid_input(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -331,6 +379,8 @@ fn invalid_input(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser)?;
     for (text, expected) in [
         ("", "Der Trace ist leer"),
+        ("Liebes Tagebuch", "Das Format ist unbekannt"),
+        ("[{:type :invoke, :f :read}]", "raftworks check-history"),
         (
             "{\"server\": 1}\nso nicht",
             "Zeile 2: ungültiges JSON in Spalte 1",
@@ -355,6 +405,12 @@ fn invalid_input(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         );
         browser.wait(expected, &script)?;
     }
+    drop_files(
+        browser,
+        &[("m1.log", ETCD_LOGS[0].1), ("notes.txt", "Hallo")],
+    )?;
+    await_text(browser, "[data-part=trace-error]", "notes.txt: Das Format")?;
+    await_text(browser, "[data-part=trace-formats]", "Logdateien von etcd")?;
     check_eq(
         "the digest",
         browser.run("return raftworks.digest()")?,
@@ -387,28 +443,19 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let path = std::env::temp_dir().join(name);
     std::fs::write(&path, TWO_LEADERS).map_err(|error| error.to_string())?;
     let chosen = browser.choose_file("[data-part=trace-file]", &path);
-    let shown = chosen.and_then(|()| {
-        browser.wait(
-            "the trace to be displayed",
-            &format!("return {CURRENT_OBSERVATION}?.includes('of 6')"),
-        )
-    });
+    let shown = chosen.and_then(|()| await_caption(browser, "Election Safety is violated"));
     let removed = std::fs::remove_file(&path);
     shown?;
     removed.map_err(|error| error.to_string())?;
-    // A file can be dropped anywhere on the page.
-    browser.press(&["Escape"])?;
-    browser.wait(
-        "the dialog to close",
-        "return !document.querySelector('dialog').open",
+    // The picker takes several files, which replace the open trace.
+    open(browser)?;
+    let multiple = "return document.querySelector('[data-part=trace-file]').multiple";
+    check(
+        "several files can be selected",
+        browser.run(multiple)? == true,
     )?;
-    let dropped = browser.run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0]], 'b.jsonl')); const over = new DragEvent('dragover', {bubbles: true, cancelable: true, dataTransfer: t}); const e = new DragEvent('drop', {bubbles: true, cancelable: true, dataTransfer: t}); document.body.dispatchEvent(over); document.body.dispatchEvent(e); return [over.defaultPrevented, e.defaultPrevented]", &json!([ETCD]))?;
-    check_eq(
-        "defaultPrevented of dragover and drop",
-        dropped,
-        json!([true, true]),
-    )?;
-    browser
-        .wait("the trace to be displayed", "return document.querySelector('dialog[open] [data-part=observed]')?.innerText.includes('etcd/raft')")
-        .map(drop)
+    browser.run_with("const t = new DataTransfer(); for (const [name, text] of arguments[0]) t.items.add(new File([text], name)); const i = document.querySelector('[data-part=trace-file]'); i.files = t.files; i.dispatchEvent(new Event('change', {bubbles: true}))", &json!([ETCD_LOGS]))?;
+    await_text(browser, "[data-part=elections]", "Term 3: S2 (m2)")?;
+    drop_files(browser, &[("b.jsonl", ETCD)])?;
+    await_text(browser, "[data-part=where]", "etcd/raft")
 }
