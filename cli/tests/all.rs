@@ -18,6 +18,7 @@ mod options;
 mod program;
 mod program_errors;
 mod program_schema;
+mod real_clusters;
 mod render;
 mod run;
 mod trace;

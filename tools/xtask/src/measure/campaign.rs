@@ -60,6 +60,11 @@ const STEPS: &[TaskStep] = &[
         run: kills,
     },
     TaskStep {
+        name: "logs",
+        description: "check-trace agrees with a real etcd cluster and with raft-rs (needs etcd)",
+        run: real_logs,
+    },
+    TaskStep {
         name: "what-if",
         description: "10,000 fault tolerance predictions match the simulation",
         run: what_if,
@@ -173,6 +178,11 @@ fn rules() -> TaskResult {
 
 fn kills() -> TaskResult {
     run_extended_test("store", "fault_injection", "", ("STORE_SECONDS", "600"))
+}
+
+fn real_logs() -> TaskResult {
+    let mut test = cargo(&["test", "--package", "raftworks", "--test", "all"]);
+    run_command(test.args(["real_clusters::", "--", "--ignored", "--nocapture"]))
 }
 
 fn what_if() -> TaskResult {
