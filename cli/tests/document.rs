@@ -17,6 +17,7 @@ const DOCUMENTS: &[&str] = &[
     "docs/failover.md",
     "docs/threats.md",
     "docs/crdts.md",
+    "docs/check-logs.md",
     "docs/check-traces.md",
     "docs/check-histories.md",
     "docs/fuzz-on-many-machines.md",
@@ -127,6 +128,9 @@ fn the_examples_print_what_is_shown() {
         let _ = std::fs::remove_dir_all(&folder);
         for shared in ["scenarios", "clients/python", "docs/recordings"] {
             copy(&Path::new(ROOT).join(shared), &folder.join(shared));
+        }
+        if *path == "docs/check-logs.md" {
+            copy(&Path::new(ROOT).join("cli/tests/logs/etcd-json"), &folder);
         }
         let document = read(path);
         save_files(&document, &folder);
