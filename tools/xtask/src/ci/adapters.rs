@@ -33,8 +33,14 @@ pub(crate) fn test_one() -> TaskResult {
     run(&mut adapter_command("test", Path::new(SMALLEST)))
 }
 
-/// Runs the quick tests of the adapters for all current releases.
+/// Runs the quick tests of the adapters for all current releases, and of the Go client.
 pub(crate) fn test_current() -> TaskResult {
+    build_etcd()?;
+    run(Command::new("go")
+        .args(["test", "."])
+        .current_dir("clients/go"))?;
+    run(&mut go_in_etcd(&["vet", "."]))?;
+    run(&mut go_in_etcd(&["test", "."]))?;
     for manifest in manifests(CURRENT)? {
         run(&mut adapter_command("test", &manifest))?;
     }
@@ -52,12 +58,62 @@ pub(crate) fn campaign() -> TaskResult {
     Ok(())
 }
 
+/// Fuzzes etcd/raft. Setting its known failure aside hides every run without a leader, so a second
+/// search checks liveness without membership changes.
+pub(crate) fn etcd_campaign() -> TaskResult {
+    fuzz_etcd(&["--conformance"], &[])?;
+    fuzz_etcd(
+        &["--seeds", "0..20000", "--set-aside", "no leader within"],
+        &[],
+    )?;
+    fuzz_etcd(&["--seeds", "0..5000"], &["--fixed-members"])
+}
+
 /// Prints the events per second of each current adapter, on one CPU core.
 pub(crate) fn bench() -> TaskResult {
     for manifest in manifests(CURRENT)? {
         run(adapter_command("run", &manifest).args(["--release", "--example", "events"]))?;
     }
-    Ok(())
+    fuzz_etcd(
+        &["--seeds", "0..300", "--threads", "1"],
+        &["--fixed-members"],
+    )
+}
+
+fn fuzz_etcd(options: &[&str], adapter_options: &[&str]) -> TaskResult {
+    let adapter = build_etcd()?;
+    let mut fuzz = cargo(&[
+        "run",
+        "--release",
+        "--quiet",
+        "--package",
+        "raftworks",
+        "--",
+        "fuzz",
+    ]);
+    run(fuzz
+        .args(options)
+        .arg("--")
+        .arg(adapter)
+        .args(adapter_options))
+}
+
+/// Builds the adapter for etcd/raft against Debian's source, and returns the program's path.
+fn build_etcd() -> TaskResult<PathBuf> {
+    apt_install("Go", &[("go", "golang-go")])?;
+    let source = format!("{DEBIAN_GOPATH}/src/go.etcd.io/etcd/raft/raft.go");
+    apt_install("etcd/raft", &[(&source, "golang-etcd-server-dev")])?;
+    let program = std::path::absolute(Path::new(TARGET).join("etcd-raft"));
+    let program = program.map_err(|error| error.to_string())?;
+    run(go_in_etcd(&["build", "-o"]).arg(&program).arg("."))?;
+    Ok(program)
+}
+
+fn go_in_etcd(arguments: &[&str]) -> Command {
+    let mut go = Command::new("go");
+    go.args(arguments).current_dir("adapters/etcd");
+    go.env("GO111MODULE", "off").env("GOPATH", DEBIAN_GOPATH);
+    go
 }
 
 fn adapter_command(subcommand: &str, manifest: &Path) -> Command {

@@ -116,7 +116,7 @@ const FULL_BUILDS: &[TaskStep] = &[
     ),
     step(
         "adapters",
-        "the adapters for all current Rust libraries",
+        "the adapters for all current releases, and the Go client",
         adapters::test_current,
     ),
     step("benchmarks", "the benchmarks compile", bench::compile),

@@ -35,6 +35,11 @@ const STEPS: &[TaskStep] = &[
         run: adapters::campaign,
     },
     TaskStep {
+        name: "etcd-raft",
+        description: "fuzzing of etcd/raft through the process protocol finds no new failure",
+        run: adapters::etcd_campaign,
+    },
+    TaskStep {
         name: "claims",
         description: "every statement about 100,000 random runs is true",
         run: claims,
