@@ -104,7 +104,7 @@ fn the_initial_value_is_configurable() {
 
 #[test]
 fn every_edn_layout_gives_the_same_verdict() {
-    let events = r##"{:type :invoke, :f :write, :value [:x 1], :process 0, :time 12}
+    let events = r#"{:type :invoke, :f :write, :value [:x 1], :process 0, :time 12}
         #jepsen.history.Op{:index 1, :type :ok, :f :write, :value [:x 1], :process 0}
         {:type :info, :f :start, :process :nemesis, :value [:isolated {"n1" #{"n2"}}]} ; a fault
         {:type :invoke, :f :cas, :value [:y [nil 5]], :process 1}
@@ -112,7 +112,7 @@ fn every_edn_layout_gives_the_same_verdict() {
         {:type :invoke, :f :read, :value [:y nil], :process 0}
         {:type :ok, :f :read, :value [:y 5], :process 0, :at #inst "2020-01-01"}
         {:type :invoke, :f :read, :value [:x nil], :process 0}
-        {:type :ok, :f :read, :value [:x VALUE], :process 0}"##;
+        {:type :ok, :f :read, :value [:x VALUE], :process 0}"#;
     for (open, close) in [("", ""), ("[", "]"), ("\u{feff}; a comment|(", ")")] {
         let history = |value| format!("{open}{}{close}", events.replace("VALUE", value));
         let counts = "4 operations on 2 keys (3 ok, 0 failed, 1 indeterminate), format: jepsen-edn";

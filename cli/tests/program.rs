@@ -198,7 +198,7 @@ fn ranges_resume_and_merge_only_for_the_same_implementation() {
         assert_contains(
             &exits_with(2, &raftworks(&["merge", &a, &c])),
             &["cannot merge"],
-        )
+        );
     };
     raftworks(&[
         "fuzz",

@@ -303,7 +303,7 @@ fn an_adapter_error_is_not_a_violation_and_cannot_be_ignored() {
             result.outputs.push(Output::Apply {
                 index: 1,
                 command: Some(99),
-            })
+            });
         },
         ..Tampered::new::<Textbook<false>>()
     };

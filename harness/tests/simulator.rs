@@ -259,7 +259,7 @@ fn records_that_are_flushed_but_never_written_are_missed_at_the_restart() {
 fn entries_without_a_command_need_not_be_applied() {
     let is_noop = |output: &Output| matches!(output, Output::Apply { command: None, .. });
     assert_passes(&run_altered(move |_, result| {
-        result.outputs.retain(|it| !is_noop(it))
+        result.outputs.retain(|it| !is_noop(it));
     }));
 }
 
@@ -380,7 +380,7 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
                 it.outputs.push(Output::Apply {
                     index: 0,
                     command: None,
-                })
+                });
             },
             "applied index 0",
         ),
@@ -389,7 +389,7 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
                 it.outputs.push(Output::Apply {
                     index: 1,
                     command: Some(7),
-                })
+                });
             },
             "command 7",
         ),

@@ -32,6 +32,7 @@ use crate::program::ProgramArguments;
 use crate::shrink;
 
 #[derive(Args)]
+#[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
 pub(crate) struct FuzzArguments {
     /// Scenario to run with each seed [default: a random scenario per seed]
     file: Option<PathBuf>,

@@ -37,6 +37,7 @@ use crate::scenario_or_link::RunSourceArguments;
 
 #[derive(Args)]
 #[command(mut_arg("link", |link| link.conflicts_with("command")))]
+#[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
 pub(crate) struct RunArguments {
     #[command(flatten)]
     played: RunSourceArguments,

@@ -227,7 +227,7 @@ impl Raft {
                 );
             }
             Message::Appended { success, index, .. } if is_current => {
-                self.track(from, success, index)
+                self.track(from, success, index);
             }
             _ => {}
         }

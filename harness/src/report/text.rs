@@ -137,12 +137,11 @@ impl Report {
     }
 
     fn reason_not_checked(&self, property: Option<Property>) -> Option<String> {
-        let (missing, is_exercised) = match property {
-            Some(it) => (self.capabilities.missing_for(it), self.evaluations(it) > 0),
-            None => {
-                let missing = (!self.capabilities.reports_status).then_some(Requirement::Status);
-                (missing, self.checked_liveness)
-            }
+        let (missing, is_exercised) = if let Some(it) = property {
+            (self.capabilities.missing_for(it), self.evaluations(it) > 0)
+        } else {
+            let missing = (!self.capabilities.reports_status).then_some(Requirement::Status);
+            (missing, self.checked_liveness)
         };
         let unexercised = (!is_exercised).then(|| NEVER_EXERCISED.to_owned());
         missing.map(|it| it.to_string()).or(unexercised)
@@ -187,9 +186,10 @@ impl Report {
         {
             writeln!(f)?;
             for line in text.lines() {
-                match line.starts_with(' ') {
-                    true => writeln!(f, "{line}")?,
-                    false => write_wrapped(f, "", line)?,
+                if line.starts_with(' ') {
+                    writeln!(f, "{line}")?;
+                } else {
+                    write_wrapped(f, "", line)?;
                 }
             }
         }

@@ -98,7 +98,7 @@ impl RaftNode for CoreNode {
             Input::LeaseRead(number) => self.read(number, ReadKind::Lease, io),
             Input::ElectionTimeout => _ = server.time_out(now),
             Input::ChangeMembership(change) => {
-                _ = server.change_configuration(now, convert(change))
+                _ = server.change_configuration(now, convert(change));
             }
             Input::TransferLeadership(to) => _ = server.transfer_leadership(now, ServerId(to)),
             Input::Compact => self.compact(io),
@@ -135,7 +135,7 @@ impl CoreNode {
         };
         let (storage, saved) =
             Storage::recover(settings.logs.iter().find(|it| it.server == id), disk);
-        let config = config(setup, settings.server_config(id));
+        let config = config(setup, &settings.server_config(id));
         let server = Server::new(config, initial, saved, setup.seed, Time(setup.now_us));
         let mut node = CoreNode {
             server: server.expect("the disk holds only what a server wrote"),
@@ -215,7 +215,7 @@ impl CoreNode {
     }
 }
 
-fn config(setup: &Setup, other: Config) -> Config {
+fn config(setup: &Setup, other: &Config) -> Config {
     Config {
         election_timeout_min_us: setup.election_timeout_min_us,
         election_timeout_max_us: setup.election_timeout_max_us,
@@ -226,7 +226,7 @@ fn config(setup: &Setup, other: Config) -> Config {
         leader_stickiness: other.leader_stickiness || setup.lease_drift_ppm.is_some(),
         lease_reads: setup.lease_drift_ppm.is_some(),
         max_clock_drift_ppm: setup.lease_drift_ppm.map_or(0, u64::from),
-        ..other
+        ..other.clone()
     }
 }
 

@@ -54,7 +54,7 @@ impl Storage {
     pub(super) fn add(&mut self, record: &Record) {
         match record {
             Record::Image(snapshot, image) => {
-                self.images.push((Arc::clone(snapshot), image.clone()))
+                self.images.push((Arc::clone(snapshot), image.clone()));
             }
             Record::Write(write, _) => {
                 if let Some(SnapshotWrite::Part {

@@ -463,7 +463,7 @@ impl World {
     fn perform_output(&mut self, host_index: usize, output: &Output) -> Result<(), NodeError> {
         match output {
             Output::Send { to, message, info } => {
-                self.send_external(host_index, *to, message, *info)?
+                self.send_external(host_index, *to, message, *info)?;
             }
             Output::Write(record) => {
                 let unsynced = &mut self.external_node(host_index).io.unsynced;
@@ -475,7 +475,7 @@ impl World {
                 self.external_node(host_index).io.wake_at = Some(Time(MAX_NUMBER.min(*time_us)));
             }
             Output::Apply { index, command } => {
-                self.apply_external(host_index, *index, *command)?
+                self.apply_external(host_index, *index, *command)?;
             }
             Output::Restore(index) => self.restore_external(host_index, *index)?,
             Output::ReadAt { read, index } => self.confirm_read(host_index, *read, Index(*index)),

@@ -1,4 +1,4 @@
-//! Takes screenshots of every view of the playground for manual review, and the two screenshots
+//! Takes screenshots of every view of the playground for manual review, and the screenshots
 //! shown in the README.
 //!
 //! Each README screenshot is stored with its visible text and control names. A test compares those
@@ -15,7 +15,11 @@ use crate::ui_states::VIEWS;
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 
 /// The README's screenshots: the name of the view, and whether the theme is dark.
-const README: [(&str, bool); 2] = [("explore", false), ("two-leaders", true)];
+const README: [(&str, bool); 3] = [
+    ("explore", false),
+    ("recording", false),
+    ("two-leaders", true),
+];
 
 pub(crate) const TESTS: &[BrowserTest] = &[chromium_only(test(
     "the_readme_screenshots_are_current",

@@ -61,7 +61,7 @@ pub(super) fn observed_event(event: &Event) -> Option<Sentence> {
         (EventKind::Written { server, .. }, _) => t!("external-written", server),
         _ => return None,
     };
-    Some(plain(text))
+    Some(plain(&text))
 }
 
 fn timer_text(server: ServerId, event: &Event) -> String {
@@ -101,7 +101,7 @@ pub(super) fn observed_delivery(id: MessageId, packet: &Packet, info: MessageInf
         ) => return acknowledgment(id, match_index),
         _ => with_article(message_name(id.kind)),
     };
-    plain(t!("external-reaches", message, from, to))
+    plain(&t!("external-reaches", message, from, to))
 }
 
 fn acknowledgment(id: MessageId, match_index: u64) -> Sentence {
@@ -118,9 +118,9 @@ fn request_of(reply: MessageKind) -> MessageKind {
 }
 
 /// Returns a sentence that cites no passage of the paper.
-fn plain(text: String) -> Sentence {
+fn plain(text: &str) -> Sentence {
     Sentence {
-        text: super::capitalize(&text),
+        text: super::capitalize(text),
         paper: "",
         section: "",
     }

@@ -80,7 +80,7 @@ fn has_panel(recorded: &RecordedRun, panel: Panel) -> bool {
             .counterexample()
             .is_some_and(|it| !it.steps.is_empty()),
         Panel::Logs => world.capabilities().is_none_or(|it| it.reports_log),
-        Panel::Requests => world.history().len() > 0,
+        Panel::Requests => !world.history().is_empty(),
         _ => true,
     }
 }

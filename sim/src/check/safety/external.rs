@@ -744,11 +744,11 @@ impl Checker {
         }
         self.record_sent_entries(from, info);
         match info {
-            MessageInfo::RequestVote { term, .. } => {
-                // A candidate's own vote binds it once that vote is durable or has elected it.
-                if self.record(from).hard_state == vote(Term(term), from) {
-                    self.record_vote(from, Term(term), from);
-                }
+            // A candidate's own vote binds it once that vote is durable or has elected it.
+            MessageInfo::RequestVote { term, .. }
+                if self.record(from).hard_state == vote(Term(term), from) =>
+            {
+                self.record_vote(from, Term(term), from);
             }
             MessageInfo::RequestVoteReply {
                 term,

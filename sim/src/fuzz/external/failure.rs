@@ -151,11 +151,10 @@ impl Filter {
     pub(super) fn treatment(&self, failure: &Failure) -> Treatment {
         let matches = |patterns: &[String]| patterns.iter().any(|it| failure.matches(it));
         match failure.kind.shrink_target() {
-            None => Treatment::Report,
             Some(_) if matches(&self.set_aside) => Treatment::SetAside,
             Some(target) if self.only.is_some_and(|only| only != target) => Treatment::Ignore,
             Some(_) if matches(&self.ignored) => Treatment::Ignore,
-            Some(_) => Treatment::Report,
+            _ => Treatment::Report,
         }
     }
 }
@@ -167,13 +166,11 @@ fn origin(message: &str) -> String {
         line.is_some_and(|line| line.parse::<u32>().is_ok())
     };
     let last = message.strip_suffix(')').and_then(|it| it.rsplit_once('('));
-    match last.map(|(_, text)| text).filter(is_location) {
-        Some(location) => location.to_owned(),
-        None => {
-            let first_line = message.lines().next().unwrap_or_default();
-            first_line.replace(|c: char| c.is_ascii_digit(), "")
-        }
+    if let Some(location) = last.map(|(_, text)| text).filter(is_location) {
+        return location.to_owned();
     }
+    let first_line = message.lines().next().unwrap_or_default();
+    first_line.replace(|c: char| c.is_ascii_digit(), "")
 }
 
 #[cfg(test)]
