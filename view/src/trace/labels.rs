@@ -532,10 +532,10 @@ mod tests {
         for problem in error_kinds() {
             let error = TraceFileError::Malformed(
                 String::new(),
-                TraceError {
+                Box::new(TraceError {
                     line: 1234,
                     kind: problem,
-                },
+                }),
             );
             let english = file_error(&error);
             let german = in_german(|| file_error(&error));
@@ -545,10 +545,10 @@ mod tests {
         }
         let empty = TraceFileError::Malformed(
             String::new(),
-            TraceError {
+            Box::new(TraceError {
                 line: 0,
                 kind: TraceErrorKind::Empty,
-            },
+            }),
         );
         assert!(in_german(|| file_error(&empty)).starts_with("Der Trace ist leer"));
     }

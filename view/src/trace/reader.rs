@@ -65,7 +65,7 @@ pub struct ReplayedTrace {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TraceFileError {
     /// The trace is malformed. Holds the name of the file, which may be empty.
-    Malformed(String, TraceError),
+    Malformed(String, Box<TraceError>),
     /// The file is too large. Holds its size in bytes.
     TooLarge(u64),
     /// The trace is valid, but the player cannot show it.
@@ -135,7 +135,7 @@ impl TraceReader {
             self.read_line(rest)?;
         }
         let ended = self.importer.end_file(&self.name);
-        ended.map_err(|error| TraceFileError::Malformed(self.name.clone(), error))
+        ended.map_err(|error| TraceFileError::Malformed(self.name.clone(), error.into()))
     }
 
     /// Returns the loaded trace, after the last file has ended.
@@ -145,7 +145,8 @@ impl TraceReader {
     /// Fails if no file was a trace, or if the trace cannot be played.
     pub fn finish(self) -> Result<LoadedTrace, TraceFileError> {
         let imported = self.importer.finish();
-        let mut imported = imported.map_err(|it| TraceFileError::Malformed(String::new(), it))?;
+        let mut imported =
+            imported.map_err(|it| TraceFileError::Malformed(String::new(), it.into()))?;
         let Some((replay, (run, scenario_text))) = imported.replay.take().zip(imported.run.take())
         else {
             let scenario = TracePlayback::scenario_for(imported);
@@ -167,7 +168,7 @@ impl TraceReader {
         let line = self.bytes.get(self.offset..self.offset + count);
         let result = self.importer.line(line.unwrap_or_default());
         self.offset += count;
-        result.map_err(|error| TraceFileError::Malformed(self.name.clone(), error))
+        result.map_err(|error| TraceFileError::Malformed(self.name.clone(), error.into()))
     }
 }
 

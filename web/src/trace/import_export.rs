@@ -192,7 +192,7 @@ impl TraceIo {
         wasm_bindgen_futures::spawn_local(async move {
             match read(&trace_io, task_id, &sources).await {
                 Some(Ok((LoadedTrace::External(scenario), lines))) => {
-                    trace_io.play(scenario, lines)
+                    trace_io.play(scenario, lines);
                 }
                 Some(Ok((LoadedTrace::Raftworks(native), _))) => trace_io.open_replay(*native),
                 Some(Err(error)) => trace_io.set(TraceIoState::Failed(error)),

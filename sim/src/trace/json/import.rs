@@ -263,12 +263,11 @@ impl TraceImporter {
             self.set_format(TraceFormat::Raftworks)?;
         }
         let number = self.lines();
-        match &mut self.replayer {
-            Some(replayer) => replayer.line(number, value)?,
-            None => {
-                let replayer = Replayer::new(value, self.player_limit.is_some())?;
-                self.replayer = Some(Box::new(replayer));
-            }
+        if let Some(replayer) = &mut self.replayer {
+            replayer.line(number, value)?;
+        } else {
+            let replayer = Replayer::new(value, self.player_limit.is_some())?;
+            self.replayer = Some(Box::new(replayer));
         }
         for imported in native_observations(number, value) {
             let mut imported = imported?;

@@ -109,14 +109,13 @@ fn mark_life(life: &mut [ImportedObservation], sent: &BTreeSet<Vote>, restart_te
         let Some(term) = observation.term else {
             continue;
         };
-        observation.tentative = match vote(observation) {
+        observation.tentative = if let Some(vote) = vote(observation) {
             // Two votes without a crash between them are a violation in any case.
-            Some(vote) => term >= lost_from && !sent.contains(&vote) && candidates[&term] == 1,
+            term >= lost_from && !sent.contains(&vote) && candidates[&term] == 1
+        } else {
             // A single voter wins without sending anything.
-            None => {
-                let own_vote = (term, Arc::clone(&observation.server));
-                term > lost_from && !sent.contains(&own_vote)
-            }
+            let own_vote = (term, Arc::clone(&observation.server));
+            term > lost_from && !sent.contains(&own_vote)
         };
     }
 }
