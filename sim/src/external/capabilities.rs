@@ -255,7 +255,7 @@ impl fmt::Display for Requirement {
             Requirement::MembershipOnAppend => {
                 "Membership changes take effect when they are applied, not when they are appended."
             }
-            Requirement::Core => "They are specific to raftworks-core.",
+            Requirement::Core => "Specific to raftworks-core.",
         })
     }
 }

@@ -345,6 +345,12 @@ impl World {
         self.checker.violations()
     }
 
+    /// Explains in English why an external node caused the violation at `position` in
+    /// [`World::violations`], if more is known than the violation itself says.
+    pub fn violation_cause(&self, position: usize) -> Option<&str> {
+        self.checker.cause(position)
+    }
+
     /// Returns warnings about violations that have become possible but have not occurred.
     pub fn warnings(&self) -> &[Violation] {
         self.checker.warnings()

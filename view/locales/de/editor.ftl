@@ -178,6 +178,7 @@ outcome-role = Server { $server }: { $role } in Term { $term }
 outcome-separator = ;{ " " }
 outcome-missing-answers = ein Client erhielt keine Antwort auf Anfragen nach { $time } (Frist: { $duration })
 outcome-missing-convergence = Eintrag { $index } wurde nicht überall angewendet, oder die Zustandsmaschinen weichen voneinander ab
+outcome-missing-entry = Eintrag { $index } wurde nicht überall angewendet
 outcome-applied = Server { $server }: bis { $index }
 outcome-applied-list = { $problem }; { $servers }
 liveness-disrupted = Leader { $leader } ist ohne neuen Fehler zurückgetreten oder hat einen Follower verloren

@@ -186,6 +186,7 @@ outcome-role = server { $server } is { $role } in term { $term }
 outcome-separator = ,{ " " }
 outcome-missing-answers = a client received no response to requests sent after { $time } (limit: { $duration })
 outcome-missing-convergence = not every server has applied entry { $index }, or the state machines differ
+outcome-missing-entry = not every server has applied entry { $index }
 outcome-applied = server { $server } applied { $index }
 outcome-applied-list = { $problem }: { $servers }
 liveness-disrupted = leader { $leader } stepped down or lost a follower even though no new fault occurred

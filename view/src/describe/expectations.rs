@@ -58,7 +58,11 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
             )
         }
         LivenessFailure::Convergence { last, applied } => {
-            let problem = t!("outcome-missing-convergence", index = last);
+            let problem = if applied.iter().all(|(_, index)| index >= last) {
+                t!("outcome-missing-convergence", index = last)
+            } else {
+                t!("outcome-missing-entry", index = last)
+            };
             if applied.is_empty() {
                 return problem;
             }
@@ -238,8 +242,8 @@ mod tests {
                     last: Index(8),
                     applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
                 },
-                "not every server has applied entry 8, or the state machines differ: server 1 applied 8, server 2 applied 5",
-                "Eintrag 8 wurde nicht überall angewendet, oder die Zustandsmaschinen weichen voneinander ab; Server 1: bis 8; Server 2: bis 5",
+                "not every server has applied entry 8: server 1 applied 8, server 2 applied 5",
+                "Eintrag 8 wurde nicht überall angewendet; Server 1: bis 8; Server 2: bis 5",
             ),
             (
                 LivenessFailure::LeavesJoint(ServerId(3)),

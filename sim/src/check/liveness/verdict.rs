@@ -148,10 +148,10 @@ impl fmt::Display for LivenessFailure {
                 )
             }
             LivenessFailure::Convergence { last, applied } => {
-                write!(
-                    f,
-                    "not every server has applied entry {last}, or the state machines differ"
-                )?;
+                write!(f, "not every server has applied entry {last}")?;
+                if applied.iter().all(|(_, index)| index >= last) {
+                    write!(f, ", or the state machines differ")?;
+                }
                 let mut separator = ": ";
                 applied.iter().try_for_each(|(id, index)| {
                     write!(f, "{separator}server {id} applied {index}")?;

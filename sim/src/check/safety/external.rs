@@ -16,7 +16,7 @@ use raftworks_core::{
 
 use super::hashed_log::{HashedEntry, HashedLog};
 use super::quorum::{QuorumConfig, ServerSet, server_bit};
-use super::server_record::ObservedState;
+use super::server_record::{ObservedState, ReceivedVotes};
 use super::violation::{ConfigurationRule, SnapshotFault, ViolationDetail};
 use super::{ApplySummary, Checker, Property, hashed_log, server_slot};
 use crate::external::node::ExternalNode;
@@ -46,6 +46,8 @@ pub(super) struct ExternalRecord {
     vote_requests: Vec<VoteRequest>,
     /// Whether the node has ever reported a vote. Some libraries do not reveal it.
     reports_votes: bool,
+    /// The senders of undescribed messages in the node's current term. Each may have sent a vote.
+    possible_votes: ReceivedVotes,
     promises: Promises,
     /// The node's log at the end of each recent term, oldest first.
     past_logs: Vec<(Term, HashedLog)>,
@@ -291,8 +293,9 @@ impl Checker {
             self.record_vote(leader, term, leader);
             let record = &self.servers[server_slot(leader)];
             let votes = record.received_votes.in_term(term) | server_bit(leader);
+            let possible = votes | record.external.possible_votes.in_term(term);
             let mut quorums = record.external.quorums.iter().flatten();
-            let elected = quorums.any(|quorums| quorums.is_election_quorum(votes));
+            let elected = quorums.any(|quorums| quorums.is_election_quorum(possible));
             self.results.check(Property::LeadershipQuorum, elected, || {
                 ViolationDetail::LeadsWithoutQuorum {
                     leader,
@@ -436,7 +439,7 @@ impl Checker {
             .log()
             .agrees_with(&self.record(server).memory, commit);
         let justified = is_known || self.has_commit_quorum(node, commit);
-        let committed = self.committed.last();
+        let (committed, position) = (self.committed.last(), self.violations().len());
         self.results
             .check(Property::CommitJustified, justified, || {
                 ViolationDetail::CommitUnjustified {
@@ -445,10 +448,44 @@ impl Checker {
                     committed,
                 }
             });
+        if self.violations().len() > position {
+            let cause = self.unjustified_commit_cause(node);
+            self.causes.push((position, cause));
+        }
         // Also accept an unjustified commit. The node acts on it, so later leaders must honor it.
         if !is_known || node.role == Role::Leader {
             self.extend_committed(server, commit, node.term);
         }
+    }
+
+    /// Explains why the node's commit index is not justified.
+    fn unjustified_commit_cause(&self, node: &ExternalNode) -> String {
+        let (server, commit) = (node.config.id, node.commit);
+        let record = self.record(server);
+        let Some(entry) = record.memory.get(commit) else {
+            return format!("The log of server {server} has no entry {commit}.");
+        };
+        let shared = commit.min(self.committed.last());
+        if !self.committed.log().agrees_with(&record.memory, shared) {
+            return format!("Entry {shared} of server {server} conflicts with the committed log.");
+        }
+        let holders = self.holders(commit, entry);
+        let stored = format!("Entry {commit} has been stored by {}", list(holders));
+        let quorums = || record.external.quorums.iter().flatten();
+        if quorums().any(|it| it.is_commit_quorum(holders)) {
+            return format!(
+                "{stored}, which is a quorum. But it is from term {}, and server {server} is in \
+                 term {}. A leader may count replicas only for entries from its own term (§5.4.2, \
+                 Figure 8).",
+                entry.term, node.term
+            );
+        }
+        let needed = match quorums().next_back() {
+            Some(it) if !it.is_joint() && it.voters() != 0 => list(it.voters()),
+            Some(it) if it.is_joint() => "both the old and the new voters".to_owned(),
+            _ => "the voters".to_owned(),
+        };
+        format!("{stored}, but a quorum is a majority of {needed}.")
     }
 
     /// Returns whether a quorum has stored the node's entry at `index`, and the entry is from the
@@ -458,13 +495,18 @@ impl Checker {
         let Some(entry) = record.memory.get(index) else {
             return false;
         };
-        let servers = (1..=self.servers.len() as u64).map(ServerId);
-        let holders = servers.filter(|&id| self.has_stored(id, index, entry));
-        let holders: ServerSet = holders.fold(0, |set, id| set | server_bit(id));
+        let holders = self.holders(index, entry);
         let is_own_term = [node.term, record.external.finished.term].contains(&entry.term);
         record.external.quorums.iter().flatten().any(|quorums| {
             quorums.is_commit_quorum(holders) && (is_own_term || quorums.voters() & !holders == 0)
         })
+    }
+
+    /// Returns the servers on which `entry` is or once was durable.
+    fn holders(&self, index: Index, entry: HashedEntry) -> ServerSet {
+        let servers = (1..=self.servers.len() as u64).map(ServerId);
+        let holders = servers.filter(|&id| self.has_stored(id, index, entry));
+        holders.fold(0, |set, id| set | server_bit(id))
     }
 
     /// Returns whether `entry` is or once was durable on `server`.
@@ -733,6 +775,11 @@ impl Checker {
             } => {
                 record.received_votes.add(Term(term), from);
             }
+            // The role does not matter, because some libraries report a candidate as a follower.
+            MessageInfo::Other => {
+                let term = record.observed.term;
+                record.external.possible_votes.add(term, from);
+            }
             _ => {}
         }
     }
@@ -897,6 +944,18 @@ impl Checker {
         let (_, log) = record.external.past_logs.iter().find(|it| it.0 == term)?;
         let election = self.elections.won_by(term, leader)?;
         log.get(index).filter(|&it| election.leader_had(index, it))
+    }
+}
+
+/// Formats `servers` for use in a sentence.
+fn list(servers: ServerSet) -> String {
+    let ids =
+        (1..=u64::from(ServerSet::BITS)).filter(|&id| servers & server_bit(ServerId(id)) != 0);
+    let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
+    match ids.as_slice() {
+        [] => "no server".to_owned(),
+        [id] => format!("server {id}"),
+        _ => format!("servers {}", ids.join(" ")),
     }
 }
 

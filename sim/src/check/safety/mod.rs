@@ -82,6 +82,8 @@ pub(crate) struct Checker {
     results: CheckResults,
     /// What the nodes report, if they are external.
     external: Option<Capabilities>,
+    /// Explanations of violations by external nodes, each with the violation's position.
+    causes: Vec<(usize, String)>,
 }
 
 impl Checker {
@@ -109,6 +111,7 @@ impl Checker {
             faults: Faults::default(),
             results: CheckResults::new(),
             external: None,
+            causes: Vec::new(),
         }
     }
 
@@ -125,6 +128,12 @@ impl Checker {
     /// Returns the violations found so far.
     pub(crate) fn violations(&self) -> &[Violation] {
         self.results.violations()
+    }
+
+    /// Returns the explanation of the violation at `position`, if it has one.
+    pub(crate) fn cause(&self, position: usize) -> Option<&str> {
+        let (_, cause) = self.causes.iter().find(|it| it.0 == position)?;
+        Some(cause)
     }
 
     /// Returns the warnings found so far: hazards that could lead to a violation.
