@@ -150,12 +150,17 @@ pub(crate) fn source_name(harness: &Harness) -> String {
     )
 }
 
-/// Confirms, shrinks and saves the failure of `trial`, and shows a spinner meanwhile.
-pub(crate) fn explain(harness: &Harness, trial: &Trial) -> Report {
+/// Confirms, shrinks and saves the failure of `trial`, and shows a spinner meanwhile. If its
+/// scenario `is_random`, a later seed may replace one that does not shrink well.
+pub(crate) fn explain(harness: &Harness, trial: &Trial, is_random: bool) -> Report {
     let message = format!("shrinking seed {}", trial.result.seed);
     let spinner = ProgressBar::new_spinner().with_message(message);
     spinner.enable_steady_tick(Duration::from_millis(100));
-    let report = harness.explain(trial);
+    let report = if is_random {
+        harness.explain_seed(trial)
+    } else {
+        harness.explain(trial)
+    };
     spinner.finish_and_clear();
     report
 }

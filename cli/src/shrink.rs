@@ -95,7 +95,7 @@ fn shrink_program(
     // As with the core, a violation can be shrunk even if the scenario expects it.
     let mut scenario = scenario.clone();
     scenario.expectations.clear();
-    let report = program::explain(&harness, &harness.run_with_seed(&scenario, seed));
+    let report = program::explain(&harness, &harness.run_with_seed(&scenario, seed), false);
     let Some(failure) = report.failure() else {
         return Ok(nothing_to_shrink(seed, arguments.property));
     };

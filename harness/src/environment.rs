@@ -1,7 +1,7 @@
 //! Reads the environment variables that override the settings of a [`Harness`].
 
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::Harness;
 
@@ -53,13 +53,17 @@ fn parse_patterns(text: &str) -> Vec<String> {
 }
 
 /// Returns the `raftworks` directory in the Cargo target directory that holds the running program,
-/// or else in the current directory.
+/// or else in `target`.
 pub(crate) fn default_output_dir() -> PathBuf {
-    let program = std::env::current_exe().unwrap_or_default();
-    let target = program
-        .ancestors()
-        .find(|it| it.join("CACHEDIR.TAG").is_file());
-    target.map_or_else(|| "raftworks-failures".into(), |it| it.join("raftworks"))
+    output_dir_of(&std::env::current_exe().unwrap_or_default())
+}
+
+fn output_dir_of(program: &Path) -> PathBuf {
+    // Cargo writes the tag only into a directory that it has created itself.
+    let target = [".rustc_info.json", "CACHEDIR.TAG"]
+        .into_iter()
+        .find_map(|file| program.ancestors().find(|it| it.join(file).is_file()));
+    target.unwrap_or(Path::new("target")).join("raftworks")
 }
 
 #[cfg(test)]
@@ -88,6 +92,20 @@ mod tests {
         let harness = Harness::new::<Idle>().seeds(0..5).threads(9).ignore("old");
         let harness = harness.time_limit(Duration::from_secs(1));
         apply_variables(harness, |it| (it == name).then(|| value.to_owned()))
+    }
+
+    #[test]
+    fn files_go_to_a_target_directory_that_cargo_has_not_created() {
+        let target = std::env::temp_dir().join(format!("raftworks-target-{}", std::process::id()));
+        std::fs::create_dir_all(&target).unwrap();
+        std::fs::write(target.join(".rustc_info.json"), "{}").unwrap();
+        let directory = output_dir_of(&target.join("debug/deps/test"));
+        std::fs::remove_dir_all(&target).unwrap();
+        assert_eq!(directory, target.join("raftworks"));
+        assert_eq!(
+            output_dir_of(Path::new("/test")),
+            Path::new("target/raftworks")
+        );
     }
 
     #[test]

@@ -283,6 +283,16 @@ impl Harness {
         report
     }
 
+    /// Like [`explain`](Harness::explain), for a run from [`run_seed`](Harness::run_seed). As in
+    /// [`fuzz`](Harness::fuzz), later seeds are tried if the failure does not shrink well.
+    pub fn explain_seed(&self, trial: &Trial) -> Report {
+        let mut report = self.empty_report();
+        report.first_seed = Some(trial.result.seed);
+        report.add(&trial.result);
+        self.investigate(trial, &mut report);
+        report
+    }
+
     pub(crate) fn generate(&self, seed: u64) -> Outcome {
         external::generate(&self.implementation, seed, &self.filter)
     }

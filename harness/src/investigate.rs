@@ -1,5 +1,7 @@
 //! Turns a failing run into a finding: confirms it, shrinks it and saves it.
 
+use std::fs::File;
+use std::io::{self, ErrorKind, Write as _};
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -96,6 +98,7 @@ impl Harness {
             seed: trial.result.seed,
             kind: found.kind.clone(),
             detail: found.detail.clone(),
+            cause: shown.cause.clone(),
             time_us: found.time.0,
             scenario: Scenario {
                 implementation: None,
@@ -221,7 +224,9 @@ impl Harness {
             .clone()
             .unwrap_or_else(environment::default_output_dir);
         let name = self.implementation.name();
-        let stem = file_stem(&format!("{name} {} {}", failure.kind.name(), failure.seed));
+        // The scenario's own seed gives a replay the same name.
+        let seed = failure.scenario.seed;
+        let stem = file_stem(&format!("{name} {} {seed}", failure.kind.name()));
         let summary = failure.detail.lines().next().unwrap_or_default();
         let comment =
             format!("{name}: {}: {summary}", failure.kind.name()).replace(char::is_control, " ");
@@ -230,15 +235,18 @@ impl Harness {
             crate::report::shorten(&comment),
             failure.scenario
         );
-        failure.scenario_path = Some(write(&directory, &format!("{stem}.raft"), &text)?);
+        let path = write_scenario(&directory, &stem, &text)
+            .map_err(|error| write_error(&directory.join(format!("{stem}.raft")), &error))?;
+        let recording_path = path.with_extension(Recording::EXTENSION);
+        failure.scenario_path = Some(path);
         let Some(recording) = recording else {
             return Ok(());
         };
         let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
         let json = json.filter(|it| it.len() <= Recording::MAX_BYTES);
         let json = json.ok_or("The run is too long to be recorded.")?;
-        let file = format!("{stem}.{}", Recording::EXTENSION);
-        failure.recording_path = Some(write(&directory, &file, &json)?);
+        std::fs::write(&recording_path, json).map_err(|it| write_error(&recording_path, &it))?;
+        failure.recording_path = Some(recording_path);
         Ok(())
     }
 }
@@ -255,11 +263,27 @@ fn file_stem(title: &str) -> String {
     stem[stem.len().saturating_sub(120)..].to_owned()
 }
 
-fn write(directory: &Path, name: &str, text: &str) -> Result<PathBuf, String> {
-    let path = directory.join(name);
-    let result = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, text));
-    result.map_err(|error| format!("Cannot write {}: {error}.", path.display()))?;
-    Ok(path)
+/// Writes `text` to the first of `stem.raft`, `stem_2.raft` and so on that is new or has the same
+/// scenario. The first line is a comment, which may differ.
+fn write_scenario(directory: &Path, stem: &str, text: &str) -> io::Result<PathBuf> {
+    std::fs::create_dir_all(directory)?;
+    let is_same = |old: String| old.lines().skip(1).eq(text.lines().skip(1));
+    let (mut path, mut number) = (directory.join(format!("{stem}.raft")), 1_u64);
+    loop {
+        match File::create_new(&path) {
+            Ok(mut file) => return file.write_all(text.as_bytes()).map(|()| path),
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
+            Err(_) if std::fs::read_to_string(&path).is_ok_and(is_same) => {
+                return std::fs::write(&path, text).map(|()| path);
+            }
+            Err(_) => number += 1,
+        }
+        path = directory.join(format!("{stem}_{number}.raft"));
+    }
+}
+
+fn write_error(path: &Path, error: &io::Error) -> String {
+    format!("Cannot write {}: {error}.", path.display())
 }
 
 #[cfg(test)]

@@ -45,6 +45,8 @@ pub struct Trial {
     pub(crate) recording: Option<Recording>,
     /// A description of each server at the end.
     pub(crate) servers: Vec<String>,
+    /// The explanation of the failure, if the checker has one.
+    pub(crate) cause: Option<String>,
 }
 
 /// The steps of one server from a start to the next crash.
@@ -93,9 +95,16 @@ impl Trial {
                 .as_ref()
                 .and_then(|_| Recording::from_world(world)),
             servers: servers::describe(world, &lives),
+            cause: cause(outcome).map(str::to_owned),
             lives,
         }
     }
+}
+
+fn cause(outcome: &Outcome) -> Option<&str> {
+    let (world, failure) = (&outcome.world, outcome.failure.as_ref()?);
+    let is_failure = |it: &Violation| it.detail.to_string() == failure.detail;
+    world.violation_cause(world.violations().iter().position(is_failure)?)
 }
 
 impl Life {

@@ -2,6 +2,7 @@
 
 mod conformance;
 mod core_adapter;
+mod explanations;
 mod fixtures;
 mod guide;
 mod interrupted_step;

@@ -25,7 +25,7 @@ fn run(harness: &Harness, text: &str) -> Report {
 #[track_caller]
 fn assert_not_checked(report: &Report) {
     report.assert_passed();
-    assert_contains(report, "Liveness Nothing in these runs exercised them.");
+    assert_contains(report, "Liveness Not exercised by these runs.");
 }
 
 #[test]
@@ -67,7 +67,9 @@ fn a_write_must_complete_and_members_must_catch_up() {
         drops: |setup, _| setup.id == 3,
         ..Tampered::new::<CoreNode>()
     };
-    assert_contains(&run(&harness(is_deaf), RESTART_ALL), "server 3 applied 0");
+    let report = run(&harness(is_deaf), RESTART_ALL);
+    assert_contains(&report, "server 3 applied 0");
+    assert!(!report.to_string().contains("differ"), "{report}");
 }
 
 #[test]

@@ -158,9 +158,24 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
 fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
     let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
     let first = harness.clone().shrink_runs(0).fuzz().seeds();
-    let report = harness.seeds(first..first + 600).fuzz();
+    let report = harness.clone().seeds(first..first + 600).fuzz();
     assert_contains(&report, "and shrinks further.");
-    assert!(report.failure().unwrap().steps() <= 10, "{report}");
+    let failure = report.failure().unwrap();
+    assert!(failure.steps() <= 10, "{report}");
+    let explained = harness.explain_seed(&harness.run_seed(failure.seed));
+    assert_eq!(explained.failure().unwrap().steps(), failure.steps());
+
+    let (found, shrunk) = (failure.seed, failure.scenario.seed);
+    assert_contains(&report, &format!("(seed {shrunk}):"));
+    assert_contains(
+        &report,
+        &format!("found with seed {found}. Shrinking changed the seed to {shrunk}."),
+    );
+    let replay = harness.run_file(failure.scenario_path.as_ref().unwrap());
+    assert_eq!(
+        replay.failure().unwrap().scenario_path,
+        failure.scenario_path
+    );
 }
 
 #[test]
@@ -222,6 +237,7 @@ fn a_warning_is_reported_but_does_not_fail() {
         &report,
         "Warnings, which do not fail the test: Match Index Truthful in",
     );
+    assert_contains(&report, "nextIndex should be above matchIndex.");
 }
 
 #[test]
@@ -231,7 +247,7 @@ fn a_property_is_checked_only_if_it_was_evaluated() {
     assert_contains(&report, "Checked: Election Safety;");
     assert_contains(
         &report,
-        "Linearizability; Liveness Nothing in these runs exercised them.",
+        "Linearizability; Liveness Not exercised by these runs.",
     );
     assert_contains(
         &report,

@@ -90,7 +90,7 @@ impl ProgramSearch {
         }
         let trials = self.failed.iter().take(limit);
         trials
-            .map(|it| program::explain(&self.harness, it))
+            .map(|it| program::explain(&self.harness, it, source.is_random()))
             .collect()
     }
 

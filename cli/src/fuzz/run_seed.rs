@@ -122,6 +122,11 @@ pub(crate) struct SeedResult {
 }
 
 impl FuzzSource {
+    /// Returns whether each seed generates its own scenario.
+    pub(super) fn is_random(&self) -> bool {
+        matches!(self.kind, SourceKind::Swarm(_))
+    }
+
     /// Runs the seeds against a program. Returns its harness, with `--property` applied.
     pub(super) fn use_program(&mut self, mut harness: Harness) -> Result<Harness, String> {
         if let SourceKind::Scenario(scenario) = &self.kind {

@@ -91,8 +91,9 @@ pub(super) const CHECKS: [Check; 17] = [
         },
         inspect: inspect::vote_requests,
         repeats: true,
-        advice: "A former leader must follow the new one, and `entry` must return the entries that \
-                 replace its own.",
+        advice: "This is the first check in which a server must catch up after lost messages. If \
+                 the library needs reliable delivery, resend its messages in the adapter. A former \
+                 leader must also follow the new one.",
         ..DEFAULT
     },
     Check {
@@ -136,7 +137,7 @@ pub(super) const CHECKS: [Check; 17] = [
                 ],
             )
         },
-        advice: "The read was not answered. Call `Io::read_at` with the number from `Input::Read` \
+        advice: "Call `Io::read_at` with the number from `Input::Read` \
                  once the library has confirmed the read index.",
         ..DEFAULT
     },
@@ -160,7 +161,7 @@ pub(super) const CHECKS: [Check; 17] = [
                 ],
             )
         },
-        advice: "The read was not answered. Call `Io::read_at` with the number from \
+        advice: "Call `Io::read_at` with the number from \
                  `Input::LeaseRead`.",
         ..DEFAULT
     },

@@ -117,7 +117,7 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<()
     let advice = match mistake {
         Some((_, (detail, advice))) if detail == failure.detail => advice.to_owned(),
         Some((_, (detail, advice))) => format!("The likely cause is that {detail}. {advice}"),
-        None => advice(check, &failure.kind),
+        None => advice(check, &failure.kind, &harness.implementation.capabilities()),
     };
     failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
     Ok(())
@@ -157,23 +157,35 @@ fn find_mistake(
     differs.then_some((NodeErrorKind::Nondeterminism, NONDETERMINISM))
 }
 
-fn advice(check: &Check, kind: &FailureKind) -> String {
+/// Returns the advice for a failure whose cause is unknown.
+fn advice(check: &Check, kind: &FailureKind, capabilities: &Capabilities) -> String {
     let cause = match kind {
-        FailureKind::Violation(property) => violation_advice(*property),
+        FailureKind::Violation(property) => violation_advice(*property, capabilities),
         _ => None,
     };
-    let Some(cause) = cause else {
-        return check.advice.to_owned();
-    };
+    let cause = cause.map_or(String::new(), |it| format!("{it} "));
     format!(
-        "{cause} {} If the adapter does all this, you have found a bug in the library.",
+        "The cause may be in the adapter, so check the following. {cause}{} If the adapter does \
+         all this, you may have found a bug in the library.",
         check.advice
     )
 }
 
 /// Returns the mistake in an adapter that usually makes a correct library violate `property`.
-fn violation_advice(property: Property) -> Option<&'static str> {
+fn violation_advice(property: Property, capabilities: &Capabilities) -> Option<&'static str> {
     Some(match property {
+        Property::TermMonotonicity if !capabilities.persistence => {
+            "Report the library's current term."
+        }
+        Property::AckTruthful | Property::CommitJustified | Property::MatchTruthful
+            if !capabilities.persistence =>
+        {
+            "Report the library's own log and indexes, all counted from 1."
+        }
+        Property::StateMachineSafety if !capabilities.reports_log => {
+            "Pass each entry's index to `Io::apply`, and the number from `Input::Propose` as the \
+             command."
+        }
         Property::VoteDurable | Property::TermMonotonicity => {
             "Write the term and vote, and sync them before sending the messages that depend on them."
         }
@@ -197,7 +209,32 @@ fn violation_advice(property: Property) -> Option<&'static str> {
             "Apply each committed entry once and in order, and report the current `commit_index` \
              and `last_index`."
         }
-        Property::RunsOn => "Set the timer to a time in the future, and send no message twice.",
+        Property::RunsOn => {
+            "Set the timer to a time in the future, and do not send messages in an endless loop."
+        }
         _ => return None,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn advice_fits_the_declared_capabilities() {
+        let none = Capabilities::NONE;
+        for check in CHECKS.iter().filter(|check| (check.applies)(&none)) {
+            for property in [
+                Property::TermMonotonicity,
+                Property::CommitJustified,
+                Property::StateMachineSafety,
+            ] {
+                let text = advice(check, &FailureKind::Violation(property), &none);
+                assert!(
+                    !text.contains("sync") && !text.contains("`entry`"),
+                    "{text}"
+                );
+            }
+        }
+    }
 }

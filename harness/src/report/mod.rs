@@ -9,12 +9,15 @@ use std::time::Duration;
 
 use raftworks_sim::external::{Capabilities, Implementation};
 use raftworks_sim::fuzz::external::{self, FailureKind};
-use raftworks_sim::{PROPERTIES, Property, Scenario};
+use raftworks_sim::{PROPERTIES, Property, Scenario, Violation, ViolationDetail};
 
 use crate::SeedResult;
 
 /// The number of characters of a message or other foreign text that a report quotes.
 const MAX_QUOTED_CHARS: usize = 400;
+
+/// The property that a warning is about, and its explanation.
+type WarningKind = (Property, Option<&'static str>);
 
 /// The result of a test. `Display` prints it in full.
 #[derive(Clone)]
@@ -34,8 +37,8 @@ pub struct Report {
     expectations: (usize, usize),
     counts: Vec<FailureCount>,
     ignored: Vec<FailureCount>,
-    /// The number of runs with a warning about each property, and the first warning.
-    warnings: BTreeMap<Property, (u64, String)>,
+    /// The number of runs with each kind of warning, and the first such warning.
+    warnings: BTreeMap<WarningKind, (u64, String)>,
     /// The conformance checks that have passed.
     pub(crate) checks: Vec<&'static str>,
     pub(crate) notes: Vec<String>,
@@ -54,6 +57,8 @@ pub struct Failure {
     pub kind: FailureKind,
     /// An English description, such as a panic message.
     pub detail: String,
+    /// The reason for a violation, if more is known than `detail` says.
+    pub cause: Option<String>,
     /// The virtual time of the failure, in microseconds.
     pub time_us: u64,
     /// The smallest known scenario that fails in this way.
@@ -199,16 +204,12 @@ impl Report {
         self.expectations = result.expectations;
         count(&mut self.counts, result.seed, result.failure.as_slice());
         count(&mut self.ignored, result.seed, &result.ignored);
-        for (index, warning) in result.warnings.iter().enumerate() {
-            if result.warnings[..index]
-                .iter()
-                .all(|it| it.property != warning.property)
-            {
+        let mut seen = BTreeSet::new();
+        for warning in &result.warnings {
+            let kind = warning_kind(warning);
+            if seen.insert(kind) {
                 let first = || (0, format!("seed {}: {}", result.seed, warning.detail));
-                self.warnings
-                    .entry(warning.property)
-                    .or_insert_with(first)
-                    .0 += 1;
+                self.warnings.entry(kind).or_insert_with(first).0 += 1;
             }
         }
     }
@@ -233,6 +234,20 @@ impl fmt::Debug for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }
+}
+
+fn warning_kind(warning: &Violation) -> WarningKind {
+    let explanation = match warning.detail {
+        ViolationDetail::NextOutOfRange { .. } => Some(
+            "nextIndex should be above matchIndex. Otherwise, the leader may resend entries that \
+             the follower already has, which is wasteful but safe.",
+        ),
+        ViolationDetail::MatchDecreased { .. } => Some(
+            "The leader has forgotten an acknowledgement, which can delay a commit but is safe.",
+        ),
+        _ => None,
+    };
+    (warning.property, explanation)
 }
 
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {

@@ -13,7 +13,7 @@ use super::{Failure, FailureCount, Report, shorten};
 /// The column at which prose is wrapped.
 const WIDTH: usize = 100;
 
-const NEVER_EXERCISED: &str = "Nothing in these runs exercised them.";
+const NEVER_EXERCISED: &str = "Not exercised by these runs.";
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -152,9 +152,12 @@ impl Report {
         if !self.warnings.is_empty() {
             writeln!(f, "\nWarnings, which do not fail the test:")?;
         }
-        for (property, (runs, first)) in &self.warnings {
+        for ((property, explanation), (runs, first)) in &self.warnings {
             writeln!(f, "  {} in {}", property.name(), counted(*runs, "run"))?;
             write_wrapped(f, "    ", first)?;
+            if let Some(explanation) = explanation {
+                write_wrapped(f, "    ", explanation)?;
+            }
         }
         if self.runs_at_event_limit > 0 {
             let runs = counted(self.runs_at_event_limit, "run");
@@ -175,6 +178,9 @@ impl Report {
     fn write_failure(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         writeln!(f, "\n{}", headline(failure))?;
         write_indented(f, &failure.detail)?;
+        if let Some(cause) = &failure.cause {
+            write_wrapped(f, "  ", cause)?;
+        }
         let earlier = (!failure.earlier.is_empty()).then(|| {
             let names = failure.earlier.join("; ");
             format!("This may be a consequence of what was ignored earlier in the run: {names}.")
@@ -202,6 +208,13 @@ impl Report {
         )?;
         write_indented(f, &failure.servers.join("\n"))?;
         write_scenario(f, failure)?;
+        let (found, shrunk) = (failure.seed, failure.scenario.seed);
+        if found != shrunk {
+            writeln!(
+                f,
+                "\nThe failure was found with seed {found}. Shrinking changed the seed to {shrunk}."
+            )?;
+        }
         self.write_files(f, failure)
     }
 
@@ -252,7 +265,7 @@ impl Report {
 
 fn headline(failure: &Failure) -> String {
     let (seed, time) = (
-        failure.seed,
+        failure.scenario.seed,
         format!("{:.3} s", failure.time_us as f64 / 1e6),
     );
     let what = match &failure.kind {
@@ -267,7 +280,7 @@ fn headline(failure: &Failure) -> String {
             return format!("{name} at {time} (seed {seed}), which is not a violation of Raft:");
         }
     };
-    format!("{what} at {time} (found with seed {seed}):")
+    format!("{what} at {time} (seed {seed}):")
 }
 
 fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
