@@ -281,6 +281,16 @@ fn skew_and_rotation_cause_no_false_alarm() {
 }
 
 #[test]
+fn a_file_that_is_cut_inside_a_line_causes_no_false_alarm() {
+    let cut_term = "a1 became candidate at term 12\na1 became leader at term 1";
+    Logs::of(&[cut_term]).assert_output(0, &[]);
+    Logs::of(&[&format!("{cut_term}\n")]).assert_output(1, &["decreased from 12 to 1"]);
+
+    let cut_id = "1 became leader at term 2\nraft.node: a1 elected leader a1 at term 2\n";
+    Logs::of(&[cut_id]).assert_output(0, &[]);
+}
+
+#[test]
 fn two_leaders_are_reported_with_both_positions() {
     let logs = Logs::fixture("etcd-text");
     let logs = logs.replace(2, "became follower at term 3", "became leader at term 3");

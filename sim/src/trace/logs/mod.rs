@@ -43,11 +43,17 @@ pub(super) struct LogReader {
     block_id: Option<ServerName>,
     /// The time of the latest line.
     latest_us: Option<u64>,
+    has_lines: bool,
+    /// The server ID at the very start of the file, which may have lost its first digits.
+    leading_id: Option<ServerName>,
 }
 
 impl LogReader {
     /// Reads line `number`. If it has a Raft message that names its Raft group, returns the group.
     pub(super) fn line(&mut self, number: u64, line: &str) -> Option<u64> {
+        // The file ends here without a line break, so the number may have lost digits.
+        let ends_in_number = line.ends_with(|c: char| c.is_ascii_digit());
+        let is_first_line = !std::mem::replace(&mut self.has_lines, true);
         let line = scan::strip_colors(line);
         let line = line.trim();
         if let Some(id) = raft_rs::block_id(line) {
@@ -60,12 +66,19 @@ impl LogReader {
             self.note_time(line);
             return None;
         };
+        let observations = message.into_observations(&server);
+        if ends_in_number && self.lowers_term(&server, &observations) {
+            return None;
+        }
+        if is_first_line && line.starts_with(&*server) {
+            self.leading_id = Some(Arc::clone(&server));
+        }
         let timestamp = Timestamp::find(line);
         let time_us = timestamp.map(|it| it.refine(self.latest_us));
         self.latest_us = time_us.or(self.latest_us);
         self.messages += 1;
         let history = self.servers.entry(Arc::clone(&server)).or_default();
-        for mut observation in message.into_observations(&server) {
+        for mut observation in observations {
             complete(&mut observation, history);
             observation.time_us = time_us;
             let mut imported = ImportedObservation::new(number, observation);
@@ -77,8 +90,28 @@ impl LogReader {
     }
 
     /// Returns the observations. Those of each server are in the order of the file.
-    pub(super) fn finish(self) -> impl Iterator<Item = ImportedObservation> {
+    pub(super) fn finish(mut self) -> impl Iterator<Item = ImportedObservation> {
+        if let Some(id) = &self.leading_id
+            && self.is_fragment(id)
+        {
+            self.servers.remove(id);
+        }
         self.servers.into_values().flatten()
+    }
+
+    /// Returns whether `id` occurs in only one line, and is the end of another server's ID.
+    fn is_fragment(&self, id: &ServerName) -> bool {
+        let history = self.servers.get(id).map_or(&[][..], Vec::as_slice);
+        let mut others = self.servers.keys().filter(|&other| other != id);
+        history.iter().all(|it| it.line == history[0].line) && others.any(|it| it.ends_with(&**id))
+    }
+
+    /// Returns whether any of the `observations` has a lower term than the server's latest.
+    fn lowers_term(&self, server: &ServerName, observations: &[Observation]) -> bool {
+        let history = self.servers.get(server).into_iter().flatten();
+        let latest = history.rev().find_map(|it| it.observation.term);
+        let mut terms = observations.iter().filter_map(|it| it.term);
+        terms.any(|term| Some(term) < latest)
     }
 
     fn parse(&mut self, line: &str) -> Option<(ServerName, Message)> {
