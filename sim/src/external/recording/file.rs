@@ -160,8 +160,8 @@ impl File {
 
     /// Returns whether a few steps would cause a lot of work.
     ///
-    /// A restart, a restored snapshot or an entry that is applied again can make the simulator
-    /// process the whole log, so a small file could otherwise take hours to play.
+    /// A restart, a new or restored snapshot, or an entry that is applied again can make the
+    /// simulator process the whole log, so a small file could otherwise take hours to play.
     pub(super) fn is_too_expensive(&self) -> bool {
         let (mut highest, mut rewinds, mut writes) = (0, 0_u64, 0_u64);
         for tape in &self.tapes {
@@ -179,8 +179,10 @@ impl File {
             }
         }
         let starts = self.tapes.len() as u64;
+        let covered = self.tapes.iter().map(RecordedTape::entries_in_snapshots);
         highest > MAX_APPLIED_INDEX
             || (rewinds + starts) * highest + starts * writes / 10 > MAX_REPROCESSED
+            || covered.sum::<u64>() > MAX_REPROCESSED
     }
 }
 
@@ -214,6 +216,19 @@ impl RecordedTape {
             incarnation: tape.setup().incarnation,
             steps: steps.collect(),
         }
+    }
+
+    /// Returns the total number of entries that the reported snapshots cover.
+    fn entries_in_snapshots(&self) -> u64 {
+        let (mut index, mut total) = (0, 0);
+        for change in self.steps.iter().filter_map(|step| step.status.as_ref()) {
+            if change.snapshot_index.is_some() || change.snapshot_term.is_some() {
+                index = change.snapshot_index.unwrap_or(index);
+                // The simulator rejects a far higher index, and the recording may show that error.
+                total += index.min(MAX_REPROCESSED / 10);
+            }
+        }
+        total
     }
 }
 
