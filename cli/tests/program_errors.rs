@@ -261,7 +261,8 @@ fn no_process_is_left_after_a_signal() {
         for line in sys.stdin: print(json.dumps({'seq': json.loads(line)['seq']}), flush=True)\n";
     file("replies.py", replies.as_bytes());
     for (signal, arguments, script, code) in [
-        ("INT", "run a.raft", &stubborn, None),
+        // Not INT, which a background job inherits as ignored unless it installs a handler.
+        ("TERM", "run a.raft", &stubborn, None),
         ("KILL", "fuzz --threads 1", &stubborn, None),
         (
             "INT",
