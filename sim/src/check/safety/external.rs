@@ -178,11 +178,12 @@ impl Checker {
                     before,
                 }
             });
-        if let Some((_, candidate)) = promises.vote.filter(|(voted_in, _)| *voted_in == term) {
+        if let Some((_, candidate)) = promises.vote.filter(|(voted_in, _)| *voted_in == term)
+            && record.external.reports_votes
+        {
             // Some libraries replace their vote with the leader once they know it.
             let kept = [Some(candidate), self.elections.leader(term)];
-            let is_kept = (node.voted_for.is_some() && kept.contains(&node.voted_for))
-                || !record.external.reports_votes;
+            let is_kept = node.voted_for.is_some() && kept.contains(&node.voted_for);
             self.results.check(Property::VoteDurable, is_kept, || {
                 ViolationDetail::VoteNotDurable {
                     voter: server,
@@ -874,13 +875,16 @@ impl Checker {
             || (stored.term == term && !external.reports_votes);
         external.promises.term = term.max(external.promises.term);
         external.promises.vote = external.promises.vote.max(Some((term, candidate)));
-        self.results.check(Property::VoteDurable, durable, || {
-            ViolationDetail::VoteNotDurable {
-                voter,
-                candidate,
-                term,
-            }
-        });
+        // If the node hides its vote, a durable term proves too little to count as an evaluation.
+        if external.reports_votes || !durable {
+            self.results.check(Property::VoteDurable, durable, || {
+                ViolationDetail::VoteNotDurable {
+                    voter,
+                    candidate,
+                    term,
+                }
+            });
+        }
         let mut requests = external.vote_requests.iter();
         let request = requests.find(|it| (it.candidate, it.term) == (candidate, term));
         // A voter with entries from this term already follows the candidate.
