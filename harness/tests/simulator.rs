@@ -448,6 +448,31 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
 }
 
 #[test]
+fn repeated_jumps_of_the_applied_index_are_an_adapter_error() {
+    let jumps = |step: u64| Output::Apply {
+        index: step * 1_000,
+        command: None,
+    };
+    let world = run_altered(move |_, result| result.outputs.extend((1..100).map(jumps)));
+    let error = world.node_error().expect("an error");
+    assert!(
+        error.message.contains("an applied entry at index 3000"),
+        "{error}"
+    );
+}
+
+#[test]
+fn vote_durable_is_not_evaluated_if_the_node_hides_its_vote() {
+    let world = run_altered(|_, result| {
+        if let Some(status) = &mut result.status {
+            status.voted_for = None;
+        }
+    });
+    assert_passes(&world);
+    assert_eq!(world.evaluations(Property::VoteDurable), 0);
+}
+
+#[test]
 fn a_panic_is_a_violation_with_its_message_and_location() {
     let adapter = Adapter::with_start(|setup, disk, io| {
         assert!(setup.incarnation == 0, "cannot restart");

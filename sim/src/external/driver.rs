@@ -42,9 +42,11 @@ const MAX_INDEX_GAP: u64 = 1_000;
 /// The state of a cluster of external nodes that belongs to no single server.
 #[derive(Clone, Debug)]
 pub(crate) struct ExternalCluster {
-    implementation: External,
+    pub(super) implementation: External,
     pub(super) capabilities: Capabilities,
     recorded_events: Option<u64>,
+    /// The number of events so far.
+    events: u64,
     /// The command of each client request, by its number minus one. Reads have none.
     pub(super) requests: ChunkedVec<Option<Command>>,
     /// The command that was first applied at each index, from which snapshots are rebuilt.
@@ -88,6 +90,7 @@ impl ExternalCluster {
             requests: ChunkedVec::default(),
             applied: ChunkedVec::default(),
             finished_tapes: ChunkedVec::default(),
+            events: 0,
             error: None,
         }
     }
@@ -107,7 +110,9 @@ impl ExternalCluster {
 
     /// Rejects an index that is far beyond all applied entries and the node's `last` entry.
     pub(super) fn check_index(&self, index: u64, last: Index, what: &str) -> Result<(), NodeError> {
+        // Each new entry takes an event, so a node cannot get far by skipping entries repeatedly.
         let known = last.0.max(self.applied.len() as u64);
+        let known = known.min(self.events + MAX_INDEX_GAP);
         if index <= known + MAX_INDEX_GAP {
             return Ok(());
         }
@@ -166,7 +171,7 @@ impl World {
 /// Starting and stopping.
 impl World {
     /// Replaces the nodes of a new world with those of `implementation`, and starts them.
-    pub(crate) fn start_external_cluster(&mut self, implementation: &External) {
+    pub(super) fn start_external_cluster(&mut self, implementation: &External) {
         let cluster = ExternalCluster::new(implementation.clone());
         self.checker.set_external(cluster.capabilities);
         if implementation.is_observed() {
@@ -180,12 +185,12 @@ impl World {
         if self.abort_reason.is_some() {
             self.checker.end_event(self.abort_reason.as_ref());
         }
-        self.stop_at_end_of_recording();
+        self.end_external_event();
     }
 
     /// Replaces a host's node with an external one that has not started yet. Starts it if the host
     /// is up.
-    pub(crate) fn reset_external(&mut self, host_index: usize) {
+    pub(super) fn reset_external(&mut self, host_index: usize) {
         let capabilities = self.cluster().capabilities;
         let host = &mut self.hosts[host_index];
         let old = host.node.external();
@@ -255,8 +260,9 @@ impl World {
         }
     }
 
-    /// Ends the run if it is a recording and has no more events.
-    pub(crate) fn stop_at_end_of_recording(&mut self) {
+    /// Counts an event, and ends the run if it is a recording and has no more.
+    pub(crate) fn end_external_event(&mut self) {
+        self.cluster_mut().events = self.events;
         let recorded = self.cluster().recorded_events;
         if recorded.is_some_and(|events| self.events >= events) {
             self.abort_reason.get_or_insert(AbortReason::EndOfRecording);
@@ -267,7 +273,7 @@ impl World {
 /// Inputs.
 impl World {
     /// Passes `input` to a node, or queues it if the node is blocked.
-    pub(crate) fn drive_external(&mut self, host_index: usize, input: Input<Opaque>) {
+    pub(super) fn drive_external(&mut self, host_index: usize, input: Input<Opaque>) {
         self.queue_input(host_index, input);
         self.drain_external(host_index);
     }
@@ -287,7 +293,7 @@ impl World {
         self.external_node(host_index).io.inbox.len() >= INBOX_CAPACITY
     }
 
-    pub(crate) fn deliver_external(
+    pub(super) fn deliver_external(
         &mut self,
         from: ServerId,
         to: ServerId,
@@ -302,7 +308,7 @@ impl World {
         }
     }
 
-    pub(crate) fn fire_external_timer(&mut self, host_index: usize) {
+    pub(super) fn fire_external_timer(&mut self, host_index: usize) {
         self.external_node(host_index).io.wake_at = None;
         self.drive_external(host_index, Input::Timer);
     }

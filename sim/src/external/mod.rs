@@ -13,13 +13,15 @@
 //! - `protocol`: the inputs, outputs and state reports.
 //! - `tape`: the recorded steps of each node, which make a world cloneable and seekable.
 //! - `node` and `log`: the simulator's copy of the state that a node has reported.
-//! - `driver`: passes inputs to a node and performs its outputs.
+//! - `driver`: passes inputs to a node and performs its outputs. The world calls it through
+//!   `entry_points`.
 //! - `storage` and `requests`: the node's disk, and its clients, operator and state machine.
 //! - `notes`: derives the node's decisions from its reports.
 //! - `recording`: saves the tapes of a run to a file, and plays them (feature `json`).
 
 mod capabilities;
 mod driver;
+mod entry_points;
 pub(crate) mod log;
 pub(crate) mod node;
 mod notes;
@@ -36,6 +38,7 @@ use std::sync::Arc;
 
 pub use capabilities::{Capabilities, MembershipModel, Requirement};
 pub(crate) use driver::ExternalCluster;
+use entry_points::{ENTRY_POINTS, EntryPoints};
 pub use protocol::{
     Change, EntryInfo, EntryKind, ExternalMessage, Input, LogChange, Membership, MessageInfo,
     NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
@@ -96,7 +99,10 @@ pub trait Node: Send {
 
 /// A shared handle to an [`Implementation`]. Two handles are equal if one is a clone of the other.
 #[derive(Clone)]
-pub struct External(Arc<dyn Implementation>);
+pub struct External {
+    implementation: Arc<dyn Implementation>,
+    pub(crate) entry_points: &'static EntryPoints,
+}
 
 // A panic in a node leaves nothing behind that the handle exposes.
 impl std::panic::RefUnwindSafe for External {}
@@ -105,7 +111,10 @@ impl std::panic::UnwindSafe for External {}
 impl External {
     /// Wraps `implementation` so that a scenario can refer to it.
     pub fn new(implementation: impl Implementation + 'static) -> External {
-        External(Arc::new(implementation))
+        External {
+            implementation: Arc::new(implementation),
+            entry_points: &ENTRY_POINTS,
+        }
     }
 }
 
@@ -113,13 +122,13 @@ impl std::ops::Deref for External {
     type Target = dyn Implementation;
 
     fn deref(&self) -> &Self::Target {
-        &*self.0
+        &*self.implementation
     }
 }
 
 impl PartialEq for External {
     fn eq(&self, other: &External) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
+        Arc::ptr_eq(&self.implementation, &other.implementation)
     }
 }
 

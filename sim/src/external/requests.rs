@@ -54,7 +54,7 @@ impl World {
     }
 
     /// Passes a client's request to an external node, whatever its role.
-    pub(crate) fn serve_external(&mut self, host_index: usize, request: &Request) {
+    pub(super) fn serve_external(&mut self, host_index: usize, request: &Request) {
         if self.is_inbox_full(host_index) {
             return;
         }
@@ -299,7 +299,7 @@ impl World {
     }
 
     /// Asks a node for a snapshot now. Returns `false` if it has nothing new to include.
-    pub(crate) fn compact_external(&mut self, host_index: usize) -> bool {
+    pub(super) fn compact_external(&mut self, host_index: usize) -> bool {
         let is_requested = self.request_snapshot(host_index, 1);
         self.drain_external(host_index);
         is_requested
@@ -320,7 +320,7 @@ impl World {
     ///
     /// The node does not reply, so only requests that are plainly invalid are refused. In
     /// particular, the node itself must refuse a change while another is in progress.
-    pub(crate) fn operate_external(&mut self, host_index: usize, request: NodeInput) -> NodeReply {
+    pub(super) fn operate_external(&mut self, host_index: usize, request: NodeInput) -> NodeReply {
         let node = self.external_node(host_index);
         let input = match request {
             NodeInput::TimeOut | NodeInput::Campaign => Ok(Input::ElectionTimeout),

@@ -40,7 +40,7 @@ impl World {
         self.hosts[host_index].disk.begin(write);
     }
 
-    pub(crate) fn finish_sync(&mut self, host_index: usize) {
+    pub(super) fn finish_sync(&mut self, host_index: usize) {
         let Some(write) = self.complete_external_write(host_index) else {
             return;
         };
@@ -73,7 +73,7 @@ impl World {
     }
 
     /// Lets some records that are not yet durable survive the crash that follows.
-    pub(crate) fn keep_records(&mut self, host_index: usize, surviving: SurvivingWrites) {
+    pub(super) fn keep_records(&mut self, host_index: usize, surviving: SurvivingWrites) {
         let pending = self.hosts[host_index].disk.pending().count();
         for _ in 0..pending.min(surviving.writes as usize) {
             self.complete_external_write(host_index);

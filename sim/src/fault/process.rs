@@ -45,8 +45,8 @@ impl World {
         if !self.hosts[host_index].up {
             return false;
         }
-        if self.external.is_some() {
-            self.keep_records(host_index, surviving);
+        if let Some(driver) = self.external_driver() {
+            (driver.keep_records)(self, host_index, surviving);
             return self.crash(host_index);
         }
         for _ in 0..surviving.writes {
@@ -79,8 +79,8 @@ impl World {
     }
 
     pub(super) fn start_from_disk(&mut self, host_index: usize) {
-        if self.external.is_some() {
-            return self.reset_external(host_index);
+        if let Some(driver) = self.external_driver() {
+            return (driver.reset)(self, host_index);
         }
         let host = &mut self.hosts[host_index];
         let settings = &*self.settings;

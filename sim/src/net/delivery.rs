@@ -241,8 +241,10 @@ impl World {
                 self.drive(host_index, NodeInput::Message(message));
             }
             (Address::Server(to), Packet::External(sent)) => {
-                if let Address::Server(from) = message.from {
-                    self.deliver_external(from, to, &sent);
+                if let Address::Server(from) = message.from
+                    && let Some(driver) = self.external_driver()
+                {
+                    (driver.deliver)(self, from, to, &sent);
                 }
             }
             (Address::Server(to), Packet::Request(request)) => self.serve(to, &request),

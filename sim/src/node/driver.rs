@@ -41,8 +41,8 @@ impl World {
 
     /// Passes an operator's request to a node of any implementation.
     pub(crate) fn operate(&mut self, host_index: usize, request: NodeInput) -> NodeReply {
-        if self.external.is_some() {
-            return self.operate_external(host_index, request);
+        if let Some(driver) = self.external_driver() {
+            return (driver.operate)(self, host_index, request);
         }
         self.drive(host_index, request)
     }
@@ -235,8 +235,8 @@ impl World {
         if self.hosts[host_index].disk.state() == DiskState::Failing {
             return self.fail_write(host_index);
         }
-        if self.external.is_some() {
-            return self.finish_sync(host_index);
+        if let Some(driver) = self.external_driver() {
+            return (driver.finish_sync)(self, host_index);
         }
         if self.settings.options.api_fuzzing {
             self.check_crash_recovery(host_index);
@@ -272,8 +272,8 @@ impl World {
         self.event.kind = EventKind::DeadlinePassed {
             server: self.hosts[host_index].id,
         };
-        if self.external.is_some() {
-            return self.fire_external_timer(host_index);
+        if let Some(driver) = self.external_driver() {
+            return (driver.fire_timer)(self, host_index);
         }
         self.drive(host_index, NodeInput::Timer);
     }

@@ -31,8 +31,8 @@ impl World {
     /// Handles a client request that has arrived at `server`.
     pub(crate) fn serve(&mut self, server: ServerId, request: &Request) {
         let host_index = World::host_index(server);
-        if self.external.is_some() {
-            return self.serve_external(host_index, request);
+        if let Some(driver) = self.external_driver() {
+            return (driver.serve)(self, host_index, request);
         }
         let client = request.client;
         let command = match &request.invocation {

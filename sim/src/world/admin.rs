@@ -114,8 +114,8 @@ impl World {
 
     pub(super) fn snapshot_now(&mut self, host_index: usize) -> bool {
         let is_running = self.hosts[host_index].is_running();
-        if self.external.is_some() {
-            return is_running && self.compact_external(host_index);
+        if let Some(driver) = self.external_driver() {
+            return is_running && (driver.compact)(self, host_index);
         }
         if !is_running || !self.take_snapshot(host_index) {
             return false;

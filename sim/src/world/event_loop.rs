@@ -222,7 +222,7 @@ impl World {
             self.significant = Some(significant);
         }
         if self.external.is_some() {
-            self.stop_at_end_of_recording();
+            self.end_external_event();
         }
         if !self.operator.is_idle() {
             self.plan_operator_step();

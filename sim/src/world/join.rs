@@ -145,8 +145,8 @@ impl World {
             self.link_mut(new, old).cut = !reachable.contains(&other);
             self.link_mut(old, new).cut = !reachable.contains(&other);
         }
-        if self.external.is_some() {
-            self.reset_external(World::host_index(server));
+        if let Some(driver) = self.external_driver() {
+            (driver.reset)(self, World::host_index(server));
         }
         self.operator.joins.push(Join {
             server,

@@ -210,7 +210,7 @@ impl World {
         add_rules(&mut self.digest, &self.settings.options.rules.disabled());
         self.init_transport_security();
         if let Some(implementation) = &scenario.implementation {
-            self.start_external_cluster(implementation);
+            (implementation.entry_points.start_cluster)(self, implementation);
         }
         self.bind_names();
         self.timers.refresh_all(&self.hosts, &self.clients);
