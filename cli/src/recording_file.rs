@@ -10,7 +10,7 @@ use raftworks_view::recording::RecordedRun;
 use crate::diagnostic::{Diagnostic, with_help};
 use crate::input::{self, io_error};
 
-/// Returns whether `path` is a recording, judging by its name or its first bytes.
+/// Returns whether `path` is a recording, based on its name or its first bytes.
 pub(crate) fn is_recording(path: &Path) -> bool {
     // Reading from a pipe would consume its contents.
     let start = || read(path, 256).is_ok_and(|text| Recording::is_recording(&text));

@@ -24,7 +24,7 @@ pub trait RaftNode: Send + Sized + 'static {
     /// The name to show in reports, such as `"raft-rs 0.7.0"`.
     const NAME: &'static str;
 
-    /// What the node can do and report. The fuzzer uses only what is declared here.
+    /// The node's features and reports. The fuzzer uses only what is declared here.
     const CAPABILITIES: Capabilities;
 
     /// Starts a server. `disk` holds the records that have survived, oldest first, and is empty at

@@ -18,7 +18,7 @@ pub struct SeedResult {
     pub events: u64,
     /// The hash of all events.
     pub digest: u64,
-    /// How often each message, fault and check occurred.
+    /// The number of times that each message, fault and check occurred.
     pub coverage: Coverage,
     /// The failure that ended the run, if any.
     pub failure: Option<external::Failure>,

@@ -6,7 +6,7 @@ use raftworks_sim::external::{
 
 use crate::trial::{Life, Trial, outputs};
 
-/// What the node did wrong, and how to fix it.
+/// A description of the node's mistake, with advice on fixing it.
 pub(super) type Mistake = (&'static str, &'static str);
 
 const REPORT_STATUS: &str =

@@ -1,4 +1,4 @@
-//! What an external implementation can do and report.
+//! The features that an external implementation declares, and the checks that they enable.
 //!
 //! The fuzzer uses only the declared features. A property is checked only if the implementation
 //! reports what the check needs, and never counts as passed otherwise.

@@ -36,7 +36,7 @@ const INBOX_CAPACITY: usize = 128;
 /// The maximum number of outputs in one step.
 const MAX_OUTPUTS: usize = 100_000;
 
-/// How far an index may exceed all known ones. Libraries skip a few entries at most.
+/// The maximum distance from a reported index to the known ones. Libraries skip only a few entries.
 const MAX_INDEX_GAP: u64 = 1_000;
 
 /// The state of a cluster of external nodes that belongs to no single server.

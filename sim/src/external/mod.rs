@@ -161,7 +161,7 @@ pub enum NodeErrorKind {
     /// The adapter broke its contract with the simulator, so the run says nothing about the
     /// library.
     Adapter,
-    /// The same inputs gave different results.
+    /// Identical inputs gave different results.
     Nondeterminism,
     /// The process that runs the implementation hung, exited or broke the protocol.
     Process,

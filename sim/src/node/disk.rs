@@ -42,7 +42,7 @@ pub struct PendingWrite {
     pub(crate) issued_in: u64,
     /// Whether `log` only deletes a [stale log](Disk::has_stale_log).
     pub(crate) removes_stale_log: bool,
-    /// What an external node really writes. The other fields then say what it is assumed to mean.
+    /// The records of an external node. The other fields then hold their assumed meaning.
     pub(crate) records: Option<Box<RecordWrite>>,
 }
 

@@ -26,7 +26,7 @@ pub(crate) enum Source {
     Element,
 }
 
-/// Returns whether `file` is a recording, judging by its name or its first bytes.
+/// Returns whether `file` is a recording, based on its name or its first bytes.
 pub(crate) async fn is_recording(file: &File) -> bool {
     let start = platform::read_file_range(file, 0, 256).await;
     let extension = file.name().rsplit('.').next() == Some(Recording::EXTENSION);

@@ -27,7 +27,7 @@ use crate::node::disk::PendingWrite;
 /// The number of a node's past terms whose acknowledgements can still be verified.
 const PAST_TERMS: usize = 16;
 
-/// What the checker tracks about an external node, beyond its `ServerRecord`.
+/// The checker's record of an external node, in addition to its `ServerRecord`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExternalRecord {
     /// The node's quorums after the last finished step and in its latest report.
@@ -74,7 +74,7 @@ impl VoteRequest {
     }
 }
 
-/// What a node's messages have promised to be durable.
+/// The state that a node's messages have promised to be durable.
 #[derive(Clone, Copy, Debug, Default)]
 struct Promises {
     term: Term,
@@ -123,7 +123,7 @@ impl Checker {
     /// Records the state that a node has recovered, and checks that it keeps its promises.
     ///
     /// With `is_bootstrap`, the disk was empty. The state is then the library's way to start a
-    /// cluster, so what it calls committed is taken on trust.
+    /// cluster, so its commit index is accepted without a check.
     pub(crate) fn on_external_start(&mut self, node: &ExternalNode, is_bootstrap: bool) {
         let (server, base) = (node.config.id, node.log.base());
         if is_bootstrap {

@@ -80,7 +80,7 @@ pub(crate) struct Checker {
     suspicions: Suspicions,
     faults: Faults,
     results: CheckResults,
-    /// What the nodes report, if they are external.
+    /// The nodes' capabilities, if they are external.
     external: Option<Capabilities>,
     /// Explanations of violations by external nodes, each with the violation's position.
     causes: Vec<(usize, String)>,

@@ -134,7 +134,7 @@ fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> Memb
 
 /// Appends the recovery phase, and returns the time of its last step.
 ///
-/// It heals the cluster and sends a write. In between, it may crash a minority for good, because a
+/// It heals the cluster and sends a write. In between, it may crash a minority permanently, because a
 /// spare server can hide that the others are stuck.
 fn append_recovery(rng: &mut SwarmRng, world: &mut World, start: Time) -> Time {
     let mut voters = world.resolve(&Selector::Voters);
