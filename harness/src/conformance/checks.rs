@@ -43,6 +43,19 @@ fn with_spare(until_s: u32, lines: &[&str]) -> String {
     )
 }
 
+/// Returns the line that adds the spare as a learner, or an empty line if there are no learners.
+fn spare_as_learner(capabilities: &Capabilities) -> &'static str {
+    if capabilities.learners {
+        "at 4s add learner 4"
+    } else {
+        ""
+    }
+}
+
+fn changes_membership(capabilities: &Capabilities) -> bool {
+    capabilities.membership != MembershipModel::Fixed
+}
+
 /// All checks, each after those that it builds on.
 pub(super) const CHECKS: [Check; 17] = [
     Check {
@@ -254,7 +267,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "waiting to join",
-        applies: |it| it.membership != MembershipModel::Fixed,
+        applies: changes_membership,
         scenario: |_| with_spare(2, &["at 0s isolate 4"]),
         inspect: inspect::joining,
         advice: "A server that is not in `Setup::voters` must wait until a leader contacts it.",
@@ -262,17 +275,12 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "adding a voter",
-        applies: |it| it.membership != MembershipModel::Fixed,
+        applies: changes_membership,
         scenario: |it| {
-            let learner = if it.learners {
-                "at 4s add learner 4"
-            } else {
-                ""
-            };
             with_spare(
                 9,
                 &[
-                    learner,
+                    spare_as_learner(it),
                     "at 5s every 1s add voter 4",
                     "at 6s write y=2",
                     "expect voters 1 2 3 4 by 9s",
@@ -286,7 +294,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "removing a voter",
-        applies: |it| it.membership != MembershipModel::Fixed,
+        applies: changes_membership,
         scenario: |_| {
             three_servers(
                 11,
@@ -306,7 +314,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "learners",
-        applies: |it| it.learners && it.membership != MembershipModel::Fixed,
+        applies: |it| it.learners && changes_membership(it),
         scenario: |_| {
             "servers 5\nmembers 1 2 3 learners 4\nuntil 10s\nat 1s write x=1\n\
              at 5s every 1s add learner 5\nat 6s write y=2\n\
@@ -321,15 +329,10 @@ pub(super) const CHECKS: [Check; 17] = [
         name: "joint changes",
         applies: |it| it.joint_changes,
         scenario: |it| {
-            let learner = if it.learners {
-                "at 4s add learner 4"
-            } else {
-                ""
-            };
             with_spare(
                 9,
                 &[
-                    learner,
+                    spare_as_learner(it),
                     "at 5s every 1s reconfigure 1 2 4",
                     "expect voters 1 2 4 by 9s",
                 ],
