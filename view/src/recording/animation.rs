@@ -4,6 +4,7 @@ use raftworks_sim::Time;
 
 use super::RecordedRun;
 use crate::cluster::animated_svg::{Animation, AnimationStep, RecordOptions, record_steps};
+use crate::explain::counterexample::RecordedFailure;
 use crate::markup::shorten;
 use crate::timeline::Playhead;
 use crate::{i18n, t};
@@ -21,10 +22,12 @@ impl RecordedRun {
     /// `options.until`. If the two times are equal, the result is a still image of the failure.
     pub fn animation(&self, options: &RecordOptions) -> Animation {
         let (last, mut steps) = (self.last_step(), Vec::new());
-        let all = self.counterexample().into_iter().flat_map(|it| &it.steps);
+        let failure = self.counterexample();
+        let all = failure.into_iter().flat_map(|it| &it.steps);
         for (step, number) in all.zip(1_u32..) {
             let is_last = step.event + 1 == last.moment;
-            let is_repeated = is_last && last.caption.contains(&step.sentence);
+            let is_headline = failure.is_some_and(|it| it.headline == step.sentence);
+            let is_repeated = is_last && (is_headline || last.caption.contains(&step.sentence));
             if options.from < options.until && step.time_us >= options.from.0 && !is_repeated {
                 let objection = step.objection.as_deref().filter(|_| !is_last);
                 let text = [step.sentence.as_str(), objection.unwrap_or_default()].join(" ");
@@ -54,21 +57,25 @@ impl RecordedRun {
             speed: 1.0,
         };
         let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
-        let verdict = match failure {
-            Some(failure) if !caption.headline.starts_with(&failure.property) => {
-                format!("{}: {}.", self.name, failure.property)
+        let observation = self.failure.as_ref().map(RecordedFailure::observation);
+        let is_self_contained = observation.is_some_and(|it| it == caption.details);
+        let (name, short) = (&self.name, |text: &str| shorten(text, MAX_CAPTION_CHARS));
+        let text = short(&[caption.headline.as_str(), &caption.details].join(" "));
+        let text = match failure.map(|it| &it.property) {
+            // The headline would only repeat the details, so the verdict replaces it.
+            Some(verdict) if is_self_contained => {
+                format!("{name}: {verdict}. {}", short(&caption.details))
             }
-            _ => format!("({})", self.name),
+            Some(verdict) if !caption.headline.starts_with(verdict) => {
+                format!("{text} {name}: {verdict}.")
+            }
+            _ => format!("{text} ({name})"),
         };
-        let text = shorten(
-            &[caption.headline, caption.details].join(" "),
-            MAX_CAPTION_CHARS,
-        );
         let marks = failure.and_then(|it| it.highlights_at(moment));
         let marks = marks.cloned().unwrap_or_default();
         AnimationStep {
             moment,
-            caption: [text, verdict].join(" "),
+            caption: text,
             violators: marks.servers,
             arrows: marks.arrows,
         }
