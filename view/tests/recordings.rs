@@ -415,6 +415,26 @@ fn no_command_changes_a_recording() {
 }
 
 #[test]
+fn snapshots_count_toward_the_cost_of_a_recording() {
+    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let parse = |statuses: &[String]| {
+        let step = |it| format!("{{\"at\":0,\"in\":\"timer\",\"status\":{{{it}}}}},");
+        let steps: String = statuses.iter().map(step).collect();
+        let text = text.replacen("\"steps\":[", &format!("\"steps\":[{steps}"), 1);
+        Recording::parse(&text).err()
+    };
+    let index = |index: u64| format!("\"snapshot_index\":{index}");
+    let rising: Vec<String> = (100_000..101_000).map(index).collect();
+    assert_eq!(parse(&rising[..100]), None);
+    assert_eq!(parse(&rising), Some(RecordingError::TooLong));
+    let terms = (1..1_000).map(|term| format!("\"snapshot_term\":{term}"));
+    let same_index: Vec<String> = [index(100_000)].into_iter().chain(terms).collect();
+    assert_eq!(parse(&same_index), Some(RecordingError::TooLong));
+    // A single absurd index is an adapter error, which a recording must be able to show.
+    assert_eq!(parse(&[index(u64::MAX)]), None);
+}
+
+#[test]
 fn invalid_files_get_an_error_with_their_position() {
     let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
     let huge = format!("\"out\":[{{\"apply\":[{},null]}},", u64::MAX);
