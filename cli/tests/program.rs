@@ -179,6 +179,24 @@ fn a_passing_run_can_be_explained_and_recorded() {
 }
 
 #[test]
+fn run_keeps_an_earlier_recording() {
+    install(&example(&[DOUBLE_VOTE]));
+    file("split.raft", SPLIT_VOTE);
+    let record = |code| {
+        let result = python_json(code, "run split.raft --seed 1 --record");
+        result["implementation"]["recording"].clone()
+    };
+    let failed = record(1);
+    let contents = read(&failed);
+    assert_eq!(record(1), failed, "an identical run reuses its file");
+    file("raft.py", example(&[]).as_bytes());
+    let passed = record(0);
+    assert_contains(passed.as_str().expect("a path"), &["split-1_2.raftrec"]);
+    assert_eq!(violations(&passed), []);
+    assert_eq!(read(&failed), contents);
+}
+
+#[test]
 fn ranges_resume_and_merge_only_for_the_same_implementation() {
     install(&example(&[]));
     file("short.raft", SNAPSHOT);

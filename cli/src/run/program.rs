@@ -2,6 +2,8 @@
 //! run that confirms a failure, and the recording.
 
 use std::fmt::Write as _;
+use std::fs::{self, File};
+use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use raftworks_harness::{Harness, Report, Trial};
@@ -96,11 +98,8 @@ impl ProgramResult {
         };
         let stem = scenario.file_stem().filter(|it| *it != "-");
         let stem = stem.map_or("stdin".into(), |it| it.to_string_lossy());
-        let name = format!("{stem}-{}.{}", recording.seed(), Recording::EXTENSION);
-        let path = directory.join(name);
-        let written = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, json));
-        written.map_err(|error| io_error("write", &path, &error))?;
-        self.recording_path = Some(path);
+        let stem = format!("{stem}-{}", recording.seed());
+        self.recording_path = Some(write_recording(directory, &stem, &json)?);
         Ok(())
     }
 
@@ -133,6 +132,24 @@ impl ProgramResult {
         let mut value = program::report_json(&self.report, failure.collect());
         value["recording"] = json!(self.recording_path.as_ref().map(|it| it.to_string_lossy()));
         value
+    }
+}
+
+/// Writes `json` to the first of `stem.raftrec`, `stem_2.raftrec` and so on that is new or already
+/// has these contents. The harness numbers the files of `fuzz` and `shrink` in the same way.
+fn write_recording(directory: &Path, stem: &str, json: &str) -> Result<PathBuf, String> {
+    fs::create_dir_all(directory).map_err(|error| io_error("write", directory, &error))?;
+    let extension = Recording::EXTENSION;
+    let (mut path, mut number) = (directory.join(format!("{stem}.{extension}")), 1_u64);
+    loop {
+        match File::create_new(&path).and_then(|mut file| file.write_all(json.as_bytes())) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                return Err(io_error("write", &path, &error));
+            }
+            Err(_) if !fs::read(&path).is_ok_and(|old| old == json.as_bytes()) => number += 1,
+            _ => return Ok(path),
+        }
+        path = directory.join(format!("{stem}_{number}.{extension}"));
     }
 }
 
