@@ -250,6 +250,20 @@ fn a_resumed_search_records_the_failures_in_its_file() {
 }
 
 #[test]
+fn shrinking_warns_of_a_resumed_seed_that_no_longer_fails() {
+    let (compact, _) = NO_SNAPSHOTS;
+    let flaky = format!("{compact}\n        import os; assert os.path.exists('fixed')");
+    install(&example(&[(compact, &flaky)]));
+    file("snapshot.raft", SNAPSHOT);
+    let fuzz = "fuzz snapshot.raft --seeds 0..1 --json-lines a.jsonl --resume --shrink out";
+    let text = exits_with(1, &with_python(fuzz));
+    assert!(!text.contains("warning"), "{text}");
+    file("fixed", b"");
+    let text = exits_with(1, &with_python(fuzz));
+    assert_contains(&text, &["warning: seed 0 no longer fails"]);
+}
+
+#[test]
 fn rejects_options_that_cannot_apply() {
     install(&example(&[]));
     file("pre-vote.raft", b"servers 3\noption pre-vote on\n");
