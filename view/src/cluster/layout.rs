@@ -22,6 +22,8 @@ const SHORT_HEIGHT: f64 = 380.0;
 const MIN_HEIGHT_FOR_CLIENTS: f64 = 280.0;
 /// Height of the row above the servers that holds the client in a narrow viewport.
 const CLIENT_ROW_HEIGHT: f64 = 48.0;
+/// Distance from the bottom edge to the top of the corner buttons, at their size for touch input.
+const CORNER_BUTTONS_HEIGHT: f64 = 62.0;
 /// Maximum cluster size in which every server is labelled.
 const MAX_LABELLED_SERVERS: usize = 9;
 /// Minimum server radius for showing the term.
@@ -275,12 +277,18 @@ impl ClusterLayout {
             },
         );
         let above = above + self.client_row_height();
+        let padding = if self.narrow { 28.0 } else { 84.0 * k };
         let bottom_margin = if self.viewport.has_corner_buttons && !self.narrow && height < 600.0 {
-            if self.shows_commands { 54.0 } else { 34.0 }
+            let minimum: f64 = if self.shows_commands { 54.0 } else { 34.0 };
+            if height < SHORT_HEIGHT {
+                minimum
+            } else {
+                // There is enough height to keep the lowest selection ring above the buttons.
+                minimum.max(CORNER_BUTTONS_HEIGHT + 4.0 + 12.0 * k - padding / 2.0)
+            }
         } else {
             0.0
         };
-        let padding = if self.narrow { 28.0 } else { 84.0 * k };
         let max_rx = (width - self.side_margins(count)).max(20.0) / width_in_radii;
         let max_ry = (height - 2.0 * r - padding - above - below - bottom_margin).max(20.0)
             / height_in_radii;
@@ -491,9 +499,16 @@ impl ClusterLayout {
         let (k, drawn) = (self.scale, self.clients());
         let last = drawn.end.saturating_sub(1).max(drawn.start);
         let row = id.clamp(drawn.start, last) - drawn.start;
+        let inset = 40.0 * k + 8.0;
+        // In a narrow viewport, the top server's label starts directly below the client's row.
+        let top = if self.narrow {
+            CLIENT_ROW_HEIGHT - self.client_half_size()
+        } else {
+            inset
+        };
         Point {
-            x: 40.0 * k + 8.0,
-            y: 40.0 * k + 8.0 + 62.0 * k * f64::from(row),
+            x: inset,
+            y: top + 62.0 * k * f64::from(row),
         }
     }
 
@@ -643,6 +658,34 @@ mod tests {
         };
         let drawn = |servers| ClusterLayout::new(viewport, servers, 0..6).clients().len();
         assert_eq!([3, 5, 9, 25].map(drawn), [4, 3, 2, 2]);
+    }
+
+    #[test]
+    fn the_client_stays_above_all_labels_in_a_narrow_viewport() {
+        let layouts = layouts().flat_map(|layout| [layout.clone(), layout.with_commands()]);
+        for layout in layouts.filter(|it| it.narrow && it.has_labels && !it.clients().is_empty()) {
+            let bottom = layout.client(0).y + layout.client_half_size();
+            let baseline = layout.label(ServerId(1)).text.y;
+            assert!(bottom + 12.0 <= baseline, "{layout:?}");
+        }
+    }
+
+    #[test]
+    fn servers_stay_above_the_corner_buttons_on_a_tablet() {
+        for (height, count) in [(380.0, 3), (418.0, 3), (418.0, 5), (560.0, 4)] {
+            let viewport = Viewport {
+                width: 736.0,
+                height,
+                is_presentation: false,
+                has_corner_buttons: true,
+            };
+            let layout = ClusterLayout::new(viewport, count, 0..1);
+            for (at, _) in &layout.servers {
+                let selection_ring = at.y + layout.radius + 12.0 * layout.scale;
+                let gap = height - CORNER_BUTTONS_HEIGHT - selection_ring;
+                assert!(gap >= 2.0, "{layout:?}");
+            }
+        }
     }
 
     #[test]
