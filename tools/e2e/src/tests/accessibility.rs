@@ -1,6 +1,9 @@
 //! Accessibility and layout tests: every view in each size and theme, both languages, keyboard
 //! navigation, screen reader labels and printing.
 
+use raftworks_sim::check::liveness;
+use raftworks_sim::trace::{INVARIANTS, Invariant};
+use raftworks_sim::{PROPERTIES, Property};
 use serde_json::{Value, json};
 
 use super::reachability::run_command;
@@ -135,6 +138,17 @@ fn texts(value: &Value) -> Vec<String> {
         .collect()
 }
 
+/// Returns the English strings on a German page, apart from the names of properties.
+fn find_english(browser: &Browser<'_>) -> TestResult<Value> {
+    let names = [
+        &PROPERTIES.map(Property::name)[..],
+        &INVARIANTS.map(Invariant::name),
+        &[liveness::NAME],
+    ];
+    let script = include_str!("../scripts/english.js");
+    browser.run_with(script, &json!(names.concat()))
+}
+
 fn in_english(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     audit_views(browser, server, VIEWS.iter(), None)
 }
@@ -174,10 +188,7 @@ fn audit_views<'a>(
             run_audit(axe, &json!(["dark"]))?,
         ];
         if language.is_some() {
-            results.push(run_audit(
-                include_str!("../scripts/english.js"),
-                &json!([]),
-            )?);
+            results.push(find_english(browser).map_err(|error| error.context(view.name))?);
         }
         let results = results.iter().flat_map(texts);
         findings.extend(results.map(|text| format!("{}: {text}", view.name)));
@@ -293,8 +304,7 @@ fn language(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             json!(true),
         )?;
         if code == "de" {
-            let english = browser.run(include_str!("../scripts/english.js"))?;
-            check_no_findings(&texts(&english))?;
+            check_no_findings(&texts(&find_english(browser)?))?;
         }
     }
     Ok(())
