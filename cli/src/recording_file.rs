@@ -13,7 +13,8 @@ use crate::input::{self, io_error};
 /// Returns whether `path` is a recording, based on its name or its first bytes.
 pub(crate) fn is_recording(path: &Path) -> bool {
     // Reading from a pipe would consume its contents.
-    let start = || read(path, 256).is_ok_and(|text| Recording::is_recording(&text));
+    let start =
+        || read(path, Recording::PREFIX_BYTES).is_ok_and(|text| Recording::is_recording(&text));
     path.extension()
         .is_some_and(|it| it == Recording::EXTENSION)
         || (path.is_file() && start())

@@ -584,3 +584,13 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_order_of_keys_does_not_matter() {
+    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let rest = text.replacen("\"format\":\"raftworks-recording\",", "", 1);
+    assert_eq!(play(&rest).err(), Some(RecordingError::NotARecording));
+    let open = rest.trim_end().strip_suffix('}').unwrap();
+    let reordered = format!("{open},\n \"format\" : \"raftworks-recording\"\n}}");
+    assert_eq!(play(&reordered).err(), None);
+}

@@ -28,7 +28,7 @@ pub(crate) enum Source {
 
 /// Returns whether `file` is a recording, based on its name or its first bytes.
 pub(crate) async fn is_recording(file: &File) -> bool {
-    let start = platform::read_file_range(file, 0, 256).await;
+    let start = platform::read_file_range(file, 0, Recording::PREFIX_BYTES as u64).await;
     let extension = file.name().rsplit('.').next() == Some(Recording::EXTENSION);
     extension || start.is_some_and(|it| Recording::is_recording(&String::from_utf8_lossy(&it)))
 }

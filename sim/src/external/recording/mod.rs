@@ -41,6 +41,10 @@ impl Recording {
     /// The size of the largest recording that [`Recording::parse`] accepts.
     pub const MAX_BYTES: usize = 32 * 1024 * 1024;
 
+    /// The number of bytes to pass to [`Recording::is_recording`] if a file is not read in full.
+    /// They include the format even if a tool has sorted and indented the keys.
+    pub const PREFIX_BYTES: usize = 4096;
+
     /// The number of events in the longest recording that [`Recording::parse`] accepts.
     pub const MAX_EVENTS: u64 = 1_000_000;
 
@@ -58,11 +62,16 @@ impl Recording {
         Some(Recording::new(file, scenario))
     }
 
-    /// Returns whether `text` starts like a recording. It may still be invalid.
+    /// Returns whether `text`, which is a file or its beginning, is a JSON object that names the
+    /// format of recordings. It may still be invalid.
     pub fn is_recording(text: &str) -> bool {
-        let start = text.trim_start_matches('\u{feff}').chars().take(200);
-        let start: String = start.filter(|c| !c.is_whitespace()).collect();
-        start.starts_with('{') && start.contains(&format!("\"format\":\"{}\"", file::FORMAT))
+        let text = text.trim_start_matches('\u{feff}').trim_start();
+        let value = format!("\"{}\"", file::FORMAT);
+        let follows_key = |(at, _): (usize, &str)| {
+            let key = text[..at].trim_end().strip_suffix(':');
+            key.is_some_and(|it| it.trim_end().ends_with("\"format\""))
+        };
+        text.starts_with('{') && text.match_indices(&value).any(follows_key)
     }
 
     /// Reads a recording, which is untrusted. This does not play it; see [`Recording::verify`].
@@ -175,7 +184,7 @@ impl fmt::Debug for Recording {
 /// The reason why a recording cannot be played.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum RecordingError {
-    /// The text does not start like a recording.
+    /// The text does not name the format of recordings.
     NotARecording,
     /// The file is larger than [`Recording::MAX_BYTES`].
     TooLarge,
