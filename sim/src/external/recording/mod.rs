@@ -2,8 +2,8 @@
 //!
 //! A recording holds the scenario, the seed and the [`Tape`](super::Tape) of each node. To play it,
 //! the simulator runs the scenario again, and each node returns its recorded results. The file
-//! contains no verdict: the checkers run again too. The digest of all events confirms that the
-//! playback equals the original run.
+//! contains no verdict: the checkers run again too. The digest confirms that the playback has the
+//! events of the original run. It does not cover everything that the checkers read.
 //!
 //! - `file`: the JSON format, which `docs/recordings.md` describes.
 //! - `playback`: the implementation that returns the recorded results.
@@ -142,7 +142,7 @@ impl Recording {
         })
     }
 
-    /// Checks that `world`, which has played the recording to its end, equals the original run.
+    /// Checks that `world`, which has played the recording to its end, had the recorded events.
     ///
     /// A recording from another version of the simulator is accepted if its digest matches.
     pub fn verify(&self, world: &World) -> Result<(), RecordingError> {
