@@ -128,8 +128,8 @@ trace-inconclusive = { $count ->
         [one] Eine Prüfung bleibt offen
        *[other] { $count } Prüfungen bleiben offen. Bei der ersten
     }: { $reason }.
-missing-votes = Der Trace zeigt nicht, ob { $names } in Term { $term } für { $server } gestimmt haben
-missing-entry = Der Trace zeigt nicht, ob { $names } Eintrag { $index } hatten
+missing-votes = Der Trace zeigt nicht, ob { $server } in Term { $term } von { $names } gewählt wurde
+missing-entry = Der Trace zeigt nicht, ob Eintrag { $index } auf { $names } vorhanden war
 missing-order = Die Mehrheit erscheint erst in späteren Zeilen, und ohne Zeitstempel ist die Reihenfolge unbekannt
 missing-members = Der Trace nennt die Voter nicht
 missing-common-clock = Getrennte Dateien zeigen nicht, was die Voter zum Zeitpunkt des Commits gespeichert hatten

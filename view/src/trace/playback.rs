@@ -4,7 +4,7 @@
 //! models lead back to the real IDs, timestamps and lines.
 
 use raftworks_sim::trace::playback::{PlaybackStep, TracePlayback, TraceServer};
-use raftworks_sim::trace::{Invariant, InvariantResult, InvariantStatus, TraceViolation};
+use raftworks_sim::trace::{Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation};
 use raftworks_sim::{ServerId, Time, World};
 
 use super::labels;
@@ -115,7 +115,7 @@ impl<'a> TraceView<'a> {
                 InvariantStatus::Held { .. } => {
                     view.checked.push(name);
                     view.warnings.extend(
-                        missing.map(|it| self.finding(name, it.line, labels::inconclusive(it))),
+                        missing.map(|it| self.finding(name, it.line, self.describe_inconclusive(it))),
                     );
                 }
                 InvariantStatus::NotChecked => self.add_unchecked(&mut view.unchecked, result),
@@ -264,14 +264,23 @@ impl<'a> TraceView<'a> {
         format!("{}: {text}", self.source(step))
     }
 
-    fn describe_violation(self, violation: &TraceViolation) -> String {
-        let mut evidence = labels::evidence(&violation.detail);
+    /// Replaces the servers' IDs in `text` with their labels.
+    fn with_labels(self, mut text: String) -> String {
         for (id, server) in self.numbered_servers() {
             // Only a long name is sure not to be a term or an index too.
             if server.name.len() > 8 && server.name.chars().all(|it| it.is_ascii_hexdigit()) {
-                evidence = evidence.replace(&*server.name, &self.label(id));
+                text = text.replace(&*server.name, &self.label(id));
             }
         }
+        text
+    }
+
+    fn describe_inconclusive(self, inconclusive: &Inconclusive) -> String {
+        self.with_labels(labels::inconclusive(inconclusive))
+    }
+
+    fn describe_violation(self, violation: &TraceViolation) -> String {
+        let evidence = self.with_labels(labels::evidence(&violation.detail));
         let lines = [violation.conflicting_line, Some(violation.line)];
         let positions = lines.into_iter().flatten().map(|line| self.position(line));
         format!(
@@ -293,7 +302,7 @@ impl<'a> TraceView<'a> {
 
     fn add_unchecked(self, groups: &mut Vec<UncheckedGroup>, result: &InvariantResult) {
         let reason = match &result.inconclusive {
-            Some(inconclusive) => labels::inconclusive(inconclusive),
+            Some(inconclusive) => self.describe_inconclusive(inconclusive),
             None if self.trace.format.is_log() => t!("trace-not-in-logs").to_owned(),
             None => capitalize(&labels::not_checked(result.invariant)) + ".",
         };
@@ -375,6 +384,19 @@ mod tests {
         assert_eq!(properties.violated[0].event + 1, recorded.opening_moment());
         let unchecked = properties.unchecked.iter().map(|group| group.names.len());
         assert_eq!(1 + properties.checked.len() + unchecked.sum::<usize>(), 12);
+    }
+
+    #[test]
+    fn inconclusive_checks_name_servers_by_their_labels() {
+        // The voters are a1a1a1a1a1 and b2b2b2b2b2, in decimal.
+        let voters = "a1a1a1a1a1 switched to configuration voters=(694201459105 767502234290)\n";
+        let recorded = play(&[&["INFO: ", voters, A].concat(), B]);
+        let properties = TraceView::of(&recorded).unwrap().properties();
+        let warnings = properties.warnings.iter().map(|it| &it.detail);
+        let reasons = properties.unchecked.iter().map(|it| &it.reason);
+        let texts: Vec<_> = warnings.chain(reasons).collect();
+        let expected = "whether S2 (b2b2b2b2b2) voted for S1 (m1) in term 2";
+        assert!(texts.iter().any(|it| it.contains(expected)), "{texts:?}");
     }
 
     #[test]
