@@ -400,6 +400,11 @@ mod tests {
     }
 
     #[test]
+    fn the_sequence_diagram_has_no_client_lane() {
+        assert_eq!(crate::sequence::client_lanes(&play(&[A, B]).run), 0);
+    }
+
+    #[test]
     fn many_elections_are_listed_in_pages() {
         let line = |term| format!("{{\"server\": 1, \"role\": \"leader\", \"term\": {term}}}\n");
         let recorded = play(&[&(1..=120).map(line).collect::<String>()]);

@@ -96,7 +96,7 @@ pub(crate) struct SequenceDiagram {
 }
 
 fn lane_counts(run: &Run) -> (usize, usize) {
-    (run.server_lanes(), run.world().clients().len())
+    (run.server_lanes(), sequence::client_lanes(run))
 }
 
 impl Component for SequenceDiagram {
