@@ -31,6 +31,9 @@ pub(crate) struct CheckTraceArguments {
 
 pub(crate) fn run(arguments: &CheckTraceArguments) -> Result<u8, String> {
     let trace = read(&arguments.files)?;
+    for file in trace.files.all().iter().filter(|it| it.is_skipped) {
+        warning(&format!("skipping {}: unknown file format", file.name));
+    }
     if arguments.json {
         print_json(&to_json(&trace))?;
         return Ok(success_if(trace.passed()));
@@ -43,7 +46,8 @@ pub(crate) fn run(arguments: &CheckTraceArguments) -> Result<u8, String> {
         }
         warning(&message);
     }
-    for file in trace.files.all().iter().filter(|it| it.observations == 0) {
+    let read_files = trace.files.all().iter().filter(|it| !it.is_skipped);
+    for file in read_files.filter(|it| it.observations == 0) {
         warning(&format!("{} has no Raft events", file.name));
     }
     print(&to_text(&trace))?;
@@ -63,9 +67,10 @@ fn read(paths: &[PathBuf]) -> Result<ImportResult, String> {
         let ended = importer.end_file(&name);
         ended.map_err(|error| file_error(&name, &error.kind))?;
     }
+    let rejected = importer.rejected_file().map(str::to_owned);
     importer.finish().map_err(|error| {
         let names: Vec<String> = paths.iter().map(|path| input::name(path)).collect();
-        file_error(&names.join(", "), &error.kind)
+        file_error(&rejected.unwrap_or_else(|| names.join(", ")), &error.kind)
     })
 }
 

@@ -565,7 +565,12 @@ fn an_unknown_file_gets_the_list_of_formats() {
         Logs::of(&[text]).assert_output(2, &parts);
     }
     let leads = "1a became leader at term 2\n";
-    Logs::of(&[leads, "Dear diary"]).assert_output(2, &["b.log: unknown file format"]);
+    let skipped = ["warning: skipping a.log: unknown file format"];
+    Logs::of(&["Dear diary", leads]).assert_output(0, &skipped);
+    let rejected = ["error: a.log: unknown file format"];
+    Logs::of(&["Dear diary", "{\"server\": 1}"]).assert_output(2, &rejected);
+    let banner = "[WARNING] Deprecated '--logger=capnslog' flag is set\n2026-12-25 21:31:";
+    Logs::of(&[banner, leads]).assert_output(0, &["warning: a.log has no Raft events"]);
     Logs::of(&[leads, "{\"server\": 1}"]).assert_output(2, &["b.log: the format is observations"]);
     // Rotation leaves files without an election.
     let quiet = "2025-01-01 12:00:00.000000 I | mvcc: finished scheduled compaction\n";

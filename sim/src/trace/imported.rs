@@ -88,6 +88,8 @@ pub struct TraceFile {
     pub member_name: Option<String>,
     /// The number of observations in the file.
     pub observations: u64,
+    /// Whether the file was skipped because its format is unknown.
+    pub is_skipped: bool,
 }
 
 /// The files of a trace, in the order in which they were read.

@@ -122,6 +122,7 @@ trace-server-in-files = ID { $name }, in { $files }
 trace-server-without-file = ID { $name }, nur von anderen Servern erwähnt
 trace-clock-ahead = Die Uhr von { $file } scheint etwa { $amount } vorzugehen. Die Zeitleiste gleicht das aus.
 trace-clock-behind = Die Uhr von { $file } scheint etwa { $amount } nachzugehen. Die Zeitleiste gleicht das aus.
+trace-skipped = { $file } wurde übersprungen, weil das Format unbekannt ist.
 trace-estimates = Jeder Server erscheint so, wie er es zuletzt protokolliert hat, nach seiner eigenen Uhr. Logdateien zeigen nicht, wann ein Server gestoppt hat. Ein Absturz erscheint deshalb bei der ersten Wahl, die er verpasst hat, sonst bei seinem Neustart.
 trace-not-in-logs = Die Logdateien zeigen zu wenig für diese Prüfungen.
 trace-inconclusive = { $count ->

@@ -122,6 +122,7 @@ trace-server-in-files = ID { $name }, in { $files }
 trace-server-without-file = ID { $name }, only mentioned by other servers
 trace-clock-ahead = The clock of { $file } seems to be about { $amount } ahead. The timeline corrects this.
 trace-clock-behind = The clock of { $file } seems to be about { $amount } behind. The timeline corrects this.
+trace-skipped = { $file } was skipped because its format is unknown.
 trace-estimates = Each server is shown as it last logged, by its own clock. Logs do not say when a server stopped, so a crash is shown at the first election that it missed, or else at its restart.
 trace-not-in-logs = The logs show too little for these checks.
 trace-inconclusive = { $count ->

@@ -178,6 +178,8 @@ impl<'a> TraceView<'a> {
             })
         });
         let mut notes: Vec<String> = corrections.collect();
+        let skipped = self.trace.files.all().iter().filter(|it| it.is_skipped);
+        notes.extend(skipped.map(|it| t!("trace-skipped", file = it.name)));
         if self.trace.format.is_log() {
             notes.push(t!("trace-estimates").to_owned());
         }
@@ -402,6 +404,15 @@ mod tests {
     #[test]
     fn the_sequence_diagram_has_no_client_lane() {
         assert_eq!(crate::sequence::client_lanes(&play(&[A, B]).run), 0);
+    }
+
+    #[test]
+    fn an_unknown_file_is_skipped_only_among_logs() {
+        let recorded = play(&["Dear diary", A]);
+        let notes = TraceView::of(&recorded).unwrap().notes();
+        assert_eq!(notes[0], "1.log was skipped because its format is unknown.");
+        let error = read(&["Dear diary", "{\"server\": 1}"]).err().unwrap();
+        assert_eq!(labels::file_error(&error), "1.log: The format is unknown.");
     }
 
     #[test]

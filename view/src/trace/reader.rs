@@ -127,7 +127,7 @@ impl TraceReader {
     ///
     /// # Errors
     ///
-    /// Fails like [`Self::step`], or if the file's format is unknown.
+    /// Fails like [`Self::step`], or if the file cannot be part of the trace.
     pub fn end_file(&mut self) -> Result<(), TraceFileError> {
         while self.step()? {}
         let rest = self.bytes.len() - self.offset;
@@ -144,9 +144,9 @@ impl TraceReader {
     ///
     /// Fails if no file was a trace, or if the trace cannot be played.
     pub fn finish(self) -> Result<LoadedTrace, TraceFileError> {
+        let name = self.importer.rejected_file().unwrap_or_default().to_owned();
         let imported = self.importer.finish();
-        let mut imported =
-            imported.map_err(|it| TraceFileError::Malformed(String::new(), it.into()))?;
+        let mut imported = imported.map_err(|it| TraceFileError::Malformed(name, it.into()))?;
         let Some((replay, (run, scenario_text))) = imported.replay.take().zip(imported.run.take())
         else {
             let scenario = TracePlayback::scenario_for(imported);

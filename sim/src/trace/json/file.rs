@@ -65,7 +65,7 @@ impl OpenFile {
     /// Returns what a file in none of our formats looks like.
     pub(super) fn other_format(&self) -> Option<OtherFormat> {
         let history = self.is_history.then_some(OtherFormat::History);
-        history.or(self.log.has_timestamps.then_some(OtherFormat::OtherLog))
+        history.or(self.log.has_log_lines.then_some(OtherFormat::OtherLog))
     }
 }
 

@@ -143,14 +143,17 @@ impl TraceImporter {
     ///
     /// # Errors
     ///
-    /// Returns an error if the file's format is unknown. An empty file or a log without Raft
-    /// messages is accepted, because log rotation produces both.
+    /// Returns an error if the file is a Jepsen history, or cannot be combined with the preceding
+    /// ones. Log rotation produces empty files, logs without Raft messages and fragments in no
+    /// recognizable format, so these are accepted here.
     pub fn end_file(&mut self, name: &str) -> Result<(), TraceError> {
         let mut file = std::mem::take(&mut self.file);
+        let mut is_skipped = false;
         match (file.format(), file.other_format()) {
             (Some(format), _) => self.set_format(format).map_err(|kind| kind.at(0))?,
             (None, Some(OtherFormat::OtherLog)) => self.has_other_log = true,
             (None, _) if !file.has_content => {}
+            (None, None) => is_skipped = true,
             (None, other) => return Err(TraceErrorKind::Unrecognized(other).at(0)),
         }
         let member_name = file.log.member_name.take();
@@ -164,17 +167,29 @@ impl TraceImporter {
             lines_before: self.lines_before,
             member_name,
             observations: self.observations - before,
+            is_skipped,
         });
         self.lines_before += file.lines;
         Ok(())
+    }
+
+    /// Returns the name of the file that would make [`finish`](Self::finish) fail because its format
+    /// is unknown. Such a file is skipped only if the others are logs.
+    pub fn rejected_file(&self) -> Option<&str> {
+        let file = self.files.all().iter().find(|file| file.is_skipped)?;
+        let has_logs = self.format.is_some_and(TraceFormat::is_log);
+        (!has_logs).then_some(file.name.as_str())
     }
 
     /// Completes the checks.
     ///
     /// # Errors
     ///
-    /// Returns an error if no file was a trace.
+    /// Returns an error if no file was a trace, or if a file is [rejected](Self::rejected_file).
     pub fn finish(mut self) -> Result<ImportResult, TraceError> {
+        if self.rejected_file().is_some() {
+            return Err(TraceErrorKind::Unrecognized(None).at(0));
+        }
         let format = self.format.ok_or_else(|| {
             let other_log = TraceErrorKind::Unrecognized(Some(OtherFormat::OtherLog));
             let other_log = self.has_other_log.then_some(other_log);

@@ -32,8 +32,8 @@ pub(super) struct LogReader {
     pub(super) format: Option<TraceFormat>,
     /// The `--name` of the etcd member.
     pub(super) member_name: Option<String>,
-    /// Whether any line starts with a timestamp, as the lines of a log do.
-    pub(super) has_timestamps: bool,
+    /// Whether any line starts like a line of a log, which is usually with a timestamp.
+    pub(super) has_log_lines: bool,
     /// The number of Raft messages so far.
     pub(super) messages: u64,
     servers: BTreeMap<ServerName, Vec<ImportedObservation>>,
@@ -63,6 +63,8 @@ impl LogReader {
             self.member_name = etcd::member_name(line);
         }
         let Some((server, message)) = self.parse(line) else {
+            // etcd 3.4 prints this before it sets up its logger.
+            self.has_log_lines |= line.starts_with("[WARNING] Deprecated '--");
             self.note_time(line);
             return None;
         };
@@ -142,7 +144,7 @@ impl LogReader {
         const PREFIX_BYTES: usize = 80;
         let prefix = line.get(..PREFIX_BYTES).unwrap_or(line);
         if let Some(timestamp) = Timestamp::find(prefix) {
-            self.has_timestamps = true;
+            self.has_log_lines = true;
             self.latest_us = Some(timestamp.us);
         }
     }
