@@ -632,6 +632,78 @@ fn playback_corrects_a_skewed_clock() {
     }
 }
 
+/// Splits each file into three at random lines.
+fn split(logs: &Logs, random: &mut Random) -> Logs {
+    let mut parts = Vec::new();
+    for (name, text) in &logs.0 {
+        let mut lines: Vec<&str> = text.split_inclusive('\n').collect();
+        for number in 0..2 {
+            let part = lines.split_off(random.below(lines.len() + 1));
+            parts.push((format!("{name}.{number}"), part.concat()));
+        }
+        parts.push((format!("{name}.2"), lines.concat()));
+    }
+    Logs(parts)
+}
+
+#[test]
+fn playback_gives_rotated_files_one_clock() {
+    for (fixture, seed) in ["etcd-text", "etcd-json"].into_iter().cycle().zip(0..40) {
+        let logs = Logs::fixture(fixture);
+        let length = playback(&logs.play()).end.0;
+        let logs = logs.map_lines(|index, line| shift(line, if index == 1 { 3_600 } else { 0 }));
+        let run = split(&logs, &mut Random(seed)).play();
+        let trace = playback(&run);
+        let [correction] = trace.corrections[..] else {
+            panic!(
+                "{seed}: {:?} {:?}",
+                trace.corrections, trace.contradiction_us
+            );
+        };
+        assert_eq!(
+            (correction.server, correction.is_jump),
+            (ServerId(2), false)
+        );
+        assert!(trace.end.0.abs_diff(length) < 2_000_000, "{seed}");
+    }
+}
+
+#[test]
+fn playback_of_overlapping_files_needs_no_correction() {
+    for (fixture, seed) in FIXTURES.into_iter().cycle().zip(0..40) {
+        let mut logs = Logs::fixture(fixture);
+        let copies = split(&logs, &mut Random(seed));
+        logs.0.extend(copies.0);
+        let run = logs.play();
+        assert_eq!(playback(&run).corrections, [], "{seed}");
+        assert_eq!(playback(&run).contradiction_us, None, "{seed}");
+    }
+}
+
+#[test]
+fn playback_corrects_a_clock_that_jumps_forward() {
+    let logs = Logs::fixture("etcd-json");
+    let length = playback(&logs.play()).end.0;
+    // The first member only votes, and the second also leads.
+    for (skewed, others) in [(0, 3_600), (1, 3_600), (1, 0)] {
+        let mut has_jumped = false;
+        let logs = logs.map_lines(|index, line| {
+            if index != skewed {
+                return shift(line, others);
+            }
+            has_jumped |= line.contains("at term 3");
+            shift(line, if has_jumped { 3_600 } else { 0 })
+        });
+        let run = logs.play();
+        let trace = playback(&run);
+        let [correction] = trace.corrections[..] else {
+            panic!("{:?} {:?}", trace.corrections, trace.contradiction_us);
+        };
+        assert_eq!(trace.files.index_of(correction.line), skewed);
+        assert!(correction.is_jump && trace.end.0.abs_diff(length) < 200_000);
+    }
+}
+
 #[test]
 fn playback_of_days_takes_few_events() {
     let line = |term: usize| {

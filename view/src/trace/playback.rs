@@ -3,8 +3,10 @@
 //! The cluster view and the timeline use the simulator's server numbers and times. These view
 //! models lead back to the real IDs, timestamps and lines.
 
-use raftworks_sim::trace::playback::{PlaybackStep, TracePlayback, TraceServer};
-use raftworks_sim::trace::{Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation};
+use raftworks_sim::trace::playback::{ClockCorrection, PlaybackStep, TracePlayback, TraceServer};
+use raftworks_sim::trace::{
+    Inconclusive, Invariant, InvariantResult, InvariantStatus, TraceViolation,
+};
 use raftworks_sim::{ServerId, Time, World};
 
 use super::labels;
@@ -115,7 +117,8 @@ impl<'a> TraceView<'a> {
                 InvariantStatus::Held { .. } => {
                     view.checked.push(name);
                     view.warnings.extend(
-                        missing.map(|it| self.finding(name, it.line, self.describe_inconclusive(it))),
+                        missing
+                            .map(|it| self.finding(name, it.line, self.describe_inconclusive(it))),
                     );
                 }
                 InvariantStatus::NotChecked => self.add_unchecked(&mut view.unchecked, result),
@@ -168,16 +171,11 @@ impl<'a> TraceView<'a> {
 
     /// Returns sentences on where the picture departs from the files.
     pub fn notes(self) -> Vec<String> {
-        let corrections = self.trace.corrections.iter().filter_map(|correction| {
-            let file = &self.trace.files.locate(correction.line)?.0.name;
-            let amount = i18n::duration(correction.by_us.unsigned_abs());
-            Some(if correction.by_us < 0 {
-                t!("trace-clock-ahead", file, amount)
-            } else {
-                t!("trace-clock-behind", file, amount)
-            })
-        });
-        let mut notes: Vec<String> = corrections.collect();
+        let corrections = self.trace.corrections.iter();
+        let mut notes: Vec<String> = corrections.map(|it| self.describe_correction(it)).collect();
+        if let Some(us) = self.trace.contradiction_us {
+            notes.push(t!("trace-times-unreliable", amount = i18n::duration(us)));
+        }
         let skipped = self.trace.files.all().iter().filter(|it| it.is_skipped);
         notes.extend(skipped.map(|it| t!("trace-skipped", file = it.name)));
         if self.trace.format.is_log() {
@@ -188,6 +186,22 @@ impl<'a> TraceView<'a> {
             notes.push(t!("trace-left-out", count, left_out));
         }
         notes
+    }
+
+    fn describe_correction(self, correction: &ClockCorrection) -> String {
+        let name = match self.trace.servers[correction.server.0 as usize - 1].files[..] {
+            [file] => self.trace.files.all()[file].name.clone(),
+            _ => self.label(correction.server),
+        };
+        let amount = i18n::duration(correction.by_us.unsigned_abs());
+        if correction.is_jump {
+            let position = self.position(correction.line);
+            t!("trace-clock-jumps", name, amount, position)
+        } else if correction.by_us < 0 {
+            t!("trace-clock-ahead", name, amount)
+        } else {
+            t!("trace-clock-behind", name, amount)
+        }
     }
 
     fn violations(self) -> impl Iterator<Item = (Invariant, &'a TraceViolation)> {
@@ -413,6 +427,43 @@ mod tests {
         assert_eq!(notes[0], "1.log was skipped because its format is unknown.");
         let error = read(&["Dear diary", "{\"server\": 1}"]).err().unwrap();
         assert_eq!(labels::file_error(&error), "1.log: The format is unknown.");
+    }
+
+    /// Returns the notes for a leader that is elected every 3 s, and a voter with these times.
+    fn clock_note(vote_times: [&str; 2]) -> String {
+        let mut leader = String::new();
+        let mut voter = format!(
+            "2025-01-01 {} I | raft: b2 became follower at term 1\n",
+            vote_times[0]
+        );
+        for ((term, time), vote_time) in [(2, "12:00:00"), (3, "12:00:03")]
+            .into_iter()
+            .zip(vote_times)
+        {
+            let line = |time: &str, text: &str| {
+                format!("2025-01-01 {time} I | raft: {text} at term {term}\n")
+            };
+            leader += &line(time, "a1 became candidate");
+            leader += &line(time, "a1 received MsgVoteResp from b2");
+            leader += &line(time, "a1 became leader");
+            let vote =
+                "b2 [logterm: 1, index: 3, vote: 0] cast MsgVote for a1 [logterm: 1, index: 3]";
+            voter += &line(vote_time, vote);
+        }
+        let recorded = play(&[&leader, &voter]);
+        TraceView::of(&recorded).unwrap().notes().join(" ")
+    }
+
+    #[test]
+    fn a_correction_is_claimed_only_if_it_fits() {
+        let jump = clock_note(["11:00:00", "12:00:03"]);
+        let expected = "The clock of 2.log seems to jump by about 3600.000 s before 2.log:3.";
+        assert!(jump.starts_with(expected), "{jump}");
+        let drift = clock_note(["11:59:55", "12:00:03"]);
+        assert!(
+            drift.contains("unreliable") && !drift.contains("corrects"),
+            "{drift}"
+        );
     }
 
     #[test]

@@ -2,10 +2,13 @@
 //!
 //! Raft's own causality reveals skew. A vote follows the candidacy and precedes its receipt, and a
 //! follower recognizes a leader after its election. If `m2.log` has a vote an hour before `m1.log`
-//! has the candidacy, all of `m2.log` is moved by that hour. Any remaining contradiction is
-//! resolved by delaying single observations, as with Lamport clocks.
+//! has the candidacy, all files of that server are moved by that hour. If no single offset fits a
+//! server, its clock may have jumped, so its observations are split into segments with an offset
+//! each. Any remaining contradiction is resolved by delaying single observations, as with Lamport
+//! clocks, and is reported if it is large.
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use raftworks_core::{ServerId, Time};
@@ -19,46 +22,180 @@ const MIN_SPACING_US: i64 = 2;
 const DEFAULT_SPACING_US: i64 = 10_000;
 /// The largest contradiction that does not prove skew. Some logs have only whole seconds.
 const TOLERANCE_US: i64 = 1_000_000;
+/// The largest error that remains after a good correction, which is itself only accurate to within
+/// the tolerance.
+const MAX_RESIDUAL_US: i64 = 2 * TOLERANCE_US;
+/// The smallest jump of a clock that is searched for.
+const MIN_JUMP_US: u64 = 10_000_000;
+/// The number of jumps that are searched for.
+const MAX_JUMPS: usize = 4;
+/// The number of observations that the search for one jump may process.
+const SEARCH_BUDGET: usize = 1_000_000;
 /// The limit on timestamps, which keeps sums of them from overflowing. It is the year 2255.
 const MAX_TIME_US: i64 = 1 << 53;
 
 type Ids = BTreeMap<ServerName, ServerId>;
 
-/// Returns the steps for observations that are in order and share a clock.
-pub(super) fn in_order(all: Vec<ImportedObservation>, ids: &Ids) -> Vec<PlaybackStep> {
-    let times = local_times(&all);
-    into_steps(times.into_iter().zip(all), ids)
+/// Observations on one timeline.
+pub(super) struct Timeline {
+    pub(super) steps: Vec<PlaybackStep>,
+    pub(super) corrections: Vec<ClockCorrection>,
+    pub(super) contradiction_us: Option<u64>,
 }
 
-/// Returns the steps for observations that are in order only within each server.
-pub(super) fn align(
-    mut all: Vec<ImportedObservation>,
-    ids: &Ids,
-) -> (Vec<PlaybackStep>, Vec<ClockCorrection>) {
-    all.sort_by(|a, b| a.observation.server.cmp(&b.observation.server));
-    remove_overlaps(&mut all);
-    let segments = ranges(&all, |next| !next.follows_gap);
-    let times = segments.iter().flat_map(|it| local_times(&all[it.clone()]));
-    let mut times: Vec<i64> = times.collect();
-    let causes = causes(&all);
-    let offsets = offsets(segments.len(), &bounds(&all, &segments, &times, &causes));
-    let mut corrections = Vec::new();
-    for (segment, by_us) in segments.into_iter().zip(offsets) {
-        let ImportedObservation {
-            line, observation, ..
-        } = &all[segment.start];
-        if by_us != 0 && observation.time_us.is_some() {
-            corrections.push(ClockCorrection { line: *line, by_us });
-        }
-        for time in &mut times[segment] {
-            *time += by_us;
-        }
+/// Returns the timeline of observations that are in order and share a clock.
+pub(super) fn in_order(all: Vec<ImportedObservation>, ids: &Ids) -> Timeline {
+    let times = local_times(&all);
+    Timeline {
+        steps: into_steps(times.into_iter().zip(all), ids),
+        corrections: Vec::new(),
+        contradiction_us: None,
     }
-    let order = merge(ranges(&all, |_| true), &times, &causes);
+}
+
+/// Returns the timeline of observations that are in order only within each server.
+pub(super) fn align(mut all: Vec<ImportedObservation>, ids: &Ids) -> Timeline {
+    all.sort_by(|a, b| a.observation.server.cmp(&b.observation.server));
+    let mut all = order_files(&all);
+    remove_overlaps(&mut all);
+    let files = ranges(&all, |next| !next.follows_gap);
+    let local = files.into_iter().flat_map(|it| local_times(&all[it]));
+    let local: Vec<i64> = local.collect();
+    let causes = causes(&all);
+    let servers = ranges(&all, |_| true);
+    let Fit { times, .. } = best_fit(&all, &local, &causes);
+    let order = merge(servers.clone(), &times, &causes);
+    let delay_us = longest_delay_us(order.iter().map(|&index| times[index]));
+    let contradiction_us = (delay_us > MAX_RESIDUAL_US).then_some(delay_us.unsigned_abs());
+    let corrected = servers.into_iter().filter(|_| contradiction_us.is_none());
+    let corrections = corrected.filter_map(|it| correction(&all[it.clone()], &times[it], ids));
+    let corrections = corrections.collect();
     let mut all: Vec<_> = all.into_iter().map(Some).collect();
     let merged = order.into_iter();
     let merged = merged.filter_map(|index| Some((times[index], all[index].take()?)));
-    (into_steps(merged, ids), corrections)
+    Timeline {
+        steps: into_steps(merged, ids),
+        corrections,
+        contradiction_us,
+    }
+}
+
+/// Returns the largest amount by which one of the `times` is before a preceding one.
+fn longest_delay_us(times: impl Iterator<Item = i64>) -> i64 {
+    let mut latest = i64::MIN;
+    let delays = times.map(|time| {
+        latest = latest.max(time);
+        latest - time
+    });
+    delays.max().unwrap_or(0)
+}
+
+/// Describes how one server's `times` differ from its timestamps: by the first jump, or else by the
+/// constant offset.
+fn correction(all: &[ImportedObservation], times: &[i64], ids: &Ids) -> Option<ClockCorrection> {
+    let shifts = all.iter().zip(times);
+    let shifts = shifts.filter_map(|(it, time)| Some((it, time - stamp(it)?)));
+    let shifts: Vec<_> = shifts.collect();
+    let changes = shifts.windows(2);
+    let mut changes = changes.map(|pair| (pair[1].0, pair[1].1 - pair[0].1));
+    let jump = changes.find(|(_, by_us)| by_us.abs() > MAX_RESIDUAL_US);
+    let (imported, by_us) = jump.or(shifts.first().copied())?;
+    (by_us != 0).then(|| ClockCorrection {
+        server: ids[&imported.observation.server],
+        line: imported.line,
+        by_us,
+        is_jump: jump.is_some(),
+    })
+}
+
+/// The times that result from giving each segment one offset.
+struct Fit {
+    segments: Vec<Range<usize>>,
+    times: Vec<i64>,
+    /// The number of observations that precede their cause or their server's preceding one.
+    contradictions: usize,
+    /// The number of effects that coincide with their cause both before and after the correction.
+    /// These show that two clocks agree.
+    agreements: usize,
+}
+
+impl Fit {
+    fn new(
+        all: &[ImportedObservation],
+        segments: Vec<Range<usize>>,
+        local: &[i64],
+        causes: &[Option<usize>],
+    ) -> Fit {
+        let offsets = offsets(segments.len(), &bounds(all, &segments, local, causes));
+        let mut times = local.to_vec();
+        for (segment, offset) in segments.iter().zip(offsets) {
+            for time in &mut times[segment.clone()] {
+                *time += offset;
+            }
+        }
+        let effects = causes.iter().enumerate();
+        let effects = effects.filter_map(|(effect, cause)| Some(((*cause)?, effect)));
+        let neighbours = (1..all.len()).map(|index| (index - 1, index));
+        let neighbours =
+            neighbours.filter(|&(a, b)| all[a].observation.server == all[b].observation.server);
+        let pairs = effects.clone().chain(neighbours);
+        let contradictions = pairs.filter(|&(a, b)| times[a] - times[b] > MAX_RESIDUAL_US);
+        let agreements = effects.filter(|&(a, b)| {
+            (local[a] - local[b]).abs().max((times[a] - times[b]).abs()) <= MAX_RESIDUAL_US
+        });
+        Fit {
+            contradictions: contradictions.count(),
+            agreements: agreements.count(),
+            segments,
+            times,
+        }
+    }
+
+    fn cost(&self) -> (usize, Reverse<usize>) {
+        (self.contradictions, Reverse(self.agreements))
+    }
+}
+
+/// Gives each server one offset, and then splits at the gaps where a jump of the clock fits better.
+fn best_fit(all: &[ImportedObservation], local: &[i64], causes: &[Option<usize>]) -> Fit {
+    let mut best = Fit::new(all, ranges(all, |_| true), local, causes);
+    if best.contradictions == 0 && best.times == local {
+        return best;
+    }
+    let gaps = largest_gaps(all);
+    for _ in 0..MAX_JUMPS {
+        let splits = gaps.iter().filter_map(|&at| {
+            let mut segments = best.segments.clone();
+            let index = segments
+                .iter()
+                .position(|it| it.start < at && at < it.end)?;
+            let end = std::mem::replace(&mut segments[index].end, at);
+            segments.insert(index + 1, at..end);
+            let fit = Fit::new(all, segments, local, causes);
+            let offset = |index: usize| fit.times[index] - local[index];
+            let is_jump = offset(at).abs_diff(offset(at - 1)) >= MIN_JUMP_US;
+            is_jump.then_some(fit)
+        });
+        match splits.min_by_key(Fit::cost) {
+            Some(fit) if fit.cost() < best.cost() => best = fit,
+            _ => break,
+        }
+    }
+    best
+}
+
+/// Returns the indexes before which a clock may have jumped, with the largest gap first.
+fn largest_gaps(all: &[ImportedObservation]) -> Vec<usize> {
+    let gaps = (1..all.len()).filter_map(|index| {
+        let (before, after) = (&all[index - 1], &all[index]);
+        let gap_us = stamp(before)?.abs_diff(stamp(after)?);
+        let is_same_server = before.observation.server == after.observation.server;
+        (is_same_server && gap_us >= MIN_JUMP_US).then_some((Reverse(gap_us), index))
+    });
+    let mut gaps: Vec<_> = gaps.collect();
+    gaps.sort_unstable();
+    gaps.truncate(SEARCH_BUDGET / all.len().max(1));
+    gaps.into_iter().map(|(_, index)| index).collect()
 }
 
 /// Makes the times strictly increasing, and relative to the first one.
@@ -78,19 +215,57 @@ fn into_steps(
     steps.collect()
 }
 
-/// Removes the beginning of a server's file if its preceding file already covers those terms.
+/// Sorts each server's files by their terms, and by time where the terms do not decide.
+fn order_files(all: &[ImportedObservation]) -> Vec<ImportedObservation> {
+    let term_range = |file: &[ImportedObservation]| {
+        let mut terms = file.iter().filter_map(|it| it.observation.term);
+        let first = terms.next()?;
+        Some((first, terms.next_back().unwrap_or(first)))
+    };
+    // Two files often start at the same timestamp, if the first one is short.
+    let middle = |file: &[ImportedObservation]| {
+        let mut stamps = file.iter().filter_map(stamp);
+        let first = stamps.next()?;
+        Some(first + (stamps.next_back().unwrap_or(first) - first) / 2)
+    };
+    let mut ordered = Vec::with_capacity(all.len());
+    for server in ranges(all, |_| true) {
+        let files = all[server].chunk_by(|_, next| !next.follows_gap);
+        let (mut files, without_term): (Vec<_>, Vec<_>) =
+            files.partition(|file| term_range(file).is_some());
+        files.sort_by_cached_key(|file| (term_range(file), middle(file)));
+        for file in without_term {
+            let preceding = files.iter().rposition(|it| middle(it) < middle(file));
+            files.insert(preceding.map_or(0, |index| index + 1), file);
+        }
+        for (index, file) in files.into_iter().enumerate() {
+            let start = ordered.len();
+            ordered.extend_from_slice(file);
+            ordered[start].follows_gap = index > 0;
+        }
+    }
+    ordered
+}
+
+/// Removes the beginning of a server's file if its preceding files already cover those terms, or
+/// have the same lines.
 fn remove_overlaps(all: &mut Vec<ImportedObservation>) {
     let (mut reached, mut is_overlap) = (None, false);
     let mut server = ServerName::default();
+    let mut lines = BTreeSet::new();
     all.retain_mut(|imported| {
         let term = imported.observation.term;
         if imported.observation.server != server {
             (server, reached, is_overlap) = (imported.observation.server.clone(), None, false);
+            lines.clear();
         }
+        let line = imported.timestamp.clone().zip(imported.text.clone());
+        let is_repeated = line.as_ref().is_some_and(|it| lines.contains(it));
         imported.follows_gap |= is_overlap;
-        is_overlap = imported.follows_gap && term.is_some() && term < reached;
+        is_overlap = imported.follows_gap && (is_repeated || (term.is_some() && term < reached));
         if !is_overlap {
             reached = term.or(reached);
+            lines.extend(line);
         }
         !is_overlap
     });
@@ -110,12 +285,13 @@ fn ranges(
     ranges.collect()
 }
 
+fn stamp(imported: &ImportedObservation) -> Option<i64> {
+    let time_us = imported.observation.time_us?;
+    Some(i64::try_from(time_us).map_or(MAX_TIME_US, |us| us.min(MAX_TIME_US)))
+}
+
 /// Returns the time of each observation on one clock, without the clock's jumps backward.
 fn local_times(all: &[ImportedObservation]) -> Vec<i64> {
-    let stamp = |it: &ImportedObservation| {
-        let time_us = it.observation.time_us?;
-        Some(i64::try_from(time_us).map_or(MAX_TIME_US, |us| us.min(MAX_TIME_US)))
-    };
     let mut latest = all.iter().find_map(stamp).unwrap_or(0);
     let mut carry = 0;
     let times = all.iter().map(|imported| {
@@ -133,10 +309,21 @@ fn local_times(all: &[ImportedObservation]) -> Vec<i64> {
 fn causes(all: &[ImportedObservation]) -> Vec<Option<usize>> {
     let terms = terms(all);
     let (mut votes, mut leaders) = (BTreeMap::new(), BTreeMap::new());
-    for (index, ImportedObservation { observation, .. }) in all.iter().enumerate() {
+    let mut first_term = None;
+    for (index, imported) in all.iter().enumerate() {
+        let observation = &imported.observation;
+        if imported.follows_gap
+            || all[index.saturating_sub(1)].observation.server != observation.server
+        {
+            first_term = None;
+        }
+        first_term = first_term.or(observation.term);
         let key = (&observation.server, terms[index]);
         if matches!(observation.voted_for, Some(Some(_))) {
-            votes.entry(key).or_insert(index);
+            // In a file's first term, the line may only repeat a vote from before the file began.
+            let is_new =
+                terms[index] != first_term || observation.role == Some(ObservedRole::Candidate);
+            votes.entry(key).or_insert(is_new.then_some(index));
         }
         if observation.role == Some(ObservedRole::Leader) {
             leaders.entry(key).or_insert(index);
@@ -147,7 +334,7 @@ fn causes(all: &[ImportedObservation]) -> Vec<Option<usize>> {
         let candidate = observation.voted_for.iter().flatten();
         let candidate = candidate.filter(|it| **it != observation.server);
         let voter = observation.vote_from.iter().chain(candidate).next();
-        let vote = voter.and_then(|voter| votes.get(&(voter, term)));
+        let vote = voter.and_then(|voter| votes.get(&(voter, term))?.as_ref());
         let leader = observation.leader.as_ref();
         let leader = leader.and_then(|leader| leaders.get(&(leader, term)));
         vote.or(leader).copied()

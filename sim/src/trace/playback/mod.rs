@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 
+use self::clocks::Timeline;
 use self::script::{Life, Script};
 use super::json::ImportResult;
 use super::{
@@ -50,8 +51,12 @@ pub struct TracePlayback {
     pub elections: Vec<Election>,
     /// The times of the observations that violate an invariant, in order.
     pub violations: Vec<Time>,
-    /// The clocks that had to be corrected, because the trace contradicts them.
+    /// The clocks that had to be corrected, because the trace contradicts them. There is at most
+    /// one for each server, and none if a contradiction remains.
     pub corrections: Vec<ClockCorrection>,
+    /// The longest delay that was needed to put effects after their causes, if it is too long for
+    /// the times to be reliable.
+    pub contradiction_us: Option<u64>,
     /// The time at which the playback ends.
     pub end: Time,
     script: Script,
@@ -88,13 +93,17 @@ pub struct Election {
     pub step: usize,
 }
 
-/// An amount that was added to the timestamps of one server in one file.
+/// An amount that was added to the timestamps of one server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClockCorrection {
+    /// The server.
+    pub server: ServerId,
     /// The line of the first affected observation.
     pub line: u64,
     /// The amount, in microseconds.
     pub by_us: i64,
+    /// Whether the clock jumped before that line. The amount is then relative to the earlier lines.
+    pub is_jump: bool,
 }
 
 /// The reason why a trace cannot be played.
@@ -156,10 +165,14 @@ impl TracePlayback {
             TraceFormat::Raftworks => trace.observations - trace.observed.len() as u64,
             _ => 0,
         };
-        let (steps, corrections) = if trace.has_separate_clocks() {
+        let Timeline {
+            steps,
+            corrections,
+            contradiction_us,
+        } = if trace.has_separate_clocks() {
             clocks::align(trace.observed, &ids)
         } else {
-            (clocks::in_order(trace.observed, &ids), Vec::new())
+            clocks::in_order(trace.observed, &ids)
         };
         let last = steps.last().ok_or(PlaybackError::Empty)?.time;
         let is_too_high = |it: &PlaybackStep| it.source.observation.term > Some(MAX_NUMBER);
@@ -179,6 +192,7 @@ impl TracePlayback {
             elections,
             violations: Vec::new(),
             corrections,
+            contradiction_us,
             end,
             script,
         };
