@@ -217,20 +217,15 @@ fn into_steps(
 
 /// Sorts each server's files by their terms, and by time where the terms do not decide.
 fn order_files(all: &[ImportedObservation]) -> Vec<ImportedObservation> {
-    let term_range = |file: &[ImportedObservation]| {
-        let mut terms = file.iter().filter_map(|it| it.observation.term);
-        let first = terms.next()?;
-        Some((first, terms.next_back().unwrap_or(first)))
-    };
+    let term_range = |file: &[ImportedObservation]| Extent::of(file).terms;
     // Two files often start at the same timestamp, if the first one is short.
     let middle = |file: &[ImportedObservation]| {
-        let mut stamps = file.iter().filter_map(stamp);
-        let first = stamps.next()?;
-        Some(first + (stamps.next_back().unwrap_or(first) - first) / 2)
+        let (first, last) = Extent::of(file).times?;
+        Some(first + (last - first) / 2)
     };
     let mut ordered = Vec::with_capacity(all.len());
     for server in ranges(all, |_| true) {
-        let files = all[server].chunk_by(|_, next| !next.follows_gap);
+        let files = distinct_files(&all[server]).into_iter();
         let (mut files, without_term): (Vec<_>, Vec<_>) =
             files.partition(|file| term_range(file).is_some());
         files.sort_by_cached_key(|file| (term_range(file), middle(file)));
@@ -245,6 +240,54 @@ fn order_files(all: &[ImportedObservation]) -> Vec<ImportedObservation> {
         }
     }
     ordered
+}
+
+/// Splits one server's observations into files, without those that another file covers. Of two
+/// files that cover each other, the longer one is kept, or else the first.
+fn distinct_files(all: &[ImportedObservation]) -> Vec<&[ImportedObservation]> {
+    let files: Vec<_> = all.chunk_by(|_, next| !next.follows_gap).collect();
+    let extents: Vec<_> = files.iter().map(|file| Extent::of(file)).collect();
+    let rank = |index: usize| (files[index].len(), Reverse(index));
+    let is_covered = |index: usize| {
+        let covers = |outer: usize, inner: usize| extents[outer].covers(extents[inner]);
+        (0..files.len()).any(|other| {
+            covers(other, index) && (!covers(index, other) || rank(other) > rank(index))
+        })
+    };
+    let distinct = (0..files.len()).filter(|&index| !is_covered(index));
+    distinct.map(|index| files[index]).collect()
+}
+
+/// The first and last timestamp and term of a file.
+#[derive(Clone, Copy)]
+struct Extent {
+    times: Option<(i64, i64)>,
+    terms: Option<(u64, u64)>,
+}
+
+impl Extent {
+    fn of(file: &[ImportedObservation]) -> Extent {
+        let times = || file.iter().filter_map(stamp);
+        let terms = || file.iter().filter_map(|it| it.observation.term);
+        Extent {
+            times: times().next().zip(times().next_back()),
+            terms: terms().next().zip(terms().next_back()),
+        }
+    }
+
+    /// Returns whether `inner` lies within this extent. A rotated file may share a second with its
+    /// neighbour, so touching one end is not enough.
+    fn covers(self, inner: Extent) -> bool {
+        let has_times = self.times.zip(inner.times).is_some_and(|(own, its)| {
+            let is_inside = own.0 - its.0 <= TOLERANCE_US && its.1 - own.1 <= TOLERANCE_US;
+            is_inside && own.1 - its.0 > TOLERANCE_US && its.1 - own.0 > TOLERANCE_US
+        });
+        let has_terms = inner.terms.is_none_or(|its| {
+            self.terms
+                .is_some_and(|own| own.0 <= its.0 && its.1 <= own.1)
+        });
+        has_times && has_terms
+    }
 }
 
 /// Removes the beginning of a server's file if its preceding files already cover those terms, or
