@@ -186,7 +186,7 @@ fn a_recording_becomes_a_player_with_its_violation_as_the_poster() {
     let content = processed("```raft play file=bug.raftrec loading=click\n```\n");
     for part in [
         "<raft-playground recording=\"bug.raftrec\" loading=\"click\" title=\"noraft 0.4.0\">",
-        "Leader Completeness is violated.\"",
+        "alt=\"noraft 0.4.0: Leader Completeness is violated. ",
     ] {
         assert!(content.contains(part), "{part}");
     }
