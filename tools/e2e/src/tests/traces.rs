@@ -407,7 +407,10 @@ fn invalid_input(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     }
     drop_files(
         browser,
-        &[("m1.log", ETCD_LOGS[0].1), ("notes.txt", "Hallo")],
+        &[
+            ("trace.jsonl", "{\"server\": 1, \"term\": 1}"),
+            ("notes.txt", "Hallo"),
+        ],
     )?;
     await_text(browser, "[data-part=trace-error]", "notes.txt: Das Format")?;
     await_text(browser, "[data-part=trace-formats]", "Logdateien von etcd")?;
