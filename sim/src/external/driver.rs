@@ -477,6 +477,7 @@ impl World {
             }
             Output::Sync => self.begin_sync(host_index, None),
             Output::Flush(token) => self.begin_sync(host_index, Some(*token)),
+            Output::Save(record) => self.save_now(host_index, record.clone())?,
             Output::WakeAt(time_us) => {
                 self.external_node(host_index).io.wake_at = Some(Time(MAX_NUMBER.min(*time_us)));
             }

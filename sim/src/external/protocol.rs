@@ -188,6 +188,9 @@ pub enum Output {
     Sync,
     /// Makes all records durable in the background, then passes this token to [`Input::Flushed`].
     Flush(u64),
+    /// Appends a record and makes all records durable at once, as if the disk had no latency and
+    /// no faults. No flush may be pending.
+    Save(Opaque),
     /// Sets the node's only timer, which fires once. Replaces the previous time.
     WakeAt(u64),
     /// Applies a committed entry to the state machine, and responds to its client. Entries without

@@ -7,8 +7,9 @@
 
 use raftworks_core::{Index, Install, LogWrite, SnapshotWrite, WriteId};
 
+use super::node::adapter_error;
 use super::notes::Trigger;
-use super::{Input, Opaque, Output, StepResult};
+use super::{Input, NodeError, Opaque, Output, StepResult};
 use crate::fault::SurvivingWrites;
 use crate::node::disk::{PendingWrite, RecordWrite};
 use crate::rng::Purpose;
@@ -38,6 +39,18 @@ impl World {
         write.records = Some(Box::new(RecordWrite { records, token }));
         write.done_at = self.write_done_at(host_index, write.id, 1);
         self.hosts[host_index].disk.begin(write);
+    }
+
+    /// Makes `record` and all earlier ones durable within the current event.
+    pub(super) fn save_now(&mut self, host_index: usize, record: Opaque) -> Result<(), NodeError> {
+        if self.hosts[host_index].disk.pending().next().is_some() {
+            return Err(adapter_error("saved a record while a flush was pending"));
+        }
+        let unsynced = &mut self.external_node(host_index).io.unsynced;
+        unsynced.records.push(record);
+        self.begin_sync(host_index, None);
+        self.complete_external_write(host_index);
+        Ok(())
     }
 
     pub(super) fn finish_sync(&mut self, host_index: usize) {

@@ -149,7 +149,7 @@ impl StepResult {
     /// the simulator cannot compare.
     pub fn is_like(&self, other: &StepResult) -> bool {
         let is_like = |pair: (&Output, &Output)| match pair {
-            (Output::Write(_), Output::Write(_)) => true,
+            (Output::Write(_), Output::Write(_)) | (Output::Save(_), Output::Save(_)) => true,
             (Output::Send { to, info, .. }, Output::Send { to: b, info: c, .. }) => {
                 (to, info) == (b, c)
             }

@@ -113,6 +113,7 @@ pub(super) enum RecordedOutput {
     Write,
     Sync,
     Flush(u64),
+    Save,
     WakeAt(u64),
     /// The index and the command.
     Apply(u64, Option<u64>),
@@ -172,7 +173,7 @@ impl File {
                     RecordedOutput::Apply(index, _) | RecordedOutput::Restore(index) => {
                         (applied, rewinds) = (index, rewinds + 1);
                     }
-                    RecordedOutput::Write => writes += 1,
+                    RecordedOutput::Write | RecordedOutput::Save => writes += 1,
                     _ => {}
                 }
                 highest = highest.max(applied);
@@ -286,6 +287,7 @@ impl RecordedOutput {
             }
             Output::Write(_) => RecordedOutput::Write,
             Output::Sync => RecordedOutput::Sync,
+            Output::Save(_) => RecordedOutput::Save,
             Output::Flush(token) => RecordedOutput::Flush(*token),
             Output::WakeAt(time_us) => RecordedOutput::WakeAt(*time_us),
             Output::Apply { index, command } => RecordedOutput::Apply(*index, *command),

@@ -104,6 +104,7 @@ fn output(recorded: &RecordedOutput, contents: &Contents) -> Option<Output> {
         }
         RecordedOutput::Write => Output::Write(Opaque::new(())),
         RecordedOutput::Sync => Output::Sync,
+        RecordedOutput::Save => Output::Save(Opaque::new(())),
         RecordedOutput::Flush(token) => Output::Flush(token),
         RecordedOutput::WakeAt(time_us) => Output::WakeAt(time_us),
         RecordedOutput::Apply(index, command) => Output::Apply { index, command },

@@ -41,16 +41,7 @@ pub struct Shrinker {
     target: ShrinkTarget,
     /// The failures of an external implementation that do not count.
     filter: Filter,
-    best: Arc<Scenario>,
-    failure: FailurePoint,
-    /// Index of the current pass. `cursor` is the position within that pass.
-    pass: usize,
-    cursor: usize,
-    /// Whether this round has accepted a candidate, in which case another round follows.
-    changed: bool,
-    done: bool,
-    runs: u64,
-    accepted: u64,
+    search: Search,
 }
 
 impl Shrinker {
@@ -76,48 +67,44 @@ impl Shrinker {
         first.seed = seed;
         let best = Arc::new(print_and_parse(&first)?);
         let failure = target.reproduce(&best, &filter, u64::MAX)?;
+        let search = Search::new(best, failure);
         Some(Shrinker {
             target,
             filter,
-            best,
-            failure,
-            pass: 0,
-            cursor: 0,
-            changed: false,
-            done: false,
-            runs: 1,
-            accepted: 0,
+            search,
         })
     }
 
     /// Tries up to `candidates` candidates, and returns whether shrinking has finished.
     pub fn step(&mut self, candidates: u32) -> bool {
+        let (target, filter) = (self.target, &self.filter);
         for _ in 0..candidates {
-            if self.done {
+            if self.search.is_done() {
                 break;
             }
-            self.try_next();
+            self.search
+                .try_next(&mut |candidate, events| target.reproduce(candidate, filter, events));
         }
-        self.done
+        self.search.is_done()
     }
 
     /// Returns whether shrinking has finished.
     pub fn is_done(&self) -> bool {
-        self.done
+        self.search.done
     }
 
     /// Returns the smallest failing scenario so far. It reproduces the failure with its own seed
     /// and end time.
     pub fn best(&self) -> &Arc<Scenario> {
-        &self.best
+        &self.search.best
     }
 
     /// Returns the smallest scenario so far as a regression test. If the target is a property
     /// violation, the scenario gains an expectation for it.
     pub fn as_test(&self) -> Scenario {
-        let mut scenario = Scenario::clone(&self.best);
+        let mut scenario = Scenario::clone(&self.search.best);
         if let ShrinkTarget::Violates(property) = self.target {
-            let also = self.target.other_violations(&self.best);
+            let also = self.target.other_violations(&self.search.best);
             scenario.expectations.push(Expectation {
                 line: 0,
                 condition: Condition::Violated { property, also },
@@ -129,7 +116,7 @@ impl Shrinker {
 
     /// Returns the point at which the smallest scenario so far fails.
     pub fn failure(&self) -> &FailurePoint {
-        &self.failure
+        &self.search.failure
     }
 
     /// Returns the failure that is being preserved.
@@ -139,15 +126,61 @@ impl Shrinker {
 
     /// Returns the number of simulation runs so far.
     pub fn runs(&self) -> u64 {
-        self.runs
+        self.search.runs
     }
 
     /// Returns the number of candidates accepted so far.
     pub fn accepted(&self) -> u64 {
-        self.accepted
+        self.search.accepted
+    }
+}
+
+/// Runs a candidate, given the number of events that it deserves. Returns the point at which it
+/// fails, or `None` if it does not have the wanted failure.
+pub type Oracle<'a> = dyn FnMut(&Arc<Scenario>, u64) -> Option<FailurePoint> + 'a;
+
+/// The passes of a [`Shrinker`], for callers that define failures themselves.
+#[derive(Clone, Debug)]
+pub struct Search {
+    best: Arc<Scenario>,
+    failure: FailurePoint,
+    /// Index of the current pass. `cursor` is the position within that pass.
+    pass: usize,
+    cursor: usize,
+    /// Whether this round has accepted a candidate, in which case another round follows.
+    changed: bool,
+    done: bool,
+    runs: u64,
+    accepted: u64,
+}
+
+impl Search {
+    /// Starts from `scenario`, which fails at `failure`.
+    pub fn new(scenario: Arc<Scenario>, failure: FailurePoint) -> Search {
+        Search {
+            best: scenario,
+            failure,
+            pass: 0,
+            cursor: 0,
+            changed: false,
+            done: false,
+            runs: 1,
+            accepted: 0,
+        }
     }
 
-    fn try_next(&mut self) {
+    /// Returns whether a whole round of passes has made no progress.
+    pub fn is_done(&self) -> bool {
+        self.done
+    }
+
+    /// Returns the smallest failing scenario so far.
+    pub fn best(&self) -> &Arc<Scenario> {
+        &self.best
+    }
+
+    /// Advances the search, which passes at most one candidate to `oracle`.
+    pub fn try_next(&mut self, oracle: &mut Oracle<'_>) {
         let Some(pass) = PASSES.get(self.pass) else {
             self.end_round();
             return;
@@ -159,7 +192,7 @@ impl Shrinker {
             }
             PassResult::Skip => self.cursor += 1,
             PassResult::Candidate(candidate) => {
-                if !self.try_candidate(&candidate) {
+                if !self.try_candidate(&candidate, oracle) {
                     self.cursor += 1;
                 }
                 // On success the cursor stays, because it now refers to a different candidate.
@@ -177,7 +210,7 @@ impl Shrinker {
 
     /// Accepts `candidate` if it still fails in the same way after being printed and parsed.
     /// Returns whether it was accepted.
-    fn try_candidate(&mut self, candidate: &Scenario) -> bool {
+    fn try_candidate(&mut self, candidate: &Scenario, oracle: &mut Oracle<'_>) -> bool {
         let Some(mut candidate) = print_and_parse(candidate) else {
             return false;
         };
@@ -195,7 +228,7 @@ impl Shrinker {
         let max_events =
             self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
         let mut candidate = Arc::new(candidate);
-        let failure = self.target.reproduce(&candidate, &self.filter, max_events);
+        let failure = oracle(&candidate, max_events);
         let Some(failure) = failure.filter(|it| it.has_same_cause(&self.failure)) else {
             return false;
         };
