@@ -1,0 +1,3 @@
+## Stages
+
+stage-1-title = Leader-Wahl

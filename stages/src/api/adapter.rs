@@ -1,0 +1,471 @@
+//! Presents the learner's handlers to the simulator as an external implementation.
+//!
+//! The adapter maps two timers onto the simulator's one, pairs each reply with its request, and
+//! describes the state and messages for the checkers.
+
+use std::cell::{Cell, RefCell};
+use std::fmt;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use raftworks_sim::external::{
+    Capabilities, EntryInfo, EntryKind, External, Implementation, Input, LogChange, MessageInfo,
+    Node, NodeError, NodeErrorKind, NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
+};
+use raftworks_sim::{Role, ServerId, Time};
+use send_wrapper::SendWrapper;
+use serde_json::Value;
+
+use super::decode::decode;
+use super::{Call, EffectKind, Entry, Reply, Request, Rpc, Saved, State, Timer, Trigger};
+use crate::program::{Invocation, Program, ProgramError, Server, Timing};
+use crate::random::Rng;
+use crate::stage::Stage;
+
+static NEXT_NODE: AtomicU64 = AtomicU64::new(1);
+
+/// The servers that run one program. Use it only on the thread that created it.
+///
+/// Unless its election timers are held back, the [implementation](Cluster::implementation) is
+/// deterministic, so a run of it can be cloned, rewound and branched.
+#[derive(Clone)]
+pub struct Cluster(Rc<Shared>);
+
+struct Shared {
+    program: Rc<dyn Program>,
+    name: String,
+    stage: Stage,
+    is_traced: bool,
+    /// The calls since [`Cluster::take_calls`].
+    calls: RefCell<Vec<Call>>,
+    reply_bytes: Cell<usize>,
+    error: RefCell<Option<ProgramError>>,
+    /// The servers whose election timers are postponed when they expire.
+    postponed: RefCell<Vec<ServerId>>,
+    /// The servers that also ignore a forced election timeout.
+    barred: RefCell<Vec<ServerId>>,
+}
+
+impl Cluster {
+    /// Creates a cluster with the features of `stage`: restarts from stage 7, and reads in stage 8.
+    /// Reports show it as `name`. See [`Server::trace`] for `is_traced`.
+    pub fn new(program: Rc<dyn Program>, name: &str, stage: Stage, is_traced: bool) -> Cluster {
+        Cluster(Rc::new(Shared {
+            program,
+            name: name.to_owned(),
+            stage,
+            is_traced,
+            calls: RefCell::default(),
+            reply_bytes: Cell::new(0),
+            error: RefCell::default(),
+            postponed: RefCell::default(),
+            barred: RefCell::default(),
+        }))
+    }
+
+    /// Returns the value for [`Scenario::implementation`](raftworks_sim::Scenario::implementation).
+    pub fn implementation(&self) -> External {
+        External::new(Adapter(SendWrapper::new(Rc::clone(&self.0))))
+    }
+
+    /// Removes and returns the calls so far. Their `moment` and `time` are not set.
+    pub fn take_calls(&self) -> Vec<Call> {
+        self.0.calls.take()
+    }
+
+    /// Returns the first failure of the program itself.
+    pub fn error(&self) -> Option<ProgramError> {
+        self.0.error.borrow().clone()
+    }
+
+    /// Returns the total size of the program's replies.
+    pub(crate) fn reply_bytes(&self) -> usize {
+        self.0.reply_bytes.get()
+    }
+
+    /// Keeps the election timers of `postponed` from firing by themselves, and those of `barred`
+    /// from firing at all.
+    pub(crate) fn hold_elections(&self, postponed: Vec<ServerId>, barred: Vec<ServerId>) {
+        self.0.postponed.replace(postponed);
+        self.0.barred.replace(barred);
+    }
+}
+
+impl fmt::Debug for Cluster {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Cluster").field(&self.0.name).finish()
+    }
+}
+
+struct Adapter(SendWrapper<Rc<Shared>>);
+
+impl Implementation for Adapter {
+    fn name(&self) -> &str {
+        &self.0.name
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            reports_status: true,
+            reports_log: true,
+            reports_messages: true,
+            reports_progress: true,
+            forced_elections: true,
+            persistence: self.0.stage >= Stage::Persistence,
+            reads: self.0.stage >= Stage::Reads,
+            ..Capabilities::NONE
+        }
+    }
+
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let saved = disk.last().and_then(Opaque::get::<Arc<Saved>>).cloned();
+        let mut node = Box::new(HandlerNode {
+            shared: self.0.clone(),
+            number: NEXT_NODE.fetch_add(1, Ordering::Relaxed),
+            setup: setup.clone(),
+            state: Arc::new(State::initial(saved)),
+            election_at_us: None,
+            heartbeat_at_us: None,
+            calls_in_term: 0,
+        });
+        let result = node.call(setup.now_us, Trigger::Start, 0)?;
+        Ok((node, result))
+    }
+}
+
+/// A request or reply on the network.
+struct Message {
+    request: Arc<Request>,
+    reply: Option<Reply>,
+    /// The incarnation of the server that sent the request.
+    incarnation: u32,
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.reply {
+            Some(reply) => write!(f, "{}Reply {}", self.request.name, reply.json),
+            None => write!(f, "{} {}", self.request.name, self.request.json),
+        }
+    }
+}
+
+struct HandlerNode {
+    shared: SendWrapper<Rc<Shared>>,
+    number: u64,
+    setup: Setup,
+    state: Arc<State>,
+    election_at_us: Option<u64>,
+    heartbeat_at_us: Option<u64>,
+    /// With the term, this keys the random numbers. Removing a fault from a scenario then leaves
+    /// the timeouts of other terms unchanged, which helps the shrinker.
+    calls_in_term: u64,
+}
+
+impl Node for HandlerNode {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        let message = match input {
+            Input::Message { message, .. } => message.get::<Message>(),
+            _ => None,
+        };
+        match self.trigger(now_us, input, message) {
+            Some(trigger) => self.call(now_us, trigger, message.map_or(0, |it| it.incarnation)),
+            None => Ok(StepResult {
+                outputs: self.wake_up().into_iter().collect(),
+                status: Some(self.status()),
+                log: None,
+            }),
+        }
+    }
+}
+
+impl Drop for HandlerNode {
+    fn drop(&mut self) {
+        self.shared.program.drop_node(self.number);
+    }
+}
+
+impl HandlerNode {
+    fn id(&self) -> ServerId {
+        ServerId(self.setup.id)
+    }
+
+    /// Returns the call that `input` causes, if any.
+    fn trigger(
+        &mut self,
+        now_us: u64,
+        input: &Input<Opaque>,
+        message: Option<&Message>,
+    ) -> Option<Trigger> {
+        let is_barred = self.shared.barred.borrow().contains(&self.id());
+        match *input {
+            Input::Timer => self.expire_timer(now_us, is_barred),
+            Input::ElectionTimeout if !is_barred => {
+                self.election_at_us = None;
+                Some(Trigger::ElectionTimeout { is_forced: true })
+            }
+            Input::Message { from, .. } => {
+                let (from, message) = (ServerId(from), message?);
+                let request = Arc::clone(&message.request);
+                let Some(reply) = message.reply.clone() else {
+                    return Some(Trigger::Request { from, request });
+                };
+                (message.incarnation == self.setup.incarnation).then_some(Trigger::Reply {
+                    from,
+                    request,
+                    reply,
+                })
+            }
+            Input::Propose(command) => Some(Trigger::ClientRequest(command)),
+            Input::Read(read) => Some(Trigger::ClientRead(read)),
+            _ => None,
+        }
+    }
+
+    fn expire_timer(&mut self, now_us: u64, is_barred: bool) -> Option<Trigger> {
+        let is_due = |at_us: &mut u64| *at_us <= now_us;
+        if self.heartbeat_at_us.take_if(is_due).is_some() {
+            return Some(Trigger::HeartbeatTimeout);
+        }
+        self.election_at_us.take_if(is_due)?;
+        if is_barred || self.shared.postponed.borrow().contains(&self.id()) {
+            // The delays differ, so that released timers do not cause a split vote.
+            self.election_at_us = Some(now_us + 150_000 + 27_000 * self.setup.id);
+            return None;
+        }
+        Some(Trigger::ElectionTimeout { is_forced: false })
+    }
+
+    /// Calls a handler. `incarnation` is that of the sender, if the trigger is a request.
+    fn call(
+        &mut self,
+        now_us: u64,
+        trigger: Trigger,
+        incarnation: u32,
+    ) -> Result<StepResult, NodeError> {
+        let call = self.invoke(now_us, trigger).map_err(|error| {
+            let message = error.to_string();
+            self.shared.error.borrow_mut().get_or_insert(error);
+            NodeError::new(NodeErrorKind::Process, message)
+        })?;
+        let result = match &call.after {
+            Ok(after) => Ok(self.accept(now_us, &call, after, incarnation)),
+            Err(error) => {
+                let line = error.line().map(|line| format!(" on line {line}"));
+                let (handler, line) = (call.trigger.handler(), line.unwrap_or_default());
+                let message = format!("{handler}: {error}{line}");
+                Err(NodeError::new(NodeErrorKind::Panic, message))
+            }
+        };
+        self.shared.calls.borrow_mut().push(call);
+        result
+    }
+
+    fn invoke(&self, now_us: u64, trigger: Trigger) -> Result<Call, ProgramError> {
+        let key = [self.setup.seed, self.state.term, self.calls_in_term];
+        let server = (trigger == Trigger::Start).then(|| self.server());
+        let last = last_argument(&trigger, &self.state);
+        let reply = self.shared.program.call(&Invocation {
+            node: self.number,
+            now_ms: now_us / 1_000,
+            random: Rng::new(&key).bits() as u32,
+            handler: &trigger.handler(),
+            args: &arguments(&trigger, last.as_ref()),
+            server: server.as_ref(),
+        })?;
+        let bytes = &self.shared.reply_bytes;
+        bytes.set(bytes.get().saturating_add(reply.len()));
+        let mut call = Call {
+            moment: 0,
+            time: Time(0),
+            server: self.id(),
+            trigger,
+            before: Arc::clone(&self.state),
+            after: Ok(Arc::clone(&self.state)),
+            result: Value::Null,
+            reply: None,
+            effects: Vec::new(),
+        };
+        decode(&mut call, &reply, self.setup.voters.len() as u64)?;
+        Ok(call)
+    }
+
+    fn server(&self) -> Server {
+        let (setup, me) = (&self.setup, self.setup.id);
+        let ids = setup.voters.iter().copied();
+        Server {
+            me,
+            peers: ids.filter(|&id| id != me).collect(),
+            timing: Timing {
+                election_min: setup.election_timeout_min_us / 1_000,
+                election_max: setup.election_timeout_max_us / 1_000,
+                heartbeat: setup.heartbeat_us / 1_000,
+            },
+            trace: self.shared.is_traced,
+        }
+    }
+
+    /// Takes over the state after `call`, and returns its report for the simulator.
+    fn accept(
+        &mut self,
+        now_us: u64,
+        call: &Call,
+        after: &Arc<State>,
+        incarnation: u32,
+    ) -> StepResult {
+        let is_same_term = after.term == call.before.term;
+        self.calls_in_term = u64::from(is_same_term) * (self.calls_in_term + 1);
+        self.state = Arc::clone(after);
+        let deadline = |timer| Some(now_us + call.timer_delay_us(timer)?);
+        self.election_at_us = deadline(Timer::Election).or(self.election_at_us);
+        self.heartbeat_at_us = deadline(Timer::Heartbeat).or(self.heartbeat_at_us);
+        // The call is atomic, so the disk is written before anything leaves the server.
+        let has_saved = call.effects.iter().any(|it| it.kind == EffectKind::Save);
+        let is_durable = has_saved && self.shared.stage >= Stage::Persistence;
+        let saved = after.saved.clone().filter(|_| is_durable);
+        let mut outputs = Vec::from_iter(saved.map(|it| Output::Save(Opaque::new(it))));
+        outputs.extend(call.effects.iter().filter_map(|it| self.output(&it.kind)));
+        outputs.extend(response(call, incarnation));
+        outputs.extend(self.wake_up());
+        StepResult {
+            outputs,
+            status: Some(self.status()),
+            log: log_change(&call.before, after),
+        }
+    }
+
+    fn output(&self, effect: &EffectKind) -> Option<Output> {
+        Some(match *effect {
+            EffectKind::Send(to, ref request) => {
+                send(to, Arc::clone(request), None, self.setup.incarnation)
+            }
+            EffectKind::Apply(index, command) => Output::Apply { index, command },
+            EffectKind::Answer(read) => Output::ReadAt { read, index: 0 },
+            EffectKind::SetTimer(..) | EffectKind::Save | EffectKind::Print(_) => return None,
+        })
+    }
+
+    fn wake_up(&self) -> Option<Output> {
+        let deadlines = self.election_at_us.into_iter().chain(self.heartbeat_at_us);
+        deadlines.min().map(Output::WakeAt)
+    }
+
+    fn status(&self) -> Status {
+        let state = &self.state;
+        let progress = |&(id, match_index): &(ServerId, u64)| Progress {
+            id: id.0,
+            match_index,
+            next_index: None,
+        };
+        Status {
+            term: state.term,
+            role: match state.role {
+                Role::Leader => NodeRole::Leader,
+                Role::Candidate => NodeRole::Candidate,
+                _ => NodeRole::Follower,
+            },
+            voted_for: state.voted_for.map(|id| id.0),
+            commit_index: state.commit_index,
+            last_index: state.log.last_index(),
+            followers: state.match_index.iter().map(progress).collect(),
+            election_deadline_us: self.election_at_us.filter(|_| state.role != Role::Leader),
+            ..Status::default()
+        }
+    }
+}
+
+/// Returns the one argument of a handler that its trigger does not hold as JSON.
+fn last_argument(trigger: &Trigger, state: &State) -> Option<Value> {
+    Some(match *trigger {
+        Trigger::Start => state.saved.as_ref().map(|it| it.json.clone()).into(),
+        Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout => return None,
+        Trigger::Request { from, .. } | Trigger::Reply { from, .. } => from.0.into(),
+        Trigger::ClientRequest(command) => super::command_text(command).into(),
+        Trigger::ClientRead(read) => read.into(),
+    })
+}
+
+fn arguments<'a>(trigger: &'a Trigger, last: Option<&'a Value>) -> Vec<&'a Value> {
+    let mut arguments = match trigger {
+        Trigger::Request { request, .. } => vec![&request.json],
+        Trigger::Reply { request, reply, .. } => vec![&*reply.json, &request.json],
+        _ => Vec::new(),
+    };
+    arguments.extend(last);
+    arguments
+}
+
+/// Returns the output that the handler's return value stands for.
+fn response(call: &Call, incarnation: u32) -> Option<Output> {
+    match call.trigger {
+        Trigger::Request { from, ref request } => {
+            let reply = Some(call.reply.clone()?);
+            Some(send(from, Arc::clone(request), reply, incarnation))
+        }
+        Trigger::ClientRequest(number) | Trigger::ClientRead(number) => {
+            (call.result != true).then_some(Output::Reject(number))
+        }
+        _ => None,
+    }
+}
+
+fn send(to: ServerId, request: Arc<Request>, reply: Option<Reply>, incarnation: u32) -> Output {
+    Output::Send {
+        to: to.0,
+        info: describe(&request.rpc, reply.as_ref()),
+        message: Opaque::new(Message {
+            request,
+            reply,
+            incarnation,
+        }),
+    }
+}
+
+fn describe(rpc: &Rpc, reply: Option<&Reply>) -> MessageInfo {
+    // A vote or an acknowledgment counts for the term of its request.
+    let term = |reply: &Reply| {
+        rpc.term()
+            .filter(|_| reply.is_positive)
+            .unwrap_or(reply.term)
+    };
+    match (rpc, reply) {
+        (Rpc::RequestVote(request), None) => MessageInfo::RequestVote {
+            term: request.term,
+            last_log_index: request.last_log_index,
+            last_log_term: request.last_log_term,
+        },
+        (Rpc::RequestVote(_), Some(reply)) => MessageInfo::RequestVoteReply {
+            term: term(reply),
+            granted: reply.is_positive,
+        },
+        (Rpc::AppendEntries(request), None) => MessageInfo::AppendEntries {
+            term: request.term,
+            prev_log_index: request.prev_log_index,
+            prev_log_term: request.prev_log_term,
+            entries: request.entries.len() as u64,
+            leader_commit: request.leader_commit,
+        },
+        (Rpc::AppendEntries(request), Some(reply)) => MessageInfo::AppendEntriesReply {
+            term: term(reply),
+            success: reply.is_positive,
+            match_index: reply.is_positive.then(|| request.last_index()),
+        },
+        (Rpc::Custom, _) => MessageInfo::Other,
+    }
+}
+
+fn log_change(before: &State, after: &State) -> Option<LogChange> {
+    let first = after.log.first_difference(&before.log)?;
+    let describe = |entry: &Entry| EntryInfo {
+        term: entry.term,
+        kind: entry.command.map_or(EntryKind::Noop, EntryKind::Command),
+    };
+    let entries = after.log.entries()[first as usize - 1..].iter();
+    let entries = entries.map(describe).collect();
+    Some(LogChange { first, entries })
+}

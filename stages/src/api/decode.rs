@@ -1,0 +1,452 @@
+//! Decodes and validates the reply of a program.
+//!
+//! A malformed envelope is the fault of a client library, and is a [`ProgramError`]. An invalid value
+//! inside it is the learner's mistake, and is described by [`Invalid`].
+
+use std::sync::Arc;
+
+use raftworks_sim::{Role, ServerId};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+
+use super::{
+    AppendEntries, Call, CallError, Crash, Effect, EffectKind, Entry, Limit, Log, Reply, Request,
+    RequestVote, Rpc, Saved, State, Timer, Trigger,
+};
+use crate::program::{MAX_REPLY_BYTES, ProgramError};
+
+/// The largest term or index.
+const MAX_NUMBER: u64 = u32::MAX as u64;
+/// The longest delay of a timer, in milliseconds. Longer ones are shortened to this.
+const MAX_DELAY_MS: f64 = 1e9;
+/// The maximum number of effects in one call.
+const MAX_EFFECTS: usize = 1_000;
+/// The length at which text from the program is cut off.
+const MAX_TEXT_CHARS: usize = 300;
+/// The length at which an invalid value is cut off.
+const MAX_VALUE_CHARS: usize = 60;
+
+/// A value that our API does not accept.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Invalid {
+    /// The place where the value occurred.
+    pub source: Source,
+    /// The name of the variable, argument or field, such as `log[2].term`.
+    pub path: String,
+    /// The value as JSON, or `None` for `undefined`, `null` and `NaN`, which JSON cannot tell apart.
+    pub found: Option<String>,
+    /// The values that are accepted.
+    pub expected: Expected,
+    /// The line of the call to our API, if known.
+    pub line: Option<u32>,
+}
+
+/// The place where an invalid value occurred.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Source {
+    /// A top-level variable.
+    Variable,
+    /// An argument of this function of our API, or a field of it.
+    Argument(&'static str),
+    /// A field of a request with this name.
+    Request(String),
+    /// The handler's return value, whose path is `reply`, or a field of it.
+    Reply,
+}
+
+/// A description of valid values.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Expected {
+    /// A whole number that is not negative.
+    WholeNumber,
+    /// `true` or `false`.
+    Boolean,
+    /// An object.
+    Object,
+    /// An array.
+    Array,
+    /// `"follower"`, `"candidate"` or `"leader"`.
+    Role,
+    /// A server ID or `null`.
+    Vote,
+    /// One of `peers`.
+    Peer,
+    /// `{ term, command }`.
+    Entry,
+    /// `{ term: 0 }`.
+    Placeholder,
+    /// The name of an RPC, such as `"RequestVote"`.
+    RpcName,
+    /// `"election"` or `"heartbeat"`.
+    TimerName,
+    /// A number of milliseconds that is at least 1.
+    Delay,
+    /// The index of a log entry, from 1 to this last index.
+    LogIndex(u64),
+    /// The argument of `onClientRead`.
+    Read,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Envelope {
+    /// The process protocol's sequence number, which the transport has checked.
+    #[serde(rename = "seq")]
+    _seq: Option<u64>,
+    #[serde(default)]
+    result: Value,
+    #[serde(default)]
+    effects: Vec<RawEffect>,
+    #[serde(default)]
+    state: Value,
+    failure: Option<Crash>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct RawEffect {
+    call: Function,
+    args: Vec<Value>,
+    line: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "camelCase", variant_identifier)]
+enum Function {
+    Send,
+    SetTimer,
+    Save,
+    Apply,
+    Answer,
+    Log,
+}
+
+/// Fills in the outcome of `call` from the program's `reply`. `servers` is the size of the cluster.
+pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), ProgramError> {
+    let too_much = CallError::Crash(Crash::Limit {
+        limit: Limit::Output,
+        line: None,
+    });
+    if reply.len() > MAX_REPLY_BYTES {
+        call.after = Err(too_much);
+        return Ok(());
+    }
+    let mut envelope: Envelope = serde_json::from_str(reply).map_err(|error| {
+        let (handler, error) = (call.trigger.handler(), error.to_string());
+        let error = printable(&error, MAX_TEXT_CHARS);
+        ProgramError(format!("the outcome of {handler} cannot be read: {error}"))
+    })?;
+    if envelope.effects.len() > MAX_EFFECTS {
+        call.after = Err(too_much);
+        return Ok(());
+    }
+    let (me, saved) = (call.server, call.before.saved.clone());
+    let mut decoder = Decoder { me, servers, saved };
+    let state = decoder.state(&envelope.state, &call.before.log);
+    let last_index = state.as_ref().map_or(MAX_NUMBER, |it| it.log.last_index());
+    // Keep the valid effects even after an error, so that the console output is complete.
+    let mut first_error = None;
+    for effect in envelope.effects {
+        let line = effect.line;
+        match decoder.effect(effect, last_index) {
+            Ok(kind) => call.effects.push(Effect { kind, line }),
+            Err(error) => first_error = first_error.or(Some(Invalid { line, ..error })),
+        }
+    }
+    call.result = envelope.result.take();
+    call.after = match (first_error, envelope.failure) {
+        (Some(invalid), _) => Err(CallError::Invalid(invalid)),
+        (None, Some(crash)) => Err(CallError::Crash(bounded(crash))),
+        (None, None) => finish(call, state, decoder.saved).map_err(CallError::Invalid),
+    };
+    Ok(())
+}
+
+/// Decodes the return value of a handler that has returned, and returns the new state.
+fn finish(
+    call: &mut Call,
+    state: Result<State, Invalid>,
+    saved: Option<Arc<Saved>>,
+) -> Result<Arc<State>, Invalid> {
+    let state = State { saved, ..state? };
+    if let Trigger::Request { request, .. } = &call.trigger {
+        call.reply = reply(&request.rpc, &call.result)?;
+    }
+    let is_unchanged = state == *call.before;
+    Ok(is_unchanged
+        .then(|| Arc::clone(&call.before))
+        .unwrap_or_else(|| Arc::new(state)))
+}
+
+/// Decodes a reply. A custom RPC need not have one.
+fn reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
+    let json = Arc::new(value.clone());
+    let verdict = match rpc {
+        Rpc::RequestVote(_) => "voteGranted",
+        Rpc::AppendEntries(_) => "success",
+        Rpc::Custom => {
+            return Ok((!value.is_null()).then_some(Reply {
+                json,
+                term: 0,
+                is_positive: false,
+            }));
+        }
+    };
+    let at = Place(&Source::Reply);
+    at.check("reply", value, Expected::Object, Value::as_object)?;
+    Ok(Some(Reply {
+        json,
+        term: at.number("term", &value["term"])?,
+        is_positive: at.check(verdict, &value[verdict], Expected::Boolean, Value::as_bool)?,
+    }))
+}
+
+struct Decoder {
+    me: ServerId,
+    servers: u64,
+    /// The contents of the disk after the effects so far.
+    saved: Option<Arc<Saved>>,
+}
+
+impl Decoder {
+    fn state(&self, state: &Value, old_log: &Log) -> Result<State, Invalid> {
+        let at = Place(&Source::Variable);
+        let role = at.check("role", &state["role"], Expected::Role, |it| {
+            match it.as_str()? {
+                "follower" => Some(Role::Follower),
+                "candidate" => Some(Role::Candidate),
+                "leader" => Some(Role::Leader),
+                _ => None,
+            }
+        })?;
+        let log = state.get("log").map(|it| at.log(it)).transpose()?;
+        let is_leader = role == Role::Leader;
+        Ok(State {
+            role,
+            term: at.number("currentTerm", &state["currentTerm"])?,
+            voted_for: self.vote(at, state.get("votedFor"))?,
+            log: log.filter(|it| it != old_log).unwrap_or(old_log.clone()),
+            commit_index: at.number("commitIndex", &state["commitIndex"])?,
+            match_index: self.match_index(is_leader.then_some(&state["matchIndex"])),
+            saved: None,
+        })
+    }
+
+    /// Decodes `votedFor`. Numbers such as 0 and -1 are common ways to write "no vote".
+    fn vote(&self, at: Place<'_>, value: Option<&Value>) -> Result<Option<ServerId>, Invalid> {
+        match value {
+            Some(value @ (Value::Null | Value::Number(_))) => Ok(self.server(value)),
+            _ => Err(at.invalid("votedFor", value.unwrap_or(&Value::Null), Expected::Vote)),
+        }
+    }
+
+    fn server(&self, value: &Value) -> Option<ServerId> {
+        let id = whole_number(value).filter(|id| (1..=self.servers).contains(id));
+        id.map(ServerId)
+    }
+
+    /// Reads `matchIndex` if it is evidently keyed by server ID. Any other layout is not checked.
+    fn match_index(&self, value: Option<&Value>) -> Vec<(ServerId, u64)> {
+        let of = |id: u64| match value? {
+            Value::Object(fields) if !fields.contains_key("0") => fields.get(&id.to_string()),
+            Value::Array(items) if items.first() == Some(&Value::Null) => items.get(id as usize),
+            _ => None,
+        };
+        let peers = (1..=self.servers).filter(|&id| id != self.me.0);
+        let known = peers.filter_map(|id| Some((ServerId(id), whole_number(of(id)?)?)));
+        known.collect()
+    }
+
+    fn effect(&mut self, mut effect: RawEffect, last_index: u64) -> Result<EffectKind, Invalid> {
+        effect.args.resize(3, Value::Null);
+        let third = effect.args[2].take();
+        let (first, second) = (&effect.args[0], &effect.args[1]);
+        Ok(match effect.call {
+            Function::Send => self.send(first, second, third)?,
+            Function::SetTimer => set_timer(first, second)?,
+            Function::Save => {
+                self.save(first)?;
+                EffectKind::Save
+            }
+            Function::Apply => {
+                let in_log = |it| whole_number(it).filter(|it| (1..=last_index).contains(it));
+                let (at, expected) = (Place(&Source::Argument("apply")), Expected::LogIndex);
+                let index = at.check("index", first, expected(last_index), in_log)?;
+                EffectKind::Apply(index, command(second))
+            }
+            Function::Answer => {
+                let at = Place(&Source::Argument("answer"));
+                EffectKind::Answer(at.check("read", first, Expected::Read, whole_number)?)
+            }
+            Function::Log => {
+                let text = first.as_str().unwrap_or_default();
+                EffectKind::Print(printable(text, MAX_TEXT_CHARS))
+            }
+        })
+    }
+
+    fn send(&self, peer: &Value, name: &Value, json: Value) -> Result<EffectKind, Invalid> {
+        let at = Place(&Source::Argument("send"));
+        let is_peer = |it| self.server(it).filter(|&id| id != self.me);
+        let to = at.check("peer", peer, Expected::Peer, is_peer)?;
+        let name = at.check("name", name, Expected::RpcName, rpc_name)?;
+        at.check("request", &json, Expected::Object, Value::as_object)?;
+        let (name, rpc) = (name.to_owned(), rpc(name, &json)?);
+        Ok(EffectKind::Send(to, Arc::new(Request { name, json, rpc })))
+    }
+
+    /// Updates the disk. A field that is left out keeps its saved value.
+    fn save(&mut self, state: &Value) -> Result<(), Invalid> {
+        let at = Place(&Source::Argument("save"));
+        let fields = at.check("state", state, Expected::Object, Value::as_object)?;
+        let empty = json!({ "currentTerm": 0, "votedFor": null, "log": [{ "term": 0 }] });
+        let old = self.saved.as_ref().map_or(&empty, |saved| &saved.json);
+        let kept = old.as_object().into_iter().flatten();
+        let kept = kept.filter(|(name, _)| !fields.contains_key(*name));
+        let all = kept.chain(fields).map(|(k, v)| (k.clone(), v.clone()));
+        let json = Value::Object(all.collect::<Map<_, _>>());
+        self.saved = Some(Arc::new(Saved {
+            term: at.number("currentTerm", &json["currentTerm"])?,
+            voted_for: self.vote(at, json.get("votedFor"))?,
+            log: at.log(&json["log"])?,
+            json,
+        }));
+        Ok(())
+    }
+}
+
+fn set_timer(name: &Value, ms: &Value) -> Result<EffectKind, Invalid> {
+    let at = Place(&Source::Argument("setTimer"));
+    let timer = at.check("name", name, Expected::TimerName, |it| {
+        match it.as_str()? {
+            "election" => Some(Timer::Election),
+            "heartbeat" => Some(Timer::Heartbeat),
+            _ => None,
+        }
+    })?;
+    let is_delay = |it: &Value| it.as_f64().filter(|&ms| ms >= 1.0);
+    let ms = at.check("ms", ms, Expected::Delay, is_delay)?;
+    let delay_us = (ms.min(MAX_DELAY_MS) * 1_000.0).round() as u64;
+    Ok(EffectKind::SetTimer(timer, delay_us))
+}
+
+/// Accepts a name whose handlers cannot be confused with others.
+fn rpc_name(value: &Value) -> Option<&str> {
+    const RESERVED: [&str; 5] = ["Start", "Timeout", "Reply", "ClientRequest", "ClientRead"];
+    value.as_str().filter(|name| {
+        name.len() <= 40
+            && name.starts_with(|first: char| first.is_ascii_uppercase())
+            && name.bytes().all(|byte| byte.is_ascii_alphanumeric())
+            && !RESERVED.iter().any(|ending| name.ends_with(ending))
+    })
+}
+
+fn rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
+    let at = Place(&Source::Request(name.to_owned()));
+    let number = |field| at.number(field, &request[field]);
+    Ok(match name {
+        "RequestVote" => Rpc::RequestVote(RequestVote {
+            term: number("term")?,
+            candidate_id: number("candidateId")?,
+            last_log_index: number("lastLogIndex")?,
+            last_log_term: number("lastLogTerm")?,
+        }),
+        "AppendEntries" => Rpc::AppendEntries(AppendEntries {
+            term: number("term")?,
+            leader_id: number("leaderId")?,
+            prev_log_index: number("prevLogIndex")?,
+            prev_log_term: number("prevLogTerm")?,
+            entries: at.entries("entries", &request["entries"])?,
+            leader_commit: number("leaderCommit")?,
+        }),
+        _ => Rpc::Custom,
+    })
+}
+
+/// Validates the values from one source.
+#[derive(Clone, Copy)]
+struct Place<'a>(&'a Source);
+
+impl Place<'_> {
+    fn invalid(self, path: &str, value: &Value, expected: Expected) -> Invalid {
+        let found = (!value.is_null()).then(|| printable(&value.to_string(), MAX_VALUE_CHARS));
+        Invalid {
+            source: self.0.clone(),
+            path: path.to_owned(),
+            found,
+            expected,
+            line: None,
+        }
+    }
+
+    fn check<'v, T>(
+        self,
+        path: &str,
+        value: &'v Value,
+        expected: Expected,
+        read: impl FnOnce(&'v Value) -> Option<T>,
+    ) -> Result<T, Invalid> {
+        read(value).ok_or_else(|| self.invalid(path, value, expected))
+    }
+
+    fn number(self, path: &str, value: &Value) -> Result<u64, Invalid> {
+        self.check(path, value, Expected::WholeNumber, whole_number)
+    }
+
+    fn entries(self, path: &str, value: &Value) -> Result<Vec<Entry>, Invalid> {
+        let items = self.check(path, value, Expected::Array, Value::as_array)?;
+        let entry = |(index, item): (usize, &Value)| match whole_number(&item["term"]) {
+            Some(term) => {
+                let command = command(&item["command"]);
+                Ok(Entry { term, command })
+            }
+            None if item.is_object() => {
+                let path = format!("{path}[{index}].term");
+                Err(self.invalid(&path, &item["term"], Expected::WholeNumber))
+            }
+            None => Err(self.invalid(&format!("{path}[{index}]"), item, Expected::Entry)),
+        };
+        items.iter().enumerate().map(entry).collect()
+    }
+
+    fn log(self, value: &Value) -> Result<Log, Invalid> {
+        if value.is_array() && whole_number(&value[0]["term"]) != Some(0) {
+            return Err(self.invalid("log[0]", &value[0], Expected::Placeholder));
+        }
+        Ok(Log(self.entries("log", value)?.into()))
+    }
+}
+
+/// Accepts `2.0` too, because some languages write whole numbers that way.
+fn whole_number(value: &Value) -> Option<u64> {
+    let is_whole = |number: &f64| number.fract() == 0.0 && *number >= 0.0;
+    let number = value.as_f64().filter(is_whole)? as u64;
+    (number <= MAX_NUMBER).then_some(number)
+}
+
+/// The inverse of [`command_text`](super::command_text).
+fn command(value: &Value) -> Option<u64> {
+    value.as_str()?.strip_prefix("cmd")?.parse().ok()
+}
+
+fn bounded(mut crash: Crash) -> Crash {
+    let texts = match &mut crash {
+        Crash::Exception { name, message, .. } => [name.as_mut(), Some(message)],
+        Crash::Unavailable { name, .. } => [Some(name), None],
+        Crash::MissingHandler | Crash::Limit { .. } => [None, None],
+    };
+    for text in texts.into_iter().flatten() {
+        *text = printable(text, MAX_TEXT_CHARS);
+    }
+    crash
+}
+
+/// Shortens `text` and replaces its control characters, which could drive a terminal.
+fn printable(text: &str, max_chars: usize) -> String {
+    let mut chars = text
+        .chars()
+        .map(|it| if it.is_control() { ' ' } else { it });
+    let mut shown: String = chars.by_ref().take(max_chars).collect();
+    shown.extend(chars.next().map(|_| '…'));
+    shown
+}

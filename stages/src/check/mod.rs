@@ -1,0 +1,185 @@
+//! The ways in which a run can fail.
+//!
+//! The simulator's checkers verify the safety properties. They accept any safe design, and so may
+//! notice a bug only long after the call that contains it. The handler API is narrower, which allows
+//! further checks that fail at that very call.
+//!
+//! - `rules`: checks each call against Figure 2.
+//! - `goal`: checks that the recovery phase reaches the stage's goal.
+
+mod goal;
+mod rules;
+
+pub(crate) use goal::{GoalChecker, GoalStatus};
+pub use goal::{RECOVERY_LIMIT_US, Unmet};
+use raftworks_sim::{ServerId, Time, Violation};
+pub(crate) use rules::RuleChecker;
+
+use crate::api::{CallError, Crash};
+
+/// The number of calls in one run beyond which messages count as multiplying without bound.
+pub const MAX_CALLS: usize = 30_000;
+
+/// The failure of a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Failure {
+    /// The number of events up to and including the failing one.
+    pub moment: u64,
+    /// The time of the failure. A missed deadline may be later than the last event.
+    pub time: Time,
+    /// The position of the failing call among all calls, if the event had one that is at fault.
+    pub call: Option<usize>,
+    /// The line of the learner's code that threw, or that called our API wrongly, if known.
+    pub line: Option<u32>,
+    /// The problem.
+    pub problem: Problem,
+}
+
+/// The kind of a failure, with its evidence.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Problem {
+    /// The call did not return a valid result.
+    Error(CallError),
+    /// The call broke a rule of Figure 2 or of the API.
+    Mistake(Mistake),
+    /// A safety property was violated.
+    Violation(Violation),
+    /// The connected majority did not reach the goal within [`RECOVERY_LIMIT_US`].
+    Stuck {
+        /// The connected majority.
+        servers: Vec<ServerId>,
+        /// The first part of the goal that was not met at the deadline.
+        unmet: Unmet,
+    },
+    /// The leader was replaced or challenged although there was no fault.
+    Unstable {
+        /// The leader that had reached the goal.
+        leader: ServerId,
+        /// Its term.
+        term: u64,
+    },
+    /// The run exceeded [`MAX_CALLS`], or the capacity for its messages.
+    Flood,
+}
+
+/// A broken rule. "The server" is the one whose call failed, and the [`Call`](crate::api::Call) has
+/// its request and state.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Mistake {
+    /// The server saw this higher term in a request or reply, and did not adopt it.
+    TermIgnored(u64),
+    /// A field of a request that the server sent does not match its state.
+    WrongField {
+        /// The RPC's name.
+        rpc: &'static str,
+        /// The field's name.
+        field: &'static str,
+        /// The value that was sent.
+        found: u64,
+        /// The correct value. For `leaderCommit` and `prevLogIndex`, this is the maximum.
+        expected: u64,
+    },
+    /// The server sent an entry for this index that is not the one in its log.
+    SentWrongEntry(u64),
+    /// The server's reply had this term, which is not its `currentTerm`.
+    WrongReplyTerm(u64),
+    /// The server granted a vote or reported success for a request from this older term.
+    AcceptedStaleRequest(u64),
+    /// The server voted for this candidate, which may be itself, but `votedFor` differs.
+    VoteNotRecorded(ServerId),
+    /// The server accepted AppendEntries although it lacks a matching entry at `prevLogIndex`.
+    MismatchAccepted,
+    /// The server reported success, but does not have the request's entry at this index.
+    EntryNotStored(u64),
+    /// The server put an entry at this index that the request does not have for it.
+    MisplacedEntry(u64),
+    /// The server created the entry at this index, but not as the leader of the entry's term.
+    EntryCreatedWrongly(u64),
+    /// The server removed the entry at this index, which it had acknowledged in its current term.
+    AcknowledgedEntryRemoved(u64),
+    /// The leader committed the entry at this index, from an earlier term, by counting replicas.
+    OldTermCommitted(u64),
+    /// The server applied an entry that does not follow the last one that it applied.
+    AppliedOutOfOrder {
+        /// The applied index.
+        index: u64,
+        /// The last index that it had applied since its start, or 0.
+        previous: u64,
+    },
+    /// The server applied the entry at this index, which is beyond its `commitIndex`.
+    AppliedUncommitted(u64),
+    /// The server applied a command for this index that is not the one in its log.
+    AppliedWrongCommand(u64),
+    /// `onClientRequest` returned `true`, but did not append the command.
+    CommandNotAppended,
+    /// `onClientRequest` appended the command, but did not return `true`.
+    CommandNotAccepted,
+    /// The leader sent the entry at `index` again, long after `follower` acknowledged it.
+    EntryResent {
+        /// The recipient.
+        follower: ServerId,
+        /// The first entry in the request.
+        index: u64,
+    },
+    /// A message or commit of the server depends on a variable whose value is not saved.
+    NotSaved(Persistent),
+    /// A variable differs from its saved value after a restart.
+    NotRestored(Persistent),
+    /// The server answered this read, for which `onClientRead` had not returned `true`.
+    ReadNotAccepted(u64),
+    /// The server answered a read without an entry that was acknowledged before the read arrived.
+    StaleRead {
+        /// The number of the read.
+        read: u64,
+        /// The last index that the server had applied.
+        applied: u64,
+        /// The index that a client had been told of, by the response to a write or an earlier read.
+        acknowledged: u64,
+    },
+}
+
+/// A variable of the persistent state.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Persistent {
+    /// `currentTerm`.
+    Term,
+    /// `votedFor`.
+    Vote,
+    /// `log`, which differs first at this index.
+    Log(u64),
+}
+
+impl Problem {
+    /// Returns whether both problems have the same kind, so that one may be shrunk to the other.
+    pub(crate) fn is_like(&self, other: &Problem) -> bool {
+        use std::mem::discriminant;
+        match (self, other) {
+            (Problem::Mistake(ours), Problem::Mistake(theirs)) => {
+                discriminant(ours) == discriminant(theirs)
+            }
+            (Problem::Violation(ours), Problem::Violation(theirs)) => {
+                discriminant(&ours.detail) == discriminant(&theirs.detail)
+            }
+            (Problem::Stuck { unmet: ours, .. }, Problem::Stuck { unmet: theirs, .. }) => {
+                discriminant(ours) == discriminant(theirs)
+            }
+            (Problem::Error(CallError::Invalid(ours)), Problem::Error(CallError::Invalid(its))) => {
+                (&ours.source, discriminant(&ours.expected))
+                    == (&its.source, discriminant(&its.expected))
+            }
+            (Problem::Error(CallError::Crash(ours)), Problem::Error(CallError::Crash(theirs))) => {
+                let line = |crash: &Crash| CallError::Crash(crash.clone()).line();
+                (discriminant(ours), line(ours)) == (discriminant(theirs), line(theirs))
+            }
+            _ => self == other,
+        }
+    }
+
+    /// Returns whether a resource limit ended the run. Such a run is too slow to shrink.
+    pub fn is_limit(&self) -> bool {
+        matches!(
+            self,
+            Problem::Flood | Problem::Error(CallError::Crash(Crash::Limit { .. }))
+        )
+    }
+}

@@ -1,0 +1,497 @@
+//! Checks each call against Figure 2 of the paper and the contract of the API.
+//!
+//! No check may reject a safe design that is in common use.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use raftworks_sim::{Role, ServerId, Time};
+
+use super::{Mistake, Persistent};
+use crate::api::{
+    AppendEntries, Call, EffectKind, Log, Reply, RequestVote, Rpc, Saved, State, Trigger,
+};
+use crate::stage::Stage;
+use crate::trial::Plan;
+
+/// The time after which a leader must have stopped sending an acknowledged entry.
+const RESEND_LIMIT_US: u64 = 500_000;
+
+/// A mistake, and the line of the effect that shows it.
+type Check = Result<(), (Mistake, Option<u32>)>;
+
+/// The history of a run, as far as the rules need it.
+pub(crate) struct RuleChecker {
+    checks_disk: bool,
+    checks_resends: bool,
+    election_timeout_min_us: u64,
+    servers: Vec<ServerRecord>,
+    /// The highest index that any client has been told of.
+    acknowledged: u64,
+}
+
+#[derive(Clone, Default)]
+struct ServerRecord {
+    saved: Option<Arc<Saved>>,
+    /// The highest term and index that the server has acknowledged.
+    acknowledged: (u64, u64),
+    /// The last time at which the server received AppendEntries from a current leader.
+    heard_leader_at: Option<Time>,
+    volatile: Volatile,
+}
+
+/// The part of a record that a crash resets.
+#[derive(Clone, Default)]
+struct Volatile {
+    applied: u64,
+    /// The index of the last applied entry with a command.
+    applied_command: u64,
+    /// The commands that the server has accepted from clients.
+    commands: BTreeSet<u64>,
+    /// The accepted reads, each with the index that it must observe.
+    reads: BTreeMap<u64, u64>,
+    /// The time at which a leader first learned of each acknowledgment, by term, follower and index.
+    acknowledgments: BTreeMap<(u64, ServerId, u64), Time>,
+}
+
+impl RuleChecker {
+    pub(crate) fn new(plan: &Plan) -> RuleChecker {
+        let cluster = &plan.faults.cluster;
+        RuleChecker {
+            checks_disk: plan.stage >= Stage::Persistence,
+            checks_resends: plan.is_steady(),
+            election_timeout_min_us: cluster.election_timeout.min_us,
+            servers: vec![ServerRecord::default(); cluster.servers as usize],
+            acknowledged: 0,
+        }
+    }
+
+    /// Checks a call that has ended in the state `after`.
+    pub(crate) fn check(&mut self, call: &Call, after: &State) -> Check {
+        self.record_mut(call).saved.clone_from(&after.saved);
+        self.check_trigger(call, after).map_err(|it| (it, None))?;
+        for effect in &call.effects {
+            let result = match effect.kind {
+                EffectKind::Send(to, ref request) => self.check_send(call, after, to, &request.rpc),
+                EffectKind::Apply(index, command) => self.check_apply(call, after, index, command),
+                EffectKind::Answer(read) => self.check_answer(call, read),
+                _ => Ok(()),
+            };
+            result.map_err(|mistake| (mistake, effect.line))?;
+        }
+        self.check_commit_saved(call, after)
+            .map_err(|it| (it, None))
+    }
+
+    /// Returns the index that a leader has just committed by counting replicas, if that entry is from
+    /// an earlier term and a majority has acknowledged it (Figure 8).
+    pub(crate) fn old_term_commit(&self, call: &Call, after: &State) -> Option<u64> {
+        let (term, index) = (after.term, after.commit_index);
+        let has_entry = |it: &&ServerRecord| it.acknowledged >= (term, index);
+        let replicas = 1 + self.servers.iter().filter(has_entry).count();
+        let is_new = after.role == Role::Leader && index > call.before.commit_index;
+        (is_new && after.log.term_at(index)? < term && self.is_majority(replicas)).then_some(index)
+    }
+
+    fn is_majority(&self, count: usize) -> bool {
+        2 * count > self.servers.len()
+    }
+
+    fn record(&self, call: &Call) -> &ServerRecord {
+        &self.servers[call.server.0 as usize - 1]
+    }
+
+    fn record_mut(&mut self, call: &Call) -> &mut ServerRecord {
+        &mut self.servers[call.server.0 as usize - 1]
+    }
+}
+
+/// The handling of each trigger.
+impl RuleChecker {
+    fn check_trigger(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
+        match (&call.trigger, &call.reply) {
+            (Trigger::Start, _) => {
+                self.record_mut(call).volatile = Volatile::default();
+                return check_restored(call, after);
+            }
+            (Trigger::Request { from, request }, Some(reply)) => match &request.rpc {
+                Rpc::RequestVote(request) => self.check_vote(call, after, *from, request, reply)?,
+                Rpc::AppendEntries(request) => {
+                    return self.check_append(call, after, request, reply);
+                }
+                Rpc::Custom => return Ok(()),
+            },
+            (
+                Trigger::Reply {
+                    from,
+                    request,
+                    reply,
+                },
+                _,
+            ) => self.check_reply(call, after, *from, &request.rpc, reply)?,
+            (Trigger::ClientRequest(command), _) => self.check_command(call, after, *command)?,
+            (Trigger::ClientRead(read), _) if call.result == true => {
+                let index = self.acknowledged;
+                self.record_mut(call).volatile.reads.insert(*read, index);
+            }
+            _ => {}
+        }
+        check_created_entries(call, after)
+    }
+
+    fn check_vote(
+        &self,
+        call: &Call,
+        after: &State,
+        candidate: ServerId,
+        request: &RequestVote,
+        reply: &Reply,
+    ) -> Result<(), Mistake> {
+        // A server that knows of a working leader may ignore candidates (dissertation §4.2.3).
+        let heard_at = self.record(call).heard_leader_at;
+        let is_recent = |time: Time| call.time < time.after_us(self.election_timeout_min_us);
+        let has_leader = call.before.role == Role::Leader || heard_at.is_some_and(is_recent);
+        if reply.is_positive || !has_leader {
+            check_adopted(after, request.term)?;
+        }
+        check_reply_term(call, after, request.term, reply)?;
+        self.check_term_saved(after)?;
+        match reply.is_positive {
+            true => self.check_voted_for(after, candidate),
+            false => Ok(()),
+        }
+    }
+
+    fn check_append(
+        &mut self,
+        call: &Call,
+        after: &State,
+        request: &AppendEntries,
+        reply: &Reply,
+    ) -> Result<(), Mistake> {
+        check_adopted(after, request.term)?;
+        check_reply_term(call, after, request.term, reply)?;
+        check_appended_entries(call, after, request, reply)?;
+        let (term, acknowledged) = self.record(call).acknowledged;
+        let changed = after.log.first_difference(&call.before.log);
+        if let Some(index) = changed.filter(|&it| term == after.term && it <= acknowledged) {
+            return Err(Mistake::AcknowledgedEntryRemoved(index));
+        }
+        self.check_term_saved(after)?;
+        let record = self.record_mut(call);
+        if request.term == after.term {
+            record.heard_leader_at = Some(call.time);
+        }
+        if reply.is_positive {
+            record.acknowledged = record.acknowledged.max((after.term, request.last_index()));
+            self.check_log_saved(after, request.last_index())?;
+        }
+        Ok(())
+    }
+
+    fn check_reply(
+        &mut self,
+        call: &Call,
+        after: &State,
+        from: ServerId,
+        rpc: &Rpc,
+        reply: &Reply,
+    ) -> Result<(), Mistake> {
+        if let Rpc::AppendEntries(request) = rpc
+            && reply.is_positive
+            && self.checks_resends
+        {
+            let key = (request.term, from, request.last_index());
+            let acknowledgments = &mut self.record_mut(call).volatile.acknowledgments;
+            acknowledgments.entry(key).or_insert(call.time);
+        }
+        // A reply may be dropped unread if its request is from another term or role.
+        let is_awaited = match rpc {
+            Rpc::RequestVote(_) => call.before.role == Role::Candidate,
+            Rpc::AppendEntries(_) => call.before.role == Role::Leader,
+            Rpc::Custom => false,
+        };
+        match is_awaited && rpc.term() == Some(call.before.term) {
+            true => check_adopted(after, reply.term),
+            false => Ok(()),
+        }
+    }
+
+    fn check_command(&mut self, call: &Call, after: &State, command: u64) -> Result<(), Mistake> {
+        let mut entries = after.log.entries().iter().rev();
+        let is_appended = entries.any(|entry| entry.command == Some(command));
+        match (is_appended, call.result == true) {
+            (false, true) => Err(Mistake::CommandNotAppended),
+            (true, false) => Err(Mistake::CommandNotAccepted),
+            _ => {
+                let accepted = is_appended.then_some(command);
+                self.record_mut(call).volatile.commands.extend(accepted);
+                Ok(())
+            }
+        }
+    }
+}
+
+/// Effects.
+impl RuleChecker {
+    fn check_send(
+        &self,
+        call: &Call,
+        after: &State,
+        to: ServerId,
+        rpc: &Rpc,
+    ) -> Result<(), Mistake> {
+        match rpc {
+            Rpc::RequestVote(request) => {
+                check_vote_request(call.server, after, request)?;
+                self.check_term_saved(after)?;
+                self.check_voted_for(after, call.server)
+            }
+            // The simulator reports AppendEntries from any other server.
+            Rpc::AppendEntries(request) if after.role == Role::Leader => {
+                check_append_request(call.server, after, request)?;
+                self.check_term_saved(after)?;
+                self.check_not_resent(call, to, request)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn check_not_resent(
+        &self,
+        call: &Call,
+        follower: ServerId,
+        request: &AppendEntries,
+    ) -> Result<(), Mistake> {
+        let (term, index) = (request.term, request.prev_log_index + 1);
+        let acknowledgments = &self.record(call).volatile.acknowledgments;
+        let mut times = acknowledgments.range((term, follower, index)..=(term, follower, u64::MAX));
+        let is_old = times.any(|(_, time)| time.after_us(RESEND_LIMIT_US) < call.time);
+        match is_old && !request.entries.is_empty() {
+            true => Err(Mistake::EntryResent { follower, index }),
+            false => Ok(()),
+        }
+    }
+
+    fn check_apply(
+        &mut self,
+        call: &Call,
+        after: &State,
+        index: u64,
+        command: Option<u64>,
+    ) -> Result<(), Mistake> {
+        let volatile = &mut self.record_mut(call).volatile;
+        let previous = std::mem::replace(&mut volatile.applied, index);
+        let logged = |index| after.log.get(index).and_then(|entry| entry.command);
+        // No-op entries may be skipped.
+        if index <= previous || (previous + 1..index).any(|it| logged(it).is_some()) {
+            return Err(Mistake::AppliedOutOfOrder { index, previous });
+        }
+        if index > after.commit_index.max(call.before.commit_index) {
+            return Err(Mistake::AppliedUncommitted(index));
+        }
+        if command != logged(index) {
+            return Err(Mistake::AppliedWrongCommand(index));
+        }
+        if let Some(command) = command {
+            volatile.applied_command = index;
+            if volatile.commands.remove(&command) {
+                self.acknowledged = self.acknowledged.max(index);
+            }
+        }
+        Ok(())
+    }
+
+    fn check_answer(&mut self, call: &Call, read: u64) -> Result<(), Mistake> {
+        let volatile = &self.record(call).volatile;
+        let required = volatile.reads.get(&read);
+        let acknowledged = *required.ok_or(Mistake::ReadNotAccepted(read))?;
+        if volatile.applied < acknowledged {
+            return Err(Mistake::StaleRead {
+                read,
+                applied: volatile.applied,
+                acknowledged,
+            });
+        }
+        self.acknowledged = self.acknowledged.max(volatile.applied_command);
+        Ok(())
+    }
+}
+
+/// The disk. Before stage 7, memory counts as disk.
+impl RuleChecker {
+    fn check_term_saved(&self, state: &State) -> Result<(), Mistake> {
+        let saved = state.saved.as_ref().map_or(0, |it| it.term);
+        match self.checks_disk && saved < state.term {
+            true => Err(Mistake::NotSaved(Persistent::Term)),
+            false => Ok(()),
+        }
+    }
+
+    fn check_voted_for(&self, state: &State, candidate: ServerId) -> Result<(), Mistake> {
+        let saved = state.saved.as_ref().and_then(|it| it.voted_for);
+        if state.voted_for != Some(candidate) {
+            Err(Mistake::VoteNotRecorded(candidate))
+        } else if self.checks_disk && saved != Some(candidate) {
+            Err(Mistake::NotSaved(Persistent::Vote))
+        } else {
+            Ok(())
+        }
+    }
+
+    fn check_log_saved(&self, state: &State, last: u64) -> Result<(), Mistake> {
+        let unsaved = first_unsaved(state.saved.as_deref(), &state.log);
+        match unsaved.filter(|&index| self.checks_disk && index <= last) {
+            Some(index) => Err(Mistake::NotSaved(Persistent::Log(index))),
+            None => Ok(()),
+        }
+    }
+
+    /// A leader may count itself toward a majority only for entries that it has saved.
+    fn check_commit_saved(&self, call: &Call, after: &State) -> Result<(), Mistake> {
+        let index = after.commit_index;
+        if after.role != Role::Leader || index <= call.before.commit_index {
+            return Ok(());
+        }
+        let has_saved = |it: &&ServerRecord| {
+            first_unsaved(it.saved.as_deref(), &after.log).is_none_or(|first| first > index)
+        };
+        match self.is_majority(self.servers.iter().filter(has_saved).count()) {
+            true => Ok(()),
+            false => self.check_log_saved(after, index.min(after.log.last_index())),
+        }
+    }
+}
+
+fn first_unsaved(saved: Option<&Saved>, log: &Log) -> Option<u64> {
+    match saved {
+        Some(saved) => saved.log.first_difference(log),
+        None => (log.last_index() > 0).then_some(1),
+    }
+}
+
+fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
+    let Some(saved) = &call.before.saved else {
+        return check_created_entries(call, after);
+    };
+    let lost = if after.term != saved.term {
+        Some(Persistent::Term)
+    } else if after.voted_for != saved.voted_for {
+        Some(Persistent::Vote)
+    } else {
+        after.log.first_difference(&saved.log).map(Persistent::Log)
+    };
+    lost.map_or(Ok(()), |it| Err(Mistake::NotRestored(it)))
+}
+
+fn check_adopted(after: &State, term: u64) -> Result<(), Mistake> {
+    match after.term < term {
+        true => Err(Mistake::TermIgnored(term)),
+        false => Ok(()),
+    }
+}
+
+/// The reply may have the term from before the call, because that is harmless.
+fn check_reply_term(call: &Call, after: &State, term: u64, reply: &Reply) -> Result<(), Mistake> {
+    if reply.is_positive && term < call.before.term {
+        Err(Mistake::AcceptedStaleRequest(term))
+    } else if ![call.before.term, after.term].contains(&reply.term) {
+        Err(Mistake::WrongReplyTerm(reply.term))
+    } else {
+        Ok(())
+    }
+}
+
+/// Returns the indexes whose entries the call has added or replaced.
+fn new_indexes<'a>(call: &'a Call, after: &'a State) -> impl Iterator<Item = u64> {
+    let first = after.log.first_difference(&call.before.log);
+    let indexes = first.unwrap_or(u64::MAX)..=after.log.last_index();
+    indexes.filter(|&index| after.log.get(index) != call.before.log.get(index))
+}
+
+fn check_created_entries(call: &Call, after: &State) -> Result<(), Mistake> {
+    let is_own = |index| after.role == Role::Leader && after.log.term_at(index) == Some(after.term);
+    let wrong = new_indexes(call, after).find(|&index| !is_own(index));
+    wrong.map_or(Ok(()), |index| Err(Mistake::EntryCreatedWrongly(index)))
+}
+
+fn check_appended_entries(
+    call: &Call,
+    after: &State,
+    request: &AppendEntries,
+    reply: &Reply,
+) -> Result<(), Mistake> {
+    let has_previous =
+        call.before.log.term_at(request.prev_log_index) == Some(request.prev_log_term);
+    if !has_previous && (reply.is_positive || new_indexes(call, after).next().is_some()) {
+        return Err(Mistake::MismatchAccepted);
+    }
+    let sent = |index: u64| {
+        let offset = index.checked_sub(request.prev_log_index + 1)?;
+        request.entries.get(offset as usize).copied()
+    };
+    if let Some(index) = new_indexes(call, after).find(|&it| after.log.get(it) != sent(it)) {
+        return Err(Mistake::MisplacedEntry(index));
+    }
+    let mut entries = request.indexed_entries();
+    match entries.find(|&(index, entry)| after.log.get(index) != Some(entry)) {
+        Some((index, _)) if reply.is_positive => Err(Mistake::EntryNotStored(index)),
+        _ => Ok(()),
+    }
+}
+
+/// Returns the first field, given as `(name, found, expected)`, whose values differ.
+fn check_fields<const N: usize>(
+    rpc: &'static str,
+    fields: [(&'static str, u64, u64); N],
+) -> Result<(), Mistake> {
+    let wrong = fields
+        .into_iter()
+        .find(|(_, found, expected)| found != expected);
+    wrong.map_or(Ok(()), |(field, found, expected)| {
+        Err(Mistake::WrongField {
+            rpc,
+            field,
+            found,
+            expected,
+        })
+    })
+}
+
+fn check_vote_request(me: ServerId, state: &State, request: &RequestVote) -> Result<(), Mistake> {
+    let fields = [
+        ("term", request.term, state.term),
+        ("candidateId", request.candidate_id, me.0),
+        (
+            "lastLogIndex",
+            request.last_log_index,
+            state.log.last_index(),
+        ),
+        ("lastLogTerm", request.last_log_term, state.log.last_term()),
+    ];
+    check_fields("RequestVote", fields)
+}
+
+fn check_append_request(
+    me: ServerId,
+    state: &State,
+    request: &AppendEntries,
+) -> Result<(), Mistake> {
+    let (commit, previous) = (request.leader_commit, request.prev_log_index);
+    let previous_term = state.log.term_at(previous).unwrap_or_default();
+    let fields = [
+        ("term", request.term, state.term),
+        ("leaderId", request.leader_id, me.0),
+        (
+            "prevLogIndex",
+            previous,
+            previous.min(state.log.last_index()),
+        ),
+        ("prevLogTerm", request.prev_log_term, previous_term),
+        ("leaderCommit", commit, commit.min(state.commit_index)),
+    ];
+    check_fields("AppendEntries", fields)?;
+    let mut entries = request.indexed_entries();
+    let wrong = entries.find(|&(index, entry)| state.log.get(index) != Some(entry));
+    wrong.map_or(Ok(()), |(index, _)| Err(Mistake::SentWrongEntry(index)))
+}

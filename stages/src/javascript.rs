@@ -1,0 +1,108 @@
+//! Runs a learner's JavaScript file as a [`Program`].
+//!
+//! The playground and the CLI embed different builds of QuickJS. Both implement [`Engine`], so they
+//! share the runtime (`js/runtime.js`), the limits and the handling of errors.
+
+#[cfg(feature = "quickjs")]
+mod quickjs;
+
+#[cfg(feature = "quickjs")]
+pub use quickjs::QuickJs;
+use serde::{Deserialize, Serialize};
+
+use crate::program::{Invocation, Program, ProgramError};
+
+/// A script whose value is an object with the functions `load`, `call`, `drop` and `abort`. Each
+/// takes and returns one string.
+pub const RUNTIME: &str = include_str!("../js/runtime.js");
+
+/// The size of the largest file.
+pub const MAX_SOURCE_BYTES: usize = 200_000;
+
+/// The memory that an engine may allocate, for all servers together.
+pub const MAX_MEMORY_BYTES: usize = 32 << 20;
+
+/// The number of loop iterations and function calls after which a handler is stopped.
+pub const MAX_STEPS: u32 = 2_000_000;
+
+/// [`MAX_STEPS`] in calls of the engine's interrupt handler, which runs every 10,000 steps.
+pub const MAX_INTERRUPTS: u32 = MAX_STEPS / 10_000;
+
+/// A sandbox that has evaluated [`RUNTIME`], and that enforces the limits.
+pub trait Engine {
+    /// Calls one of the runtime's functions. The count of steps starts at zero.
+    fn invoke(&self, function: &str, argument: &str) -> Result<String, EngineError>;
+}
+
+/// The reason why a function of the runtime did not return.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EngineError {
+    /// It exceeded [`MAX_INTERRUPTS`].
+    Interrupted,
+    /// It exhausted the stack of the host, which the runtime cannot catch.
+    StackOverflow,
+    /// It threw an exception or returned no string. The runtime catches everything else, so the
+    /// memory is exhausted.
+    OutOfMemory,
+}
+
+/// The reason why a file cannot run.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+pub enum LoadError {
+    /// The file is not valid JavaScript in strict mode.
+    Syntax {
+        /// The line, starting at 1.
+        line: u32,
+        /// The column, starting at 1.
+        column: u32,
+        /// The parser's message, in English.
+        message: String,
+    },
+    /// The file declares an `async` function.
+    Async {
+        /// The line of the first one, starting at 1.
+        line: u32,
+    },
+    /// The file exceeds [`MAX_SOURCE_BYTES`], or is too complex to compile within the limits.
+    TooLarge,
+}
+
+/// A JavaScript file that is loaded in an engine.
+#[derive(Debug)]
+pub struct Script<E>(E);
+
+impl<E: Engine> Script<E> {
+    /// Compiles `source` without running it.
+    pub fn load(engine: E, source: &str) -> Result<Script<E>, LoadError> {
+        if source.len() > MAX_SOURCE_BYTES {
+            return Err(LoadError::TooLarge);
+        }
+        let reply = engine.invoke("load", source.trim_start_matches('\u{feff}'));
+        let error = reply.ok().and_then(|it| serde_json::from_str(&it).ok());
+        match error.unwrap_or(Some(LoadError::TooLarge)) {
+            None => Ok(Script(engine)),
+            Some(error) => Err(error),
+        }
+    }
+}
+
+impl<E: Engine> Program for Script<E> {
+    fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
+        let json = serde_json::to_string(invocation).expect("an invocation is plain data");
+        let limit = match self.0.invoke("call", &json) {
+            Ok(reply) => return Ok(reply),
+            Err(EngineError::Interrupted) => "steps",
+            Err(EngineError::StackOverflow) => "stack",
+            Err(EngineError::OutOfMemory) => "memory",
+        };
+        // The runtime adds the console output so far, if it still works.
+        let fallback = |_| format!(r#"{{"failure":{{"type":"limit","limit":"{limit}"}}}}"#);
+        Ok(self.0.invoke("abort", limit).unwrap_or_else(fallback))
+    }
+
+    fn drop_node(&self, node: u64) {
+        // If this fails, so does the next call.
+        let _ = self.0.invoke("drop", &node.to_string());
+    }
+}

@@ -1,0 +1,36 @@
+//! Tests a Raft server that a learner writes in eight stages. This crate is the engine behind the
+//! playground's Build tab and `raftworks test`.
+//!
+//! The learner writes handlers such as `onRequestVote`, with Figure 2 of the paper as their
+//! specification. The simulator supplies the network, time, disk, clients and state machine.
+//!
+//! A [`Session`] tests one [`Stage`]. It hands out [`Job`]s, which threads or Web Workers perform
+//! with a [`Program`] of their own. Each job runs a [`Trial`]: a hand-written scenario or a random
+//! one. The first failing trial is shrunk and then run once more to record a [`Transcript`] of the
+//! program's replies. A [`Replay`] plays that transcript without the learner's code.
+//!
+//! - [`program`]: the boundary to the learner's code, which exchanges JSON text.
+//! - [`javascript`]: the runtime that surrounds a JavaScript file.
+//! - [`api`]: decodes each call, and connects the handlers to the simulator.
+//! - [`trial`]: the scenarios of each stage.
+//! - [`check`]: the failures, and the checks in addition to the simulator's properties.
+//! - `run`: runs and shrinks one trial.
+//! - `session`: schedules the trials of a stage.
+
+pub mod api;
+pub mod check;
+#[doc(hidden)]
+pub mod i18n;
+pub mod javascript;
+pub mod program;
+mod random;
+mod run;
+mod session;
+mod stage;
+pub mod trial;
+
+pub use program::{Program, ProgramError, Transcript};
+pub use run::{Replay, ReplayError, Verdict};
+pub use session::{Counterexample, Job, JobResult, Pass, Progress, Report, SEEDS, Session};
+pub use stage::Stage;
+pub use trial::Trial;

@@ -1,0 +1,237 @@
+//! The runs that a stage's tests consist of.
+//!
+//! Every run has faults first and a *recovery phase* last, which starts at `settle all`. Steps at
+//! that same time may leave a minority disconnected. The connected majority must then reach the
+//! stage's goal in time.
+//!
+//! - `scenarios`: the hand-written scenarios.
+//! - `random`: generates the scenario of a seed.
+
+mod random;
+mod scenarios;
+
+use raftworks_sim::scenario::{Directive, InitialLink, ScenarioStep, Schedule};
+use raftworks_sim::{
+    Action, ClusterSettings, LinkChange, LinkSettings, ReadMode, Scenario, Selector, ServerId, Time,
+};
+pub use scenarios::{SCENARIOS, StageScenario};
+use serde::{Deserialize, Serialize};
+
+use crate::stage::Stage;
+
+/// The size of the longest scenario in a trial.
+const MAX_SCENARIO_BYTES: usize = 20_000;
+/// The latest time of a step.
+const MAX_STEP_TIME: Time = Time(5_000_000);
+
+/// The name of one run. It may come from a link, so it is untrusted.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Trial {
+    /// The stage that is tested.
+    pub stage: Stage,
+    /// The source of the scenario.
+    pub origin: Origin,
+    /// The text of a smaller scenario that replaces that of a seed.
+    pub shrunk: Option<String>,
+}
+
+/// The source of a trial's scenario.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Origin {
+    /// The hand-written scenario with this [key](StageScenario::key).
+    Scenario(String),
+    /// The random scenario of this seed.
+    Seed(u32),
+}
+
+/// A valid trial, ready to run.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    /// The stage whose rules apply. Stages 3 and 4 test elections by the rules of stage 2.
+    pub stage: Stage,
+    /// The stage whose goal the recovery phase must reach.
+    pub goal: Stage,
+    /// The faults and requests, without the steps that the recovery phase adds.
+    pub faults: Scenario,
+    /// The hand-written scenario, unless the trial is a seed.
+    pub scenario: Option<&'static StageScenario>,
+}
+
+impl Trial {
+    /// Returns the hand-written scenarios of `stage`, followed by its first `seeds` seeds.
+    pub fn all(stage: Stage, seeds: u32) -> impl Iterator<Item = Trial> {
+        let scenarios = SCENARIOS.iter().filter(move |it| it.first_stage <= stage);
+        let scenarios = scenarios.map(|it| Origin::Scenario(it.key.to_owned()));
+        let origins = scenarios.chain((1..=seeds).map(Origin::Seed));
+        origins.map(move |origin| Trial {
+            stage,
+            origin,
+            shrunk: None,
+        })
+    }
+
+    /// Returns the plan, or `None` if the tests of the stage could not have produced this trial.
+    pub fn plan(&self) -> Option<Plan> {
+        match (&self.origin, &self.shrunk) {
+            (Origin::Scenario(key), None) => {
+                let mut all = SCENARIOS.iter();
+                let scenario = all.find(|it| it.key == key && it.first_stage <= self.stage)?;
+                Some(scenario.plan(self.stage))
+            }
+            (Origin::Seed(seed), None) => {
+                Plan::random(self.stage, &random::scenario(self.stage, *seed))
+            }
+            (Origin::Seed(_), Some(text)) if text.len() <= MAX_SCENARIO_BYTES => {
+                Plan::random(self.stage, text)
+            }
+            (_, Some(_)) => None,
+        }
+    }
+}
+
+impl Plan {
+    fn random(stage: Stage, text: &str) -> Option<Plan> {
+        Plan::with_faults(stage, Scenario::parse(text).ok()?)
+    }
+
+    /// Returns the plan for `faults`, unless a correct server could fail them.
+    pub(crate) fn with_faults(stage: Stage, faults: Scenario) -> Option<Plan> {
+        let plan = Plan {
+            stage,
+            goal: stage,
+            faults,
+            scenario: None,
+        };
+        (plan.has_fair_settings() && plan.has_fair_steps()).then_some(plan)
+    }
+
+    /// Returns the time at which the recovery phase starts, if there is one.
+    pub fn recovery_at(&self) -> Option<Time> {
+        let mut steps = self.faults.steps.iter().filter_map(timed_action);
+        steps.find_map(|(time, action)| (*action == Action::SettleAll).then_some(time))
+    }
+
+    /// Returns whether the leader must keep its term for a while after reaching the goal.
+    pub fn is_steady(&self) -> bool {
+        self.scenario.is_some_and(|it| it.is_steady)
+    }
+
+    /// Returns the complete scenario. The recovery phase has the usual latency, and a client tests
+    /// the goal.
+    pub(crate) fn to_scenario(&self) -> Scenario {
+        let mut scenario = self.faults.clone();
+        let is_settle = |step: &ScenarioStep| step.directive.action() == Some(&Action::SettleAll);
+        let position = scenario.steps.iter().position(is_settle);
+        let Some((position, time)) = position.zip(self.recovery_at()) else {
+            return scenario;
+        };
+        let (from, to, key) = (Selector::All, Selector::All, "x".to_owned());
+        let change = LinkChange {
+            latency: Some(LinkSettings::default().latency),
+            ..LinkChange::default()
+        };
+        let step = |action| ScenarioStep::at(time, action);
+        let set_latency = step(Action::SetLink { from, to, change });
+        scenario.steps.insert(position + 1, set_latency);
+        if self.goal >= Stage::Replication && self.has_requests() {
+            scenario.steps.push(step(Action::Abandon));
+        }
+        // The read comes first, because a write would commit an entry of the leader's term for it.
+        if self.goal >= Stage::Reads {
+            let (key, mode, to) = (key.clone(), ReadMode::Index, None);
+            scenario.steps.push(step(Action::Read { key, mode, to }));
+        }
+        if self.goal >= Stage::Replication {
+            let (value, to) = ("last".to_owned(), None);
+            scenario.steps.push(step(Action::Write { key, value, to }));
+        }
+        scenario.until = time;
+        scenario
+    }
+
+    fn has_requests(&self) -> bool {
+        let mut steps = self.faults.steps.iter().filter_map(timed_action);
+        steps.any(|(_, action)| action.is_request())
+    }
+
+    fn has_fair_settings(&self) -> bool {
+        let (cluster, link) = (&self.faults.cluster, self.faults.cluster.link);
+        let only_delays = |it: &InitialLink| {
+            let stragglers = it.change.stragglers;
+            it.change
+                == LinkChange {
+                    stragglers,
+                    ..LinkChange::default()
+                }
+        };
+        let expected = ClusterSettings {
+            servers: cluster.servers.clamp(3, 5),
+            link: LinkSettings {
+                latency: link.latency,
+                loss_ppm: link.loss_ppm,
+                duplicate_ppm: link.duplicate_ppm,
+                ..LinkSettings::default()
+            },
+            ..ClusterSettings::default()
+        };
+        *cluster == expected
+            && link.latency.min_us >= 1_000
+            && link.duplicate_ppm <= 300_000
+            && self.faults.links.iter().all(only_delays)
+            && self.faults.expectations.is_empty()
+            && self.faults.until <= MAX_STEP_TIME.after_us(10_000_000)
+    }
+
+    /// Checks that the steps are in order, use only the stage's faults, and leave a majority
+    /// connected in the recovery phase.
+    fn has_fair_steps(&self) -> bool {
+        let steps = self.faults.steps.iter().map(timed_action);
+        let Some(steps) = steps.collect::<Option<Vec<_>>>() else {
+            return false;
+        };
+        let settle = steps.iter().position(|(_, it)| **it == Action::SettleAll);
+        let (faults, recovery) = steps.split_at(settle.unwrap_or(steps.len()));
+        let is_recovery_fair = match recovery {
+            [] | [_] => true,
+            [(start, _), (time, isolation)] => start == time && self.isolates_one(isolation),
+            _ => false,
+        };
+        is_recovery_fair
+            && steps.is_sorted_by_key(|(time, _)| time)
+            && steps.last().is_none_or(|(time, _)| *time <= MAX_STEP_TIME)
+            && faults.iter().all(|(_, action)| self.allows(action))
+    }
+
+    fn isolates_one(&self, action: &Action) -> bool {
+        let Action::Partition(groups) = action else {
+            return false;
+        };
+        let lowest = ServerId(1 + u64::from(self.stage.has_one_leader()));
+        matches!(&groups[..], [one, rest]
+            if matches!(one[..], [Selector::Server(id)] if id >= lowest) && rest[..] == [Selector::Rest])
+    }
+
+    fn allows(&self, action: &Action) -> bool {
+        match action {
+            Action::Partition(_) | Action::Cut { .. } | Action::Heal => true,
+            Action::TimeOut(_) => !self.stage.has_one_leader(),
+            Action::Write { key, .. } => self.stage >= Stage::Replication && key == "x",
+            Action::Abandon => self.stage >= Stage::Replication,
+            Action::Crash(_) | Action::Restart(_) => self.stage >= Stage::Persistence,
+            Action::Read { key, mode, .. } => {
+                self.stage >= Stage::Reads && key == "x" && *mode == ReadMode::Index
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Returns the time and action of a step that has no trigger or delay.
+fn timed_action(step: &ScenarioStep) -> Option<(Time, &Action)> {
+    match (&step.when, &step.directive) {
+        (Schedule::At(time), Directive::Act(action)) if !step.then && step.delay_us == 0 => {
+            Some((*time, action))
+        }
+        _ => None,
+    }
+}

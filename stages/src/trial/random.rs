@@ -1,0 +1,148 @@
+//! Generates the scenario of a seed, using only the faults that a stage has introduced.
+//!
+//! Each seed enables a random subset of those faults (swarm testing). The general fuzzer's runs are
+//! about twelve times as long, which an interpreter could not test within seconds.
+
+use std::fmt::Write as _;
+
+use crate::random::Rng;
+use crate::stage::Stage;
+
+/// The chance that a seed enables each kind of fault, in percent.
+const ENABLED_PERCENT: u64 = 60;
+/// The time before which no step happens, because no server has timed out yet.
+const FIRST_STEP_MS: u64 = 150;
+
+struct Generator {
+    rng: Rng,
+    servers: u64,
+    recovery_ms: u64,
+    /// Each step's time in milliseconds, and its action.
+    steps: Vec<(u64, String)>,
+}
+
+/// Returns the text of the scenario.
+pub(super) fn scenario(stage: Stage, seed: u32) -> String {
+    let mut rng = Rng::new(&[seed.into()]);
+    let mut generator = Generator {
+        servers: rng.choose([3, 3, 3, 4, 5]),
+        recovery_ms: rng.choose([1_000, 1_500, 2_500]),
+        rng,
+        steps: Vec::new(),
+    };
+    let mut text = format!("servers {}\nseed {seed}\n", generator.servers);
+    text += &generator.network();
+    let lost = generator.partitions();
+    generator.elections_and_crashes(stage);
+    generator.requests(stage);
+    let mut steps = generator.steps;
+    steps.retain(|(ms, _)| *ms < generator.recovery_ms);
+    steps.sort_by_key(|(ms, _)| *ms);
+    steps.push((generator.recovery_ms, "settle all".to_owned()));
+    steps.extend(lost.map(|id| (generator.recovery_ms, format!("partition {id} | rest"))));
+    for (ms, action) in steps {
+        let _ = writeln!(text, "at {ms}ms {action}");
+    }
+    text
+}
+
+impl Generator {
+    fn is_enabled(&mut self) -> bool {
+        self.rng.percent(ENABLED_PERCENT)
+    }
+
+    fn server(&mut self) -> u64 {
+        self.rng.between(1, self.servers)
+    }
+
+    /// Returns random times with one of the mean gaps in `gaps_ms`.
+    fn times_ms<const N: usize>(&mut self, gaps_ms: [u64; N]) -> Vec<u64> {
+        let (gap_ms, end_ms) = (self.rng.choose(gaps_ms), self.recovery_ms);
+        let next = |ms: &u64| Some(ms + self.rng.between(1, 2 * gap_ms));
+        let times = std::iter::successors(Some(FIRST_STEP_MS), next).skip(1);
+        times.take_while(|&ms| ms < end_ms).collect()
+    }
+
+    fn network(&mut self) -> String {
+        let mut percent = |options| u64::from(self.is_enabled()) * self.rng.choose(options);
+        let (loss, duplicate) = (percent([5, 15, 30]), percent([10, 20, 30]));
+        let stragglers = percent([5, 20, 40]);
+        let latency = match stragglers {
+            0 => "10ms",
+            _ => self.rng.choose(["1ms..10ms", "1ms..30ms", "1ms..60ms"]),
+        };
+        let mut text = format!("latency {latency}\nloss {loss}%\nduplicate {duplicate}%\n");
+        if stragglers > 0 {
+            let _ = writeln!(text, "link all <-> all stragglers {stragglers}% 40ms~400ms");
+        }
+        text
+    }
+
+    /// Adds partitions. Returns a server that stays isolated in the recovery phase, if any.
+    fn partitions(&mut self) -> Option<u64> {
+        if !self.is_enabled() {
+            return None;
+        }
+        for ms in self.times_ms([100, 250, 500]) {
+            let first = self.server();
+            let second = (first + self.rng.between(0, self.servers - 2)) % self.servers + 1;
+            let action = match self.rng.between(0, 4) {
+                0 | 1 => "partition leader | rest".to_owned(),
+                2 => "heal".to_owned(),
+                3 if self.servers > 3 => format!("partition {first} {second} | rest"),
+                3 => format!("partition {first} | rest"),
+                _ => format!("cut {first} -> {second}"),
+            };
+            self.steps.push((ms, action));
+        }
+        let lost = self.rng.between(2, self.servers);
+        self.rng.percent(30).then_some(lost)
+    }
+
+    fn elections_and_crashes(&mut self, stage: Stage) {
+        if self.is_enabled() && !stage.has_one_leader() {
+            for ms in self.times_ms([60, 150, 400]) {
+                for id in 1..=self.servers {
+                    let ms = ms + self.rng.between(0, 14);
+                    let step = self.rng.percent(40).then(|| (ms, format!("timeout {id}")));
+                    self.steps.extend(step);
+                }
+            }
+        }
+        if self.is_enabled() && stage >= Stage::Persistence {
+            for ms in self.times_ms([100, 300]) {
+                let target = self.target(50);
+                self.steps.push((ms, format!("crash {target}")));
+                let restart_ms = ms + self.rng.choose([2, 30, 250]);
+                self.steps.push((restart_ms, "restart down".to_owned()));
+            }
+        }
+    }
+
+    /// Adds writes and reads. The client has one request at a time, so it abandons the last one.
+    fn requests(&mut self, stage: Stage) {
+        let mut requests = Vec::new();
+        if stage >= Stage::Replication {
+            let writes = self.times_ms([60, 120, 300]).into_iter().zip(1..);
+            requests.extend(writes.map(|(ms, value)| (ms, format!("write x={value}"))));
+        }
+        if stage >= Stage::Reads {
+            let reads = self.times_ms([60, 150]).into_iter();
+            requests.extend(reads.map(|ms| (ms, "read x".to_owned())));
+        }
+        for (ms, request) in requests {
+            // A request to a random server can reach a leader that has been replaced.
+            let target = self.target(if stage.has_one_leader() { 90 } else { 60 });
+            self.steps.push((ms, "abandon".to_owned()));
+            self.steps.push((ms, format!("{request} to {target}")));
+        }
+    }
+
+    fn target(&mut self, leader_percent: u64) -> String {
+        if self.rng.percent(leader_percent) {
+            "leader".to_owned()
+        } else {
+            self.server().to_string()
+        }
+    }
+}

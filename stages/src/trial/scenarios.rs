@@ -1,0 +1,86 @@
+//! The hand-written scenarios in `scenarios/`. They reach states that random faults rarely do, and
+//! their failures are easy to read.
+
+use raftworks_sim::Scenario;
+
+use super::Plan;
+use crate::stage::Stage;
+
+/// A hand-written scenario, and the way in which it is checked.
+#[derive(PartialEq, Eq, Debug)]
+pub struct StageScenario {
+    /// The name of the file, without its extension.
+    pub key: &'static str,
+    /// The first stage that includes the scenario.
+    pub first_stage: Stage,
+    /// Whether only `timeout` steps start elections until the recovery phase.
+    pub is_scripted: bool,
+    /// Whether the leader must keep its term for a while after reaching the goal.
+    pub is_steady: bool,
+    /// Whether any leader is enough, because a fault persists in the recovery phase.
+    pub only_elects: bool,
+    /// Whether safe designs in common use miss the goal. That then causes a note, not a failure.
+    pub is_advisory: bool,
+    text: &'static str,
+}
+
+macro_rules! scenario {
+    ($stage:ident $key:literal $(, $flag:ident)*) => {
+        StageScenario {
+            key: $key,
+            first_stage: Stage::$stage,
+            text: include_str!(concat!("../../scenarios/", $key, ".raft")),
+            $($flag: true,)*
+            ..PLAIN
+        }
+    };
+}
+
+const PLAIN: StageScenario = StageScenario {
+    key: "",
+    first_stage: Stage::Election,
+    is_scripted: false,
+    is_steady: false,
+    only_elects: false,
+    is_advisory: false,
+    text: "",
+};
+
+/// All hand-written scenarios, in the order in which they run.
+pub const SCENARIOS: &[StageScenario] = &[
+    scenario!(Election "first-leader"),
+    scenario!(Election "split-vote", is_scripted),
+    scenario!(Election "isolated-leader", is_scripted),
+    scenario!(Heartbeats "stable-leader", is_steady),
+    scenario!(Heartbeats "deposed-leader", is_scripted, only_elects),
+    scenario!(Heartbeats "late-candidate", is_scripted),
+    scenario!(Replication "lagging-follower", is_scripted),
+    scenario!(Replication "idle-leader", is_scripted, is_steady),
+    scenario!(Repair "diverged-log", is_scripted),
+    scenario!(Restriction "figure-8", is_scripted),
+    scenario!(Restriction "disruptive-candidate", is_scripted, only_elects, is_advisory),
+    scenario!(Persistence "power-failure", is_scripted),
+    scenario!(Reads "stale-leader", is_scripted),
+    scenario!(Reads "late-replies", is_scripted),
+];
+
+impl StageScenario {
+    pub(super) fn plan(&'static self, stage: Stage) -> Plan {
+        let has_elections = self.first_stage < Stage::Replication;
+        let stage = if stage.has_one_leader() && has_elections {
+            Stage::Heartbeats
+        } else {
+            stage
+        };
+        Plan {
+            stage,
+            goal: if self.only_elects {
+                Stage::Election
+            } else {
+                stage
+            },
+            faults: Scenario::parse(self.text).expect("the built-in scenarios are valid"),
+            scenario: Some(self),
+        }
+    }
+}

@@ -1,0 +1,4 @@
+//! All integration tests, in one binary so that they link only once.
+
+mod common;
+mod stages;
