@@ -28,6 +28,7 @@ use crate::replay::chunked_vec::ChunkedVec;
 use crate::rng::Purpose;
 use crate::world::World;
 use crate::world::abort::AbortReason;
+use crate::world::action::Action;
 
 /// The number of messages that wait for a blocked node before more are dropped, as a full socket
 /// buffer would.
@@ -128,6 +129,24 @@ impl World {
     /// core.
     pub fn capabilities(&self) -> Option<Capabilities> {
         self.external.as_ref().map(|cluster| cluster.capabilities)
+    }
+
+    /// Returns whether the servers support `action`. The core supports all actions.
+    pub fn supports(&self, action: &Action) -> bool {
+        let cluster = self.external.as_ref();
+        cluster.is_none_or(|it| it.implementation.supports(action))
+    }
+
+    /// Returns whether the nodes are [ready](super::Implementation::is_ready) for the next event.
+    #[inline]
+    pub(crate) fn is_ready(&self) -> bool {
+        let cluster = self.external.as_ref();
+        cluster.is_none_or(|it| it.implementation.is_ready(self.digest()))
+    }
+
+    /// Returns whether the nodes run an external implementation and do not play a recording.
+    pub fn is_live_external(&self) -> bool {
+        self.external.is_some() && !self.is_recording()
     }
 
     /// Returns whether the nodes play a recording. Such a world cannot be changed, and a copy of it

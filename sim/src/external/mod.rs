@@ -47,6 +47,9 @@ pub use protocol::{
 pub use recording::{Recording, RecordingError};
 pub use tape::{Tape, TapeStep};
 
+use crate::replay::digest::Digest;
+use crate::world::action::Action;
+
 /// A Raft implementation that can run in the simulator.
 pub trait Implementation: Any + Send + Sync {
     /// Returns the name to show in reports, such as `raft-rs 0.7.0`.
@@ -54,6 +57,19 @@ pub trait Implementation: Any + Send + Sync {
 
     /// Returns what the implementation can do and report.
     fn capabilities(&self) -> Capabilities;
+
+    /// Returns whether `action` can be performed. The simulator skips other actions.
+    fn supports(&self, action: &Action) -> bool {
+        self.capabilities().supports(action)
+    }
+
+    /// Returns whether the nodes can handle the next event of the world that has this `digest`.
+    ///
+    /// Nodes whose results are computed elsewhere return `false` until those have arrived. A
+    /// [`Run`](crate::Run) and its forks then [wait](crate::Run::is_waiting) before that event.
+    fn is_ready(&self, _digest: Digest) -> bool {
+        true
+    }
 
     /// Starts one server from the records that are on its `disk`, oldest first.
     ///

@@ -242,7 +242,14 @@ impl Run {
         action.or_else(|| self.world.next_time())
     }
 
-    /// Advances the playhead by one event and returns that event, or `None` if there is none.
+    /// Returns whether there is a next event, but the external nodes are not
+    /// [ready](crate::external::Implementation::is_ready) for it. Steps and seeks stop here.
+    pub fn is_waiting(&self) -> bool {
+        !self.world.is_ready() && self.next_action().is_none() && self.world.next_time().is_some()
+    }
+
+    /// Advances the playhead by one event and returns that event. Returns `None` if there is none,
+    /// or if the run [is waiting](Run::is_waiting).
     pub fn step_forward(&mut self) -> Option<&Event> {
         let violations = self.world.violations().len();
         let caption = self.world.caption().map(|caption| caption.number);
@@ -250,6 +257,7 @@ impl Run {
             Some(RunAction { time, action, .. }) => {
                 self.world.act(time, action);
             }
+            None if !self.world.is_ready() => return None,
             None => {
                 self.world.step()?;
             }

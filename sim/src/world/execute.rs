@@ -47,7 +47,7 @@ impl World {
     }
 
     pub(crate) fn resolve_action(&self, action: &Action) -> Result<Groups, SkipReason> {
-        if self.capabilities().is_some_and(|it| !it.supports(action)) {
+        if !self.supports(action) {
             return Err(SkipReason::NotPossible(FailedPrecondition::Unsupported));
         }
         match action {
