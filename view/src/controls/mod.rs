@@ -259,6 +259,20 @@ impl Control {
         self
     }
 
+    /// Returns whether the external servers of `world` support all of the control's effects.
+    fn is_supported(&self, world: &World) -> bool {
+        let is_supported = |effect: &ControlEffect| match effect {
+            ControlEffect::Act(actions) => actions.iter().all(|action| world.supports(action)),
+            ControlEffect::Restart(_) => false,
+        };
+        match &self.input {
+            ControlInput::Button(effect) | ControlInput::Checkbox { toggle: effect, .. } => {
+                is_supported(effect)
+            }
+            _ => self.choices().iter().all(|it| is_supported(&it.effect)),
+        }
+    }
+
     /// Returns the values that the control offers. Buttons and checkboxes have none.
     pub fn choices(&self) -> &[ControlChoice] {
         match &self.input {
@@ -302,7 +316,7 @@ fn common_value<T: ToString>(mut values: impl Iterator<Item = T>) -> String {
 /// settings apply to.
 pub fn controls(run: &Run, selection: Selection, scope: LinkScope) -> Vec<ControlGroup> {
     let world = run.world();
-    match selection {
+    let mut groups = match selection {
         _ if world.is_recording() => Vec::new(),
         Selection::Nothing => Vec::new(),
         Selection::Server(id) => match world.host(id) {
@@ -313,7 +327,14 @@ pub fn controls(run: &Run, selection: Selection, scope: LinkScope) -> Vec<Contro
         Selection::Link(a, b) => link::groups(world, a, b, scope),
         Selection::Client(id) => client::groups(run, id),
         Selection::Cluster => cluster::groups(run),
+    };
+    if world.is_live_external() {
+        groups.retain_mut(|group| {
+            group.controls.retain(|control| control.is_supported(world));
+            !group.controls.is_empty()
+        });
     }
+    groups
 }
 
 fn group(topic: Option<ControlTopic>, expanded: bool, controls: Vec<Control>) -> ControlGroup {

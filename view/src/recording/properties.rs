@@ -66,7 +66,8 @@ pub(super) fn verdicts(
         .collect()
 }
 
-fn safety_verdict(world: &World, property: Property) -> Verdict {
+/// Returns the verdict on `property` for the events of `world` so far.
+pub fn safety_verdict(world: &World, property: Property) -> Verdict {
     let first = |all: &[Violation]| all.iter().find(|it| it.property == property).cloned();
     let missing = world.capabilities().and_then(|it| it.missing_for(property));
     match (

@@ -15,12 +15,18 @@ use crate::selection::Selection;
 /// The remaining controls are in the panel that
 /// [`UiChange::ShowControls`](crate::app::state::UiChange::ShowControls) opens.
 pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
+    let mut items = selection_commands(world, selection);
+    items.retain(|item| item.command.is_supported(world));
+    items
+}
+
+fn selection_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
     match selection {
         _ if world.is_recording() => Vec::new(),
         Selection::Server(id) => {
             let items = world.host(id).map(|host| server_commands(world, host));
             let items = items.into_iter().flatten();
-            items.filter(|item| is_possible(world, item)).collect()
+            items.filter(|item| is_possible(world, id, item)).collect()
         }
         // Undoing or rewinding may have removed a server since the link was selected.
         Selection::Link(a, b) if world.link(a, b).is_none() => Vec::new(),
@@ -120,11 +126,21 @@ fn server_commands(world: &World, host: &Host) -> Vec<CommandItem> {
     items
 }
 
-/// Returns whether an item's actions would have an effect, by trying them on a copy of the cluster.
-fn is_possible(world: &World, item: &CommandItem) -> bool {
+/// Returns whether an item for server `id` would have an effect, by trying it on a copy of the
+/// cluster.
+fn is_possible(world: &World, id: ServerId, item: &CommandItem) -> bool {
     let UiCommand::Act(actions) = &item.command else {
         return true;
     };
+    // An external node cannot be copied. A trial would run it, and replay it from its start.
+    if world.is_live_external() {
+        let is_paused = world.host(id).is_some_and(Host::is_paused);
+        return match actions[..] {
+            [Action::Pause(_)] => !is_paused,
+            [Action::Resume(_)] => is_paused,
+            _ => true,
+        };
+    }
     let mut trial = world.clone();
     actions.iter().any(|action| {
         let event = trial.act(world.now(), action.clone());

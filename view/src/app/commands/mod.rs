@@ -18,7 +18,7 @@ pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
 use raftworks_sim::{Action, CommandKind, Invocation, Rule, World};
 
-use crate::app::state::{Dialog, MainView, RECORDING_PANELS, UiChange};
+use crate::app::state::{Dialog, MainView, Panel, RECORDING_PANELS, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
 use crate::describe::CommandName;
 
@@ -87,6 +87,33 @@ impl UiCommand {
                 | UiChange::SetMainView(MainView::Compare)
                 | UiChange::OpenDialog(Dialog::Edit),
             ) => !is_recording,
+            _ => true,
+        }
+    }
+
+    /// Returns whether the servers of `world` support the command. A running external
+    /// implementation has only some of the actions, and none of the views that depend on the core.
+    pub fn is_supported(&self, world: &World) -> bool {
+        let has_writes = || {
+            let (key, value, to) = (String::new(), String::new(), None);
+            world.supports(&Action::Write { key, value, to })
+        };
+        match self {
+            _ if !world.is_live_external() => true,
+            UiCommand::Act(actions) | UiCommand::ForceAct(actions) => {
+                actions.iter().all(|action| world.supports(action))
+            }
+            UiCommand::OpenWriteForm
+            | UiCommand::Ui(UiChange::ShowPanel(Panel::Values | Panel::Requests)) => has_writes(),
+            UiCommand::NewCluster(_)
+            | UiCommand::OpenInExplore
+            | UiCommand::DisableRule(_)
+            | UiCommand::Ui(
+                UiChange::ShowPanel(Panel::Metrics | Panel::Members | Panel::Options)
+                | UiChange::TogglePresentation
+                | UiChange::SetMainView(MainView::Compare)
+                | UiChange::OpenDialog(Dialog::Edit),
+            ) => false,
             _ => true,
         }
     }

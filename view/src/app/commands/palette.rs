@@ -93,6 +93,7 @@ fn localized_commands(
         command: UiCommand::OpenScenario(file.key),
     }));
     items.retain(|item| item.command.is_available(world.is_recording()));
+    items.retain(|item| item.command.is_supported(world));
     items
 }
 
