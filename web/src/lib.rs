@@ -9,6 +9,7 @@
 //! - `tabs`: Learn, Explore and "Break it", and the entry points of the lazily loaded code.
 //! - `labs`: the pages of the labs.
 //! - `dialogs`: command palette, contents, scenario editor, sharing and help.
+//! - `build`: the Build tab, in which the user writes and tests their own Raft server.
 //! - `trace`: imports and exports traces.
 //! - `recording`: opens and shows recordings of other implementations.
 //! - `panels`: logs, events, the sequence diagram and the other panels.
@@ -24,6 +25,7 @@
 #![allow(clippy::needless_pass_by_value)]
 
 pub mod app;
+mod build;
 pub mod components;
 mod dialogs;
 mod labs;

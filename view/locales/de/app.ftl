@@ -105,6 +105,7 @@ player-options = Raft-Optionen
 player-properties = Eigenschaften
 player-nothing-ahead = Keine wichtigen Ereignisse in den nächsten 5 s. Lass einen Server abstürzen oder trenne eine Verbindung.
 player-labs = Labor
+player-build = Bauen
 player-introduction-headline = Mit Raft bleiben sich Server einig, auch wenn einige ausfallen.
 player-introduction = Raft ist ein Algorithmus für **Konsens**: Datenbanken wie etcd und CockroachDB speichern damit dieselben Schreibzugriffe in derselben Reihenfolge auf mehreren Rechnern.
 player-start-course = Kurs beginnen

@@ -105,6 +105,7 @@ player-options = Raft options
 player-properties = Properties
 player-nothing-ahead = No notable events in the next 5 s. Try crashing a server or cutting a link.
 player-labs = Labs
+player-build = Build
 player-introduction-headline = Raft keeps servers in agreement, even when some fail.
 player-introduction = It is a **consensus** algorithm: databases such as etcd and CockroachDB use it to store the same writes, in the same order, on several machines.
 player-start-course = Start the course

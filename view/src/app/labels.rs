@@ -12,7 +12,8 @@ pub fn tab(tab: Tab) -> &'static str {
         Tab::Learn => t!("player-learn"),
         Tab::Explore => t!("player-explore"),
         Tab::BreakIt => t!("player-break-it"),
-        _ => t!("player-labs"),
+        Tab::Labs | Tab::Lab(_) => t!("player-labs"),
+        Tab::Build => t!("player-build"),
     }
 }
 

@@ -29,10 +29,18 @@ pub enum Tab {
     Labs,
     /// A section of a lab, identified by its name in URLs.
     Lab(&'static str),
+    /// The editor in which the user writes their own Raft server.
+    Build,
 }
 
 /// The tabs shown in the header, in order.
-pub const HEADER_TABS: [Tab; 4] = [Tab::Learn, Tab::Explore, Tab::BreakIt, Tab::Labs];
+pub const HEADER_TABS: [Tab; 5] = [
+    Tab::Learn,
+    Tab::Explore,
+    Tab::BreakIt,
+    Tab::Labs,
+    Tab::Build,
+];
 
 impl Tab {
     /// The page on which a lab plays one of its runs, such as an attack.
@@ -46,6 +54,7 @@ impl Tab {
             Tab::BreakIt => "break-it",
             Tab::Labs => "labs",
             Tab::Lab(key) => key,
+            Tab::Build => "build",
         }
     }
 
@@ -171,7 +180,8 @@ pub enum Dialog {
     Recordings,
 }
 
-/// The parameters of one lab. They are opaque to this crate, which only puts them into URLs.
+/// The parameters of one lab, or of the *Build* tab. They are opaque to this crate, which only puts
+/// them into URLs.
 #[derive(Clone, Debug)]
 pub struct LabState {
     /// The lab.
@@ -219,7 +229,7 @@ pub struct AppState {
     pub lab_uses_my_cluster: bool,
     /// The tab that was active before the current one.
     pub previous_tab: Tab,
-    /// Query parameters of a link to a lab, kept until the lab has parsed them.
+    /// Query parameters of a link to a lab or to *Build*, kept until that has parsed them.
     pub pending_lab_query: Option<Rc<str>>,
     /// The "why" question whose answer is on display.
     pub question: Option<CausalQuery>,
@@ -325,7 +335,7 @@ impl AppState {
         }
     }
 
-    /// Returns the query string of the open lab, which is empty outside the labs.
+    /// Returns the query string of the open lab or of *Build*. It is empty in the other tabs.
     pub fn lab_query(&self) -> &str {
         self.lab_state(self.tab).map_or("", |state| &state.query)
     }
@@ -336,7 +346,11 @@ impl AppState {
         let mut next = self.clone();
         // Any other interaction dismisses a pending confirmation.
         next.confirmation = None;
-        next.pending_lab_query = None;
+        // A link to Build may hold code, which must outlast any key press during the download.
+        let replaces_link = matches!(change, UiChange::SwitchTab(_) | UiChange::SetLabState(_));
+        if self.tab != Tab::Build || replaces_link {
+            next.pending_lab_query = None;
+        }
         match *change {
             UiChange::SwitchTab(tab) => {
                 // A lab is left as it is while one of its runs is replayed.
@@ -505,6 +519,15 @@ mod tests {
         };
         assert!(after_visiting(Tab::LAB_REPLAY));
         assert!(!after_visiting(Tab::Explore) && !after_visiting(Tab::Lab("failover")));
+    }
+
+    #[test]
+    fn a_link_to_build_is_kept_until_it_is_parsed_or_the_tab_changes() {
+        let link = UiChange::SetPendingLabQuery(Some("stage=3".into()));
+        let waiting = after([UiChange::SwitchTab(Tab::Build), link, UiChange::Back]);
+        assert_eq!(waiting.pending_lab_query.as_deref(), Some("stage=3"));
+        let left = waiting.with_change(&UiChange::SwitchTab(Tab::Learn));
+        assert_eq!(left.pending_lab_query, None);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
 const BAND_TOP: f64 = 22.0;
 /// Height of the term bands.
 const BAND_HEIGHT: f64 = 20.0;
-/// Width below which the timeline omits labels and ticks.
+/// Width below which the timeline omits event labels and ticks.
 const MIN_WIDTH_FOR_LABELS: f64 = 420.0;
 /// Upper estimate of the average character width in a label.
 const CHAR_WIDTH: f64 = 6.7;
@@ -55,13 +55,13 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
             drawing.text(&class, at.offset(8.0, 14.5), 12.0, Anchor::Start, label);
         }
     }
-    if width < MIN_WIDTH_FOR_LABELS {
-        return drawing.into_markup();
+    let is_wide = width >= MIN_WIDTH_FOR_LABELS;
+    if is_wide {
+        let stretch = crate::markup::number::Fixed(width / WIDTH, 4);
+        let transform = format!("translate(0 46) scale({stretch} 6)");
+        drawing.transformed_path("ticks", &view.commits, &transform);
     }
-    let stretch = crate::markup::number::Fixed(width / WIDTH, 4);
-    let transform = format!("translate(0 46) scale({stretch} 6)");
-    drawing.transformed_path("ticks", &view.commits, &transform);
-    if steps.is_empty() {
+    if is_wide && steps.is_empty() {
         for (milestone, x) in placed_labels(&view.milestones, width) {
             let class = if milestone.kind == MilestoneKind::Violation {
                 "beat is-bad"
@@ -257,6 +257,7 @@ mod tests {
         });
         let text = draw(&view, 816.0, &steps);
         assert!(text.contains(">1<") && text.contains("is-bad") && !text.contains(">crash<"));
+        assert!(draw(&view, 220.0, &steps).contains(">2<"));
         let close = [1_000_000, 1_001_000, 2_000_000].map(|time_us| StepMarker {
             time_us,
             breaks_rule: false,

@@ -79,7 +79,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     <div class="views">{ for embedding.views.iter().map(|it| view(ui, *it, lazy, is_interactive)) }</div>
                 }
                 if has_controls {
-                    <PlaybackControls ..ui.clone() />
+                    <PlaybackControls ui={ui.clone()} />
                     <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                     if has_playground {
                         <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ header::NAME }{ icon(Icon::ExternalLink) }</a>

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use raftworks_labs::{crdt, quorum};
-use raftworks_view::app::commands::{ImageFormat, PlaybackCommand, UiCommand};
+use raftworks_view::app::commands::{BuildCommand, ImageFormat, PlaybackCommand, UiCommand};
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{AppState, Dialog, MainView, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
@@ -25,7 +25,7 @@ pub(super) fn execute_command(
     dispatcher: &UseReducerDispatcher<StateStore>,
     command: UiCommand,
 ) {
-    if !command.is_available(player.shows_recording()) {
+    if !command.is_available(player.shows_recording()) || !command.is_available_in(player.tab()) {
         return;
     }
     if state.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
@@ -134,6 +134,13 @@ pub(super) fn execute_command(
             dispatcher.dispatch(UiChange::ShowRecording(false));
             dispatcher.dispatch(UiChange::SwitchTab(tab));
         }
+        UiCommand::Build(command) => {
+            if state.tab != Tab::Build {
+                tabs::enter(player, Tab::Build);
+                dispatcher.dispatch(UiChange::SwitchTab(Tab::Build));
+            }
+            execute_build_command(player, command);
+        }
         UiCommand::OpenWriteForm => {
             dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)));
         }
@@ -165,6 +172,12 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
             player.previous_step();
         }
         PlaybackCommand::ReplayStep => player.replay_step(),
+        PlaybackCommand::Next if state.tab == Tab::Build => {
+            execute_build_command(player, BuildCommand::NextStep);
+        }
+        PlaybackCommand::Previous if state.tab == Tab::Build => {
+            execute_build_command(player, BuildCommand::PreviousStep);
+        }
         PlaybackCommand::Next => player.next_notable(),
         PlaybackCommand::Previous => player.previous_notable(),
         PlaybackCommand::First => player.seek_first(),
@@ -175,6 +188,12 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
         PlaybackCommand::Slower => faster(false),
         PlaybackCommand::ReadingPace => player.set_playback_rate(PlaybackRate::Reading),
     }
+}
+
+fn execute_build_command(player: &Player, command: BuildCommand) {
+    let handle = player.clone();
+    let execute = move |lazy: LazyModule| (lazy.build_command)(&handle, command);
+    lazy::when_loaded(player, execute, Callback::noop());
 }
 
 /// Plays the next step outside the course. After the last one, the run plays on to its end.

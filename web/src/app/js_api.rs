@@ -179,7 +179,7 @@ fn state(player: &Player) -> ApiState {
 /// Performs an action. It is tried on a copy first, so that an impossible action neither enters
 /// the run nor stops the scenario's script.
 fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
-    if player.shows_recording() {
+    if player.is_read_only() {
         return to_js(&ApiError {
             line: 1,
             column: 1,

@@ -47,7 +47,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         needs_lazy || *has_violations || state.tab == Tab::Explore,
     );
     use_url_sync(ui);
-    let failure = use_failure(ui, lazy);
+    let failure = use_failure(ui, lazy.filter(|_| state.tab != Tab::Build));
     let highlights = failure.highlights.clone();
     let is_sandbox = state.tab == Tab::Explore && !state.is_presenting && !is_recording;
     let recording = |part| lazy.map(|lazy| (lazy.recording)(ui, part));
@@ -91,39 +91,43 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                 if let Some(labs) = labs.filter(|_| !state.is_presenting) {
                     { (labs.lab_bar)(ui) }
                 }
-                <main {class}>
-                    if let Some(labs) = labs {
-                        { (labs.lab_page)(ui, is_lab) }
-                    }
-                    if is_lab {
-                    } else if is_recording {
-                        { recording(Part::Caption) }
-                        { recording(Part::Panels) }
-                    } else if state.tab == Tab::Learn && !shows_panels {
-                        <Learn ui={ui.clone()} />
-                    } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
-                        { (lazy.break_it)(ui, failure.counterexample.clone()) }
-                    } else if is_replay && !shows_panels {
-                        <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
-                    } else {
-                        <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
-                        <Explore ..ui.clone() />
-                    }
-                    if is_sandbox {
-                        <Toolbar ..ui.clone() />
-                    }
-                    if state.partition_side.is_some() {
-                        <PartitionBar ..ui.clone() />
-                    }
-                    if !is_lab {
-                        { main_view }
-                    }
-                    if is_sandbox {
-                        <SelectionBar ..ui.clone() />
-                    }
-                    <PlaybackControls ..ui.clone() />
-                    <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
-                </main>
+                if state.tab == Tab::Build {
+                    <main {class}>{ lazy.map(|lazy| (lazy.build)(ui)) }</main>
+                } else {
+                    <main {class}>
+                        if let Some(labs) = labs {
+                            { (labs.lab_page)(ui, is_lab) }
+                        }
+                        if is_lab {
+                        } else if is_recording {
+                            { recording(Part::Caption) }
+                            { recording(Part::Panels) }
+                        } else if state.tab == Tab::Learn && !shows_panels {
+                            <Learn ui={ui.clone()} />
+                        } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
+                            { (lazy.break_it)(ui, failure.counterexample.clone()) }
+                        } else if is_replay && !shows_panels {
+                            <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
+                        } else {
+                            <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
+                            <Explore ..ui.clone() />
+                        }
+                        if is_sandbox {
+                            <Toolbar ..ui.clone() />
+                        }
+                        if state.partition_side.is_some() {
+                            <PartitionBar ..ui.clone() />
+                        }
+                        if !is_lab {
+                            { main_view }
+                        }
+                        if is_sandbox {
+                            <SelectionBar ..ui.clone() />
+                        }
+                        <PlaybackControls ui={ui.clone()} />
+                        <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
+                    </main>
+                }
             </div>
             if let Some(lazy) = lazy {
                 { (lazy.dialog)(ui, dropped) }

@@ -7,10 +7,10 @@
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
-use raftworks_view::app::commands::{UiCommand, context_commands, global_commands};
+use raftworks_view::app::commands::{BuildCommand, UiCommand, context_commands, global_commands};
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::selection::Selection;
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
@@ -61,6 +61,10 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     };
     if control && matches!(key.as_str(), "k" | "K") {
         return open_palette();
+    }
+    if control && key == "Enter" && ui.state.tab == Tab::Build && ui.state.dialog.is_none() {
+        // The editor has the same shortcut.
+        return !event.default_prevented() && run(UiCommand::Build(BuildCommand::RunTests));
     }
     if target_handles_key(event) {
         return false;
@@ -166,6 +170,10 @@ fn target_handles_key(event: &KeyboardEvent) -> bool {
     let Some(element) = target else {
         return false;
     };
+    // The code editor is in a shadow tree, for which the target is only the host.
+    if event.composed_path().get(0) != JsValue::from(&element) {
+        return true;
+    }
     // An open dialog handles all keys. Some browsers briefly leave the focus in a closed one.
     if let Some(dialog) = element.closest("dialog").ok().flatten() {
         return dialog.has_attribute("open");

@@ -68,7 +68,7 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), N
             player.after_replay(|player| player.set_playing(!platform::prefers_reduced_motion()));
         }
     }
-    let lab_query = tab.belongs_to(Tab::Labs).then(|| fragment.into());
+    let lab_query = matches!(tab.in_header(), Tab::Labs | Tab::Build).then(|| fragment.into());
     Ok((tab, UiChange::SetPendingLabQuery(lab_query)))
 }
 
@@ -219,6 +219,7 @@ fn write_url(
     let link = player.link();
     let run_fragment = link
         .split_once('#')
+        .filter(|_| state.tab != Tab::Build)
         .map_or("", |(_, run_fragment)| run_fragment);
     let mut fragment = share_link::with_tab(state.tab, lab_query, run_fragment);
     if state.is_presenting {

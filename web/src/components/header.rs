@@ -36,6 +36,7 @@ pub fn header(ui: &UiContext) -> Html {
         command_name!("command-docs"),
     ]);
     more.retain(|item| item.command.is_available(ui.state.is_recording));
+    more.retain(|item| item.command.is_available_in(ui.state.tab));
     let more = html! {
         <><NarrowScreenItems ..ui.clone() />{ for more.iter().map(|entry| item(ui, entry)) }</>
     };
@@ -78,7 +79,10 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         command_name!("command-share"),
         command_name!("command-properties"),
     );
-    let items = |entries: Vec<CommandItem>| entries.iter().map(|it| item(ui, it)).collect::<Html>();
+    let items = |mut entries: Vec<CommandItem>| {
+        entries.retain(|it| it.command.is_available_in(ui.state.tab));
+        entries.iter().map(|it| item(ui, it)).collect::<Html>()
+    };
     let is_explore = ui.state.tab == Tab::Explore && !ui.state.is_recording;
     html! {
         <div class="narrow-items">

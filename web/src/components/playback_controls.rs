@@ -10,9 +10,23 @@ use super::icons::{Icon, icon};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 
+/// Properties of [`PlaybackControls`].
+#[derive(Properties, PartialEq)]
+pub struct PlaybackControlsProps {
+    /// Shared UI context.
+    pub ui: UiContext,
+    /// Replaces the usual text below the clock while playback is paused.
+    #[prop_or_default]
+    pub paused_label: Option<String>,
+    /// Whether there is nothing to play.
+    #[prop_or_default]
+    pub is_disabled: bool,
+}
+
 /// The playback buttons and the clock.
 #[component]
-pub fn PlaybackControls(ui: &UiContext) -> Html {
+pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
+    let (ui, disabled) = (&props.ui, props.is_disabled);
     let playhead = use_view_model(
         &ui.player,
         UpdateRate::EveryFrame,
@@ -30,10 +44,11 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
         i18n::time(playhead.time_us)
     });
     let (playing, rate, is_waiting, is_at_end) = *playhead;
-    let status = match (playing, is_at_end) {
-        (true, _) => playback_rate::rate_label(rate),
-        (false, true) => t!("recording-end").to_owned(),
-        (false, false) => t!("drawing-paused").to_owned(),
+    let status = match &props.paused_label {
+        _ if playing => playback_rate::rate_label(rate),
+        Some(label) => label.clone(),
+        None if is_at_end => t!("recording-end").to_owned(),
+        None => t!("drawing-paused").to_owned(),
     };
     let (label, glyph) = if playing {
         (t!("player-pause"), Icon::Pause)
@@ -45,13 +60,13 @@ pub fn PlaybackControls(ui: &UiContext) -> Html {
                   glyph: Icon,
                   command: PlaybackCommand| {
         html! {
-            <button type="button" data-command={name} aria-label={label} title={label} onclick={ui.run_on_click(UiCommand::Playback(command))}>{ icon(glyph) }</button>
+            <button type="button" data-command={name} aria-label={label} title={label} {disabled} onclick={ui.run_on_click(UiCommand::Playback(command))}>{ icon(glyph) }</button>
         }
     };
     html! {
         <div class="transport" role="group" aria-label={t!("player-transport")}>
             { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
-            <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-command="play" aria-label={label} title={label}
+            <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-command="play" aria-label={label} title={label} {disabled}
                 onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(glyph) }</button>
             { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
             <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, status) }</p>

@@ -72,9 +72,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     }
     use_playhead_marker(player, &marker, view.end_us, width);
     let label_at = {
-        let view = Rc::clone(&view);
+        // The numbers of steps replace the labels.
+        let (view, has_labels) = (Rc::clone(&view), props.steps.is_empty());
         Callback::from(move |(x, y, width): (f64, f64, f64)| {
-            milestone_at(&view, width / scale, (x / scale, y / scale))
+            milestone_at(&view, width / scale, (x / scale, y / scale)).filter(|_| has_labels)
         })
     };
     let scrub = use_scrubbing(player, &bar, view.end_us, &label_at);

@@ -5,6 +5,8 @@ use raftworks_view::cluster::legend::{LegendEntry, legend};
 use raftworks_view::t;
 use yew::prelude::*;
 
+use crate::build;
+
 /// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
 pub(super) fn help() -> Html {
     let commands = global_commands();
@@ -15,6 +17,12 @@ pub(super) fn help() -> Html {
             <dl class="keys">
                 { for keys.map(|item| html! {
                     <div key={item.shortcut}><dt><kbd>{ item.shortcut }</kbd></dt><dd>{ &item.name }</dd></div>
+                }) }
+            </dl>
+            <h3>{ raftworks_stages::t!("tab-keys-title") }</h3>
+            <dl class="keys">
+                { for build::keys().into_iter().map(|(key, effect)| html! {
+                    <div {key}><dt><kbd>{ key }</kbd></dt><dd>{ effect }</dd></div>
                 }) }
             </dl>
             <h3>{ t!("legend-title") }</h3>

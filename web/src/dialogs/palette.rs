@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
-use crate::platform;
+use crate::{build, platform};
 
 /// The command palette component.
 #[component]
@@ -19,12 +19,17 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     let query = use_state_eq(platform::take_type_ahead);
     let chosen = use_state_eq(|| 0_usize);
     let commands = use_memo((), |()| {
-        ui.player
-            .with(|run, _| all_commands(run, ui.state.selection, raftworks_labs::commands))
+        let lazy = || [raftworks_labs::commands(), build::commands()].concat();
+        let mut all = ui
+            .player
+            .with(|run, _| all_commands(run, ui.state.selection, lazy));
+        all.retain(|item| item.command.is_available_in(ui.state.tab));
+        all
     });
     let mut matches = matching_commands(&commands, &query);
     // The query itself may be an action.
     matches.retain(|item| item.command.is_available(ui.state.is_recording));
+    matches.retain(|item| item.command.is_available_in(ui.state.tab));
     let last = matches.len().saturating_sub(1);
     {
         let (field, query) = (field.clone(), (*query).clone());

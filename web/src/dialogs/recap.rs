@@ -35,6 +35,7 @@ pub(super) fn recap(ui: &UiContext) -> Html {
         })
     };
     let explore = close_and_run(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
+    let build = close_and_run(UiCommand::Ui(UiChange::SwitchTab(Tab::Build)));
     html! {
         <div class="recap" data-part="recap">
             if is_at_end_of_course(ui) {
@@ -47,7 +48,10 @@ pub(super) fn recap(ui: &UiContext) -> Html {
                     <ul>{ for section.lines.into_iter().filter_map(line) }</ul>
                 </section>
             }) }
-            <button type="button" class="pill" data-command="explore" onclick={explore}>{ t!("player-explore-on-your-own") }</button>
+            <div class="button-row">
+                <button type="button" class="pill" data-command="build" onclick={build}>{ raftworks_stages::t!("tab-invitation") }</button>
+                <button type="button" class="plain" data-command="explore" onclick={explore}>{ t!("player-explore-on-your-own") }</button>
+            </div>
         </div>
     }
 }

@@ -102,6 +102,12 @@ pub fn preferred_languages() -> Vec<String> {
     codes.filter_map(|code| code.as_string()).collect()
 }
 
+/// Returns whether shortcuts use ⌘ instead of Ctrl, as on Apple's systems.
+pub fn has_command_key() -> bool {
+    let platform = window().and_then(|window| window.navigator().platform().ok());
+    platform.is_some_and(|name| name.starts_with("Mac") || name.starts_with("iP"))
+}
+
 /// Sets the document's `lang` attribute and title.
 pub fn set_language(code: &str, title: &str) {
     if let Some(document) = document() {

@@ -26,7 +26,7 @@ impl Player {
     ///
     /// An uninvited action that disturbs the cluster stops the scenario's script.
     pub fn act_all(&self, actions: Vec<Action>) {
-        let Some(first) = actions.first().filter(|_| !self.shows_recording()) else {
+        let Some(first) = actions.first().filter(|_| !self.is_read_only()) else {
             return;
         };
         self.fork_if_in_past(first.to_string());

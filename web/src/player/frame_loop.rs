@@ -159,7 +159,7 @@ impl Player {
         }
         self.0.time_us.set(target);
         // A recording stops or loops at the end of its clip.
-        let is_aborted = run.world().abort_reason().is_some() && !self.shows_recording();
+        let is_aborted = run.world().abort_reason().is_some() && !self.is_read_only();
         if is_aborted || run.moment() >= MAX_EVENTS {
             self.0.playing.set(false);
             self.0.changed.set(true);

@@ -86,7 +86,7 @@ impl Player {
         let link = share_link::decode(fragment)?;
         let is_chapter = matches!(link.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some());
         let tab = share_link::tab(fragment, &LAB_TABS);
-        let tab = tab.filter(|tab| *tab != Tab::Learn || is_chapter);
+        let tab = tab.filter(|tab| *tab != Tab::Build && (*tab != Tab::Learn || is_chapter));
         self.open_decoded_link(link, tab.unwrap_or(Tab::Explore))
     }
 
@@ -210,7 +210,7 @@ impl Player {
     /// Restarts the scenario with the given seed, or with the current one if `seed` is `None`.
     /// A recording is only rewound.
     pub fn restart(&self, seed: Option<u64>) {
-        if self.shows_recording() {
+        if self.is_read_only() {
             return self.seek_first();
         }
         let run = self.0.run.borrow();
@@ -263,9 +263,12 @@ impl Player {
         }
     }
 
-    /// Returns a share link that reproduces the current run and position. For a recording, the link
-    /// only names it.
+    /// Returns a share link that reproduces the current run and position. For a recording or for
+    /// Build, the link only names it.
     pub fn link(&self) -> String {
+        if self.tab() == Tab::Build {
+            return platform::playground_url(&share_link::with_tab(Tab::Build, "", ""));
+        }
         if let Some(recorded) = self.recording() {
             let name = recorded.example.unwrap_or(share_link::RECORDING_FILE);
             return platform::playground_url(

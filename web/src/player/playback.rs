@@ -21,7 +21,7 @@ impl Player {
         let stopped = self.with(|run, _| run.world().abort_reason().is_some());
         self.0
             .playing
-            .set(playing && (!stopped || self.shows_recording()));
+            .set(playing && (!stopped || self.is_read_only()));
         self.0.last_frame_ms.set(None);
         self.mark_changed();
     }

@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use raftworks_sim::Run;
 use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::share_link::{EmbedSettings, ScenarioSource};
 use raftworks_view::app::state::Tab;
@@ -30,6 +31,12 @@ impl Player {
         self.0.tabs.shows_recording()
     }
 
+    /// Returns whether the current run is finished and takes no actions: a recording, or a test run
+    /// in Build.
+    pub fn is_read_only(&self) -> bool {
+        self.shows_recording() || self.tab() == Tab::Build
+    }
+
     /// Shows a recording in Explore, paused at its failure.
     pub fn open_recording(&self, recorded: RecordedRun) {
         let (tabs, moment) = (&self.0.tabs, recorded.opening_moment());
@@ -43,8 +50,15 @@ impl Player {
         self.switch_tab(Tab::Explore);
         tabs.before_recording.set(origin);
         let run = recorded.run.fork();
-        let end_us = run.frontier_time().0.max(MIN_LENGTH_US);
+        let end_us = run.frontier_time().0;
         tabs.recording.replace(Some(Rc::new(recorded)));
+        self.load_finished(run, end_us);
+        self.seek(moment);
+    }
+
+    /// Replaces the current tab's run with one that ends at `end_us`, and pauses.
+    pub fn load_finished(&self, run: Run, end_us: u64) {
+        let end_us = end_us.max(MIN_LENGTH_US);
         self.pause();
         self.load(SavedRun::new(run, ScenarioSource::Text(String::new())));
         self.limit_to(Clip {
@@ -52,7 +66,6 @@ impl Player {
             ..Clip::default()
         });
         self.set_speed(DEFAULT_SPEED.max(end_us as f64 / MAX_PLAYBACK_US));
-        self.seek(moment);
     }
 
     /// Closes the recording that the current tab shows, if any. Returns the tab that it was opened
@@ -134,6 +147,21 @@ mod tests {
             (link(&player), player.playhead(), player.undo_step()),
             before
         );
+    }
+
+    #[test]
+    fn a_run_in_build_is_read_only_and_leaves_the_recording_open() {
+        let player = player();
+        player.open_recording(example());
+        let recorded = (digest(&player), player.playhead());
+        player.switch_tab(Tab::Build);
+        player.load_finished(example().run, 500_000);
+        player.seek(10);
+        player.act(parse_action("crash 2").unwrap());
+        assert!(player.with(|run, _| run.moment() == 10 && run.actions().is_empty()));
+        player.switch_tab(Tab::Explore);
+        assert!(player.shows_recording());
+        assert_eq!((digest(&player), player.playhead()), recorded);
     }
 
     #[test]

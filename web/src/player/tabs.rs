@@ -226,6 +226,8 @@ mod tests {
         assert_eq!(player.tab(), Tab::Explore, "Learn only shows chapters");
         player.undo();
         assert_eq!(link(&player), own);
+        player.open_link("tab=build&v=2&text=servers+7").unwrap();
+        assert_eq!(player.tab(), Tab::Explore, "Build only shows test runs");
     }
 
     #[test]

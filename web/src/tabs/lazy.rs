@@ -1,5 +1,5 @@
 //! Entry points to the parts of the playground that are downloaded separately from the main code:
-//! the panels, the dialogs, the sequence diagram, the "Break it" tab and the labs.
+//! the panels, the dialogs, the sequence diagram, the "Break it" and Build tabs, and the labs.
 //!
 //! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
 //! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.
@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::{Rule, Run};
-use raftworks_view::app::commands::{ImageFormat, UiCommand};
+use raftworks_view::app::commands::{BuildCommand, ImageFormat, UiCommand};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::action_report::{ActionReporter, action_report};
@@ -23,7 +23,7 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::player::Player;
 use crate::tabs::{break_it, counterexample};
-use crate::{dialogs, labs, panels, recording};
+use crate::{build, dialogs, labs, panels, recording};
 
 /// A recording that is being opened. The error is a message for the user.
 type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;
@@ -58,6 +58,10 @@ pub(crate) struct LazyModule {
     pub(crate) break_it: fn(&UiContext, Option<Rc<Counterexample>>) -> Html,
     /// Plays the known counterexample for disabling a rule.
     pub(crate) disable_rule: fn(&Player, Rule),
+    /// Renders the Build tab.
+    pub(crate) build: fn(&UiContext) -> Html,
+    /// Executes a command of the Build tab.
+    pub(crate) build_command: fn(&Player, BuildCommand),
     /// Renders the navigation above a lab.
     pub(crate) lab_bar: fn(&UiContext) -> Html,
     /// Loads the open lab's cluster, and renders the lab or the gallery if the flag is set.
@@ -99,6 +103,8 @@ fn entry_points() -> LazyModule {
         render_counterexample: counterexample::render_counterexample,
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
+        build: build::render,
+        build_command: build::execute,
         crdt_lab: labs::crdt::render,
         lab_bar: labs::bar::render,
         lab_page: labs::page,

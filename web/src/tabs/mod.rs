@@ -12,8 +12,8 @@ use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use crate::platform;
 use crate::player::Player;
 
-/// Switches the player to a tab's run. On the first visit, Learn shows the first screen, and the other
-/// tabs start their cluster.
+/// Switches the player to a tab's run. On the first visit, Learn shows the first screen, Build waits
+/// for its tests, and the other tabs start their cluster.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.set_interactive(tab == Tab::Learn);
@@ -22,7 +22,7 @@ pub fn enter(player: &Player, tab: Tab) {
     }
     if tab == Tab::Learn {
         learn::open_introduction(player);
-    } else {
+    } else if tab != Tab::Build {
         player.set_speed(DEFAULT_SPEED);
         player.set_playing(!platform::prefers_reduced_motion());
     }

@@ -70,6 +70,7 @@ const CRATES: &[(&str, Layers)] = &[
             &["panels"],
             &["recording"],
             &["trace"],
+            &["build"],
             &["dialogs"],
             &["labs"],
             &["tabs"],

@@ -18,7 +18,7 @@ pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
 use raftworks_sim::{Action, CommandKind, Invocation, Rule, World};
 
-use crate::app::state::{Dialog, MainView, Panel, RECORDING_PANELS, UiChange};
+use crate::app::state::{Dialog, MainView, Panel, RECORDING_PANELS, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
 use crate::describe::CommandName;
 
@@ -62,9 +62,25 @@ pub enum UiCommand {
     OpenWriteForm,
     /// Closes the recording and returns to the user's own run.
     CloseRecording,
+    /// Switches to the *Build* tab, and does something there.
+    Build(BuildCommand),
 }
 
 impl UiCommand {
+    /// Returns whether `tab` offers the command. *Build* shows a finished run, without panels or a
+    /// sequence diagram.
+    pub fn is_available_in(&self, tab: Tab) -> bool {
+        match self {
+            UiCommand::Build(BuildCommand::OpenStage(_)) => true,
+            UiCommand::Build(_) => tab == Tab::Build,
+            UiCommand::CloseRecording
+            | UiCommand::Ui(
+                UiChange::ShowPanel(_) | UiChange::SetMainView(_) | UiChange::AskWhy(_),
+            ) => tab != Tab::Build,
+            _ => tab != Tab::Build || self.is_available(true),
+        }
+    }
+
     /// Returns whether the command is offered. A recording has no commands that change the run, and
     /// no views that depend on the core.
     pub fn is_available(&self, is_recording: bool) -> bool {
@@ -117,6 +133,21 @@ impl UiCommand {
             _ => true,
         }
     }
+}
+
+/// A command of the *Build* tab.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BuildCommand {
+    /// Opens the stage with this number.
+    OpenStage(u8),
+    /// Tests the code in the editor.
+    RunTests,
+    /// Downloads the code in the editor.
+    Download,
+    /// Seeks to the next numbered step of a failure.
+    NextStep,
+    /// Seeks to the previous numbered step of a failure.
+    PreviousStep,
 }
 
 /// File format of a saved image.

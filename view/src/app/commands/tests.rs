@@ -109,6 +109,16 @@ fn english_terms_match_in_every_language() {
 }
 
 #[test]
+fn build_offers_playback_but_no_faults_or_panels() {
+    let mut commands = global_commands();
+    commands.retain(|item| item.command.is_available_in(Tab::Build) && !item.shortcut.is_empty());
+    let keys: Vec<&str> = commands.iter().map(|item| item.shortcut).collect();
+    assert_eq!(keys.join(" "), "Space → ← Shift+→ Shift+← Home End ] [ S ?");
+    let run_tests = UiCommand::Build(BuildCommand::RunTests);
+    assert!(run_tests.is_available_in(Tab::Build) && !run_tests.is_available_in(Tab::Explore));
+}
+
+#[test]
 fn shortcuts_are_unique_within_each_menu() {
     let run = run_of("servers 3\nclient pause 20ms\n", 1_000_000);
     let leader = run.world().leader().unwrap();

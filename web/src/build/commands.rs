@@ -1,0 +1,45 @@
+//! The Build tab's entries in the command palette and the help dialog.
+
+use raftworks_stages::t;
+use raftworks_view::app::commands::{BuildCommand, CommandCategory, CommandItem, UiCommand};
+use raftworks_view::app::state::{Tab, UiChange};
+
+use crate::platform;
+
+/// Returns the palette's commands.
+pub(crate) fn commands() -> Vec<CommandItem> {
+    let item = |name: &str, keywords, shortcut, command| CommandItem {
+        name: name.to_owned(),
+        keywords,
+        english_keywords: String::new(),
+        shortcut,
+        category: CommandCategory::View,
+        command,
+    };
+    let open = UiCommand::Ui(UiChange::SwitchTab(Tab::Build));
+    let [run, download] = [BuildCommand::RunTests, BuildCommand::Download].map(UiCommand::Build);
+    vec![
+        item(t!("tab-open"), t!("tab-open.also"), "", open),
+        item(t!("tab-run"), "", run_key(), run),
+        item(t!("tab-download"), "", "", download),
+    ]
+}
+
+/// Returns the keys that are specific to the tab, each with its effect.
+pub(crate) fn keys() -> [(&'static str, &'static str); 4] {
+    [
+        (run_key(), t!("tab-run")),
+        ("Esc", t!("tab-key-leave")),
+        ("Shift+→", t!("tab-key-next-step")),
+        ("Shift+←", t!("tab-key-previous-step")),
+    ]
+}
+
+/// Returns the name of the shortcut that runs the tests.
+pub(super) fn run_key() -> &'static str {
+    if platform::has_command_key() {
+        "⌘+Enter"
+    } else {
+        t!("tab-key-run")
+    }
+}
