@@ -8,7 +8,7 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_sim::external::{
     Capabilities, External, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Output,
-    Recording, RecordingError, Setup, StepResult,
+    Recording, RecordingError, ReportedFailure, Setup, StepResult,
 };
 use raftworks_sim::fuzz::external::{self, Filter};
 use raftworks_sim::{Action, Host, PROPERTIES, Property, Role, Run, Scenario, Time, World};
@@ -237,6 +237,67 @@ fn adapter_errors_and_unmet_expectations_are_not_violations() {
         );
         assert_eq!(recorded.properties().violated, []);
     }
+}
+
+/// Plays the recording in `text` with a failure that is reported after `events` events.
+fn play_reported(text: &str, events: u64, headline: &str) -> RecordedRun {
+    let failure = ReportedFailure::new(events, headline, "It never asked for votes.");
+    let recording = Recording::parse(text).unwrap();
+    play(&recording.with_reported_failure(failure).to_json()).unwrap()
+}
+
+#[test]
+fn a_reported_failure_is_shown_as_the_claim_of_a_test() {
+    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let end = play(&text).unwrap().run.frontier();
+    for (events, moment) in [(0, 0), (5, 5), (u64::MAX, end)] {
+        let recorded = play_reported(&text, events, "Server 2 slept.");
+        assert_eq!(recorded.opening_moment(), moment);
+        let expected = RecordingCaption {
+            headline: "The test reported: Server 2 slept.".to_owned(),
+            details: "It never asked for votes.".to_owned(),
+            is_failure: true,
+        };
+        assert_eq!(opening_caption(&recorded), expected);
+        let last_step = recorded.counterexample().unwrap().steps.last();
+        assert_eq!(last_step.map_or(0, |it| it.event + 1), moment);
+        let view = recorded.properties();
+        assert_eq!(view.violated, []);
+        assert_eq!(view.reported.unwrap().moment, moment);
+        assert!(svg(&recorded, ImageSubject::Cluster).contains("The test reported"));
+        show(&recorded);
+    }
+}
+
+#[test]
+fn a_reported_failure_hides_no_violation() {
+    let text = &example_texts()[0];
+    let original = play(text).unwrap();
+    for events in [3, original.opening_moment()] {
+        let recorded = play_reported(text, events, "All is well.");
+        assert_eq!(recorded.opening_moment(), events);
+        assert_eq!(
+            recorded.properties().violated,
+            original.properties().violated
+        );
+        assert_eq!(recorded.failure.is_some(), events != 3);
+    }
+}
+
+#[test]
+fn a_reported_failure_is_bounded_and_escaped() {
+    let hostile = "<script>\\u001b[2J</script>".repeat(1_000);
+    let field = format!(
+        r#""reported_failure":{{"events":1,"headline":"{hostile}","details":"{hostile}"}},"seed":"#
+    );
+    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let recorded = play(&text.replacen("\"seed\":", &field, 1)).unwrap();
+    let caption = opening_caption(&recorded);
+    for text in [caption.headline, caption.details] {
+        assert!(text.chars().count() <= 600 && text.ends_with('…') && !text.contains('\u{1b}'));
+    }
+    let svg = svg(&recorded, ImageSubject::Cluster);
+    assert!(svg.contains("&lt;script") && !svg.contains("<script"));
 }
 
 #[test]

@@ -44,7 +44,7 @@ pub use protocol::{
     NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
 };
 #[cfg(feature = "json")]
-pub use recording::{Recording, RecordingError};
+pub use recording::{Recording, RecordingError, ReportedFailure};
 pub use tape::{Tape, TapeStep};
 
 use crate::replay::digest::Digest;

@@ -58,10 +58,12 @@ impl RecordedRun {
         };
         let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
         let observation = self.failure.as_ref().map(RecordedFailure::observation);
-        let is_self_contained = observation.is_some_and(|it| it == caption.details);
+        let is_self_contained =
+            self.reported.is_none() && observation.is_some_and(|it| it == caption.details);
         let (name, short) = (&self.name, |text: &str| shorten(text, MAX_CAPTION_CHARS));
         let text = short(&[caption.headline.as_str(), &caption.details].join(" "));
-        let text = match failure.map(|it| &it.property) {
+        let violated = failure.filter(|_| self.failure.is_some());
+        let text = match violated.map(|it| &it.property) {
             // The headline would only repeat the details, so the verdict replaces it.
             Some(verdict) if is_self_contained => {
                 format!("{name}: {verdict}. {}", short(&caption.details))

@@ -21,13 +21,13 @@ use std::sync::Arc;
 pub use errors::error_text;
 use properties::{Check, Verdict};
 use raftworks_sim::check::liveness::RecoveryMonitor;
-use raftworks_sim::external::{NodeErrorKind, Recording, RecordingError};
+use raftworks_sim::external::{NodeErrorKind, Recording, RecordingError, ReportedFailure};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::trace::playback::TracePlayback;
 use raftworks_sim::{EventIndex, Run, Scenario, Time, Violation, World};
 
 use crate::explain::counterexample::{
-    Counterexample, RecordedFailure, explain_recording, most_serious,
+    Counterexample, RecordedFailure, explain_recording, explain_reported, most_serious,
 };
 use crate::explain::status::observed_status;
 use crate::i18n::{self, LANGUAGES};
@@ -93,6 +93,11 @@ impl Review {
         let (world, missed) = (self.run.world(), self.missed_deadline);
         let implementation = self.run.scenario().implementation.as_ref();
         let mut expectations = self.expectations.finish(world).into_iter();
+        let reported = ReportedFailure::of(self.run.scenario());
+        let is_at_opening = |failure: &RecordedFailure| {
+            let events = reported.as_ref().map(ReportedFailure::events);
+            events.is_none_or(|events| events == failure.event() + 1)
+        };
         RecordedRun {
             unmet_expectation: expectations.find(|it| !it.holds),
             name: implementation.map_or("", |it| it.name()).to_owned(),
@@ -100,7 +105,8 @@ impl Review {
                 .filter(|_| TracePlayback::of(self.run.scenario()).is_none()),
             example: None,
             checks: properties::verdicts(world, &self.recovery, missed.as_ref()),
-            failure: main_failure(world, missed),
+            failure: main_failure(world, missed).filter(is_at_opening),
+            reported,
             counterexamples: Default::default(),
             run: self.run,
         }
@@ -143,8 +149,10 @@ pub struct RecordedRun {
     pub run: Run,
     /// The verdict on each property, for the whole run.
     pub checks: Vec<(Check, Verdict)>,
-    /// The failure at which the recording opens.
+    /// The failure that the checkers find in the event at which the recording opens.
     pub failure: Option<RecordedFailure>,
+    /// The failure that a test reported. The recording opens there.
+    pub reported: Option<ReportedFailure>,
     /// The first `expect` line of the scenario that the run does not meet.
     unmet_expectation: Option<ExpectationResult>,
     counterexamples: [OnceCell<Counterexample>; LANGUAGES.len()],
@@ -174,6 +182,7 @@ impl RecordedRun {
     /// end.
     pub fn opening_moment(&self) -> u64 {
         let failed = self.failure.as_ref().map(|failure| failure.event() + 1);
+        let failed = failed.or(self.reported.as_ref().map(ReportedFailure::events));
         let trace = TracePlayback::of(self.run.scenario());
         let violated = trace.and_then(|trace| trace.violations.first());
         let failed = failed.or(violated.map(|&time| self.event_at(time) + 1));
@@ -189,9 +198,12 @@ impl RecordedRun {
 
     /// Returns the explanation of the failure in the current language.
     pub fn counterexample(&self) -> Option<&Counterexample> {
-        let failure = self.failure.as_ref()?;
         let cached = &self.counterexamples[i18n::language() as usize];
-        Some(cached.get_or_init(|| explain_recording(&self.run, failure)))
+        Some(match (&self.failure, &self.reported) {
+            (Some(failure), _) => cached.get_or_init(|| explain_recording(&self.run, failure)),
+            (None, Some(failure)) => cached.get_or_init(|| explain_reported(&self.run, failure)),
+            (None, None) => return None,
+        })
     }
 
     /// Returns the caption for `world`, which is a state of this run.
@@ -201,6 +213,13 @@ impl RecordedRun {
         // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
         let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
         let is_opening = !playhead.playing && world.events() == self.opening_moment();
+        if let Some(reported) = self.reported.as_ref().filter(|_| is_opening) {
+            return RecordingCaption {
+                headline: t!("recording-reported-headline", text = reported.headline()),
+                details: reported.details().to_owned(),
+                is_failure: true,
+            };
+        }
         let (headline, details) = match self.counterexample() {
             Some(failure) if is_opening => (failure.headline.clone(), failure.details.clone()),
             None if is_opening => self.verdict_without_failure(),

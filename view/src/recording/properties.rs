@@ -86,6 +86,8 @@ pub fn safety_verdict(world: &World, property: Property) -> Verdict {
 /// The contents of the Properties panel of a recording.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct PropertiesView {
+    /// The failure that a test reported, which is not among the properties.
+    pub reported: Option<ReportedFinding>,
     /// The violated properties, in the order of their first violations.
     pub violated: Vec<Finding>,
     /// The properties that hold, but have a warning.
@@ -107,6 +109,15 @@ pub struct Finding {
     pub time: String,
     /// A sentence that states what was observed.
     pub detail: String,
+}
+
+/// The failure that a test reported.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReportedFinding {
+    /// The number of events up to and including the failing one.
+    pub moment: u64,
+    /// The test's description of the failure.
+    pub headline: String,
 }
 
 /// Properties that were not checked for the same reason.
@@ -145,6 +156,10 @@ impl super::RecordedRun {
                 names: group.iter().map(|(_, name)| *name).collect(),
             });
         view.unchecked = groups.collect();
+        view.reported = self.reported.as_ref().map(|failure| ReportedFinding {
+            moment: failure.events(),
+            headline: failure.headline().to_owned(),
+        });
         view
     }
 

@@ -6,6 +6,7 @@ use raftworks_view::trace::playback::TraceView;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
+use super::panels::pause_at;
 use crate::components::caption::{headline, notices};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
@@ -86,7 +87,7 @@ fn title_bar(ui: &UiContext, name: &str) -> Html {
     }
 }
 
-/// The seed, and a chip that names the violated property once the playhead has reached the failure.
+/// The seed, and a chip that names the failure once the playhead has reached it.
 #[component]
 pub(super) fn Overlay(ui: &UiContext) -> Html {
     let player = &ui.player;
@@ -96,19 +97,19 @@ pub(super) fn Overlay(ui: &UiContext) -> Html {
         player.clone(),
         |player, run, _| {
             let recorded = player.recording()?;
-            let violated = violated_by(&recorded, run.moment());
-            Some((recorded.seed, run.frontier(), violated))
+            let failure = failure_by(&recorded, run.moment());
+            Some((recorded.seed, run.frontier(), failure))
         },
     );
-    let Some((seed, count, violated)) = *view else {
+    let Some((seed, count, failure)) = (*view).clone() else {
         return Html::default();
     };
-    let chip = violated.map(|(property, event)| {
+    let chip = failure.map(|(label, moment)| {
         let player = player.clone();
-        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
+        let onclick = Callback::from(move |_: MouseEvent| pause_at(&player, moment));
         html! {
             <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
-                { icon(Icon::Cross) }{ t!("player-is-violated", property) }
+                { icon(Icon::Cross) }{ label }
             </button>
         }
     });
@@ -122,12 +123,14 @@ pub(super) fn Overlay(ui: &UiContext) -> Html {
     }
 }
 
-/// Returns the violated property and the failing event, if that is among the first `moment` events.
-fn violated_by(recorded: &RecordedRun, moment: u64) -> Option<(&'static str, u64)> {
-    if let Some(trace) = TraceView::of(recorded) {
-        return trace.first_violation().filter(|&(_, event)| event < moment);
-    }
-    let failure = recorded.failure.as_ref();
-    let failure = failure.filter(|_| moment >= recorded.opening_moment())?;
-    Some((failure.property(), failure.event()))
+/// Returns the failure's label and the number of events up to it, unless that exceeds `moment`.
+fn failure_by(recorded: &RecordedRun, moment: u64) -> Option<(String, u64)> {
+    let violation = match TraceView::of(recorded) {
+        Some(trace) => trace.first_violation().map(|(name, it)| (name, it + 1)),
+        None => (recorded.failure.as_ref()).map(|it| (it.property(), recorded.opening_moment())),
+    };
+    let violation = violation.map(|(property, at)| (t!("player-is-violated", property), at));
+    let reported = recorded.reported.as_ref();
+    let reported = reported.map(|it| (t!("recording-reported").to_owned(), it.events()));
+    violation.or(reported).filter(|(_, at)| *at <= moment)
 }

@@ -5,7 +5,9 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::labels;
 use raftworks_view::app::state::{Panel, RECORDING_PANELS, UiChange};
 use raftworks_view::recording::RecordedRun;
-use raftworks_view::recording::properties::{Finding, PropertiesView, UncheckedGroup};
+use raftworks_view::recording::properties::{
+    Finding, PropertiesView, ReportedFinding, UncheckedGroup,
+};
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
@@ -119,6 +121,7 @@ pub(super) fn properties(player: &Player, view: &PropertiesView) -> Html {
     let is_violated = !view.violated.is_empty();
     html! {
         <div class="verdicts" data-part="verdicts">
+            { view.reported.as_ref().map(|it| reported_finding(player, it)) }
             <section class={is_violated.then_some("is-bad")} data-verdict="violated">
                 <h2>{ icon(Icon::Cross) }{ t!("recording-violated", count = view.violated.len()) }</h2>
                 { findings(&view.violated) }
@@ -137,6 +140,26 @@ pub(super) fn properties(player: &Player, view: &PropertiesView) -> Html {
             </section>
         </div>
     }
+}
+
+fn reported_finding(player: &Player, finding: &ReportedFinding) -> Html {
+    let (player, moment) = (player.clone(), finding.moment);
+    let onclick = Callback::from(move |_: MouseEvent| pause_at(&player, moment));
+    html! {
+        <section class="is-bad" data-verdict="reported">
+            <h2>{ icon(Icon::Cross) }{ t!("recording-reported") }</h2>
+            <div>
+                <button type="button" class="finding" {onclick}><u>{ &finding.headline }</u></button>
+                <p class="quiet">{ t!("recording-reported-note") }</p>
+            </div>
+        </section>
+    }
+}
+
+/// Pauses after the first `moment` events.
+pub(super) fn pause_at(player: &Player, moment: u64) {
+    player.pause();
+    player.seek(moment);
 }
 
 fn finding(player: &Player, finding: &Finding) -> Html {

@@ -9,6 +9,7 @@ use std::fmt::{self, Write as _};
 
 use serde::{Deserialize, Deserializer, Serialize};
 
+use super::ReportedFailure;
 use crate::external::{
     Capabilities, Change, Input, LogChange, Membership, MessageInfo, NodeErrorKind, NodeRole,
     Opaque, Output, Progress, Status, Tape, TapeStep,
@@ -32,7 +33,7 @@ pub(super) struct Header {
     pub(super) version: u64,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct File {
     format: Text<40>,
     version: u64,
@@ -42,12 +43,14 @@ pub(super) struct File {
     pub(super) seed: u64,
     pub(super) events: u64,
     pub(super) digest: Text<16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) reported_failure: Option<ReportedFailure>,
     pub(super) scenario: String,
     pub(super) messages: Vec<Message>,
     pub(super) tapes: Vec<RecordedTape>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Message {
     pub(super) text: MessageText,
     #[serde(default)]
@@ -56,14 +59,14 @@ pub(super) struct Message {
 
 type MessageText = Text<240>;
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct RecordedTape {
     pub(super) server: u64,
     pub(super) incarnation: u32,
     pub(super) steps: Vec<Step>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Step {
     /// The time on the server's clock, in microseconds.
@@ -80,14 +83,14 @@ pub(super) struct Step {
     pub(super) error: Option<Box<RecordedError>>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct RecordedError {
     pub(super) kind: NodeErrorKind,
     pub(super) message: Text<600>,
 }
 
 /// An [`Input`], or the start of a node.
-#[derive(PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum RecordedInput {
     Start,
@@ -105,7 +108,7 @@ pub(super) enum RecordedInput {
 }
 
 /// An [`Output`].
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum RecordedOutput {
     /// The recipient, and the message's position in [`File::messages`].
@@ -143,6 +146,7 @@ impl File {
             seed: world.seed(),
             events: world.events(),
             digest: Text::new(&world.digest()),
+            reported_failure: None,
             scenario: scenario.to_string(),
             messages: messages.messages,
             tapes,
@@ -302,7 +306,7 @@ impl RecordedOutput {
 macro_rules! status_change {
     ($($field:ident: $type:ty,)*) => {
         /// The fields of a [`Status`] that differ from the node's previous one.
-        #[derive(Serialize, Deserialize)]
+        #[derive(Clone, Serialize, Deserialize)]
         #[serde(deny_unknown_fields)]
         #[allow(clippy::option_option, reason = "a field can change to `None`")]
         pub(super) struct StatusChange {
@@ -353,7 +357,7 @@ fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 
 /// One line of at most `MAX` characters, without control characters. Longer text is truncated and
 /// ends in an ellipsis.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "String")]
 pub(super) struct Text<const MAX: usize>(String);
 

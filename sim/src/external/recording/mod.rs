@@ -2,20 +2,24 @@
 //!
 //! A recording holds the scenario, the seed and the [`Tape`](super::Tape) of each node. To play it,
 //! the simulator runs the scenario again, and each node returns its recorded results. The file
-//! contains no verdict: the checkers run again too. The digest confirms that the playback has the
-//! events of the original run. It does not cover everything that the checkers read.
+//! contains no verdict on the properties: the checkers run again too. The digest confirms that the
+//! playback has the events of the original run. It does not cover everything that the checkers
+//! read.
 //!
 //! - `file`: the JSON format, which `docs/recordings.md` describes.
 //! - `playback`: the implementation that returns the recorded results.
+//! - `reported`: the failure that a test found with checks of its own.
 
 mod file;
 mod playback;
+mod reported;
 
 use std::fmt;
 use std::sync::Arc;
 
 use file::{File, Header};
 use playback::Playback;
+pub use reported::ReportedFailure;
 
 use super::{Capabilities, External, Opaque};
 use crate::check::liveness::RecoveryMonitor;
@@ -26,6 +30,7 @@ use crate::world::World;
 #[derive(Clone)]
 pub struct Recording(Arc<Contents>);
 
+#[derive(Clone)]
 struct Contents {
     file: File,
     scenario: Scenario,
@@ -60,6 +65,13 @@ impl Recording {
         };
         let file = File::new(name, world.capabilities()?, &scenario, world);
         Some(Recording::new(file, scenario))
+    }
+
+    /// Adds a failure that the simulator's checkers may not see.
+    #[must_use]
+    pub fn with_reported_failure(mut self, failure: ReportedFailure) -> Recording {
+        Arc::make_mut(&mut self.0).file.reported_failure = Some(failure);
+        self
     }
 
     /// Returns whether `text`, which is a file or its beginning, is a JSON object that names the

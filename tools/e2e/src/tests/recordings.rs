@@ -10,6 +10,7 @@ use crate::server::TestServer;
 pub(super) const TESTS: &[BrowserTest] = &[
     test("a_dropped_recording_plays_read_only", RUN, dropped),
     test("a_bad_recording_leaves_the_run_unchanged", RUN, bad_file),
+    test("a_recording_shows_what_its_test_reported", RUN, reported),
     test("a_recording_example_has_a_link", "index.html", example),
     test("element_plays_a_recording", "host.html", element),
 ];
@@ -100,6 +101,25 @@ fn bad_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         )?;
     }
     check_eq("the user's run", digest(browser)?, own)
+}
+
+fn reported(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let field = r#""reported_failure":{"events":9,"headline":"<b>Oops</b>.","details":""},"seed":"#;
+    drop_file(
+        browser,
+        "a.raftrec",
+        &RECORDING.replacen("\"seed\":", field, 1),
+    )?;
+    let is_at_failure = "return document.querySelector('[data-part=recording] .headline')?.innerText === 'The test reported: <b>Oops</b>.' \
+        && document.querySelector('[data-part=violation]')?.innerText.trim() === 'Test failed'";
+    browser.wait("the reported failure", is_at_failure)?;
+    browser.click("[data-verdict=violated] .finding")?;
+    browser.wait(
+        "the violation",
+        "return raftworks.state().violations.length > 0",
+    )?;
+    browser.click("[data-verdict=reported] .finding")?;
+    browser.wait("the reported failure again", is_at_failure)
 }
 
 fn example(browser: &Browser<'_>, server: &TestServer) -> TestResult {

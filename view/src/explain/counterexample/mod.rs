@@ -19,6 +19,7 @@ pub use failure::{property_violated_without, worst_violation};
 use raftworks_sim::{
     Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
 };
+pub(crate) use recorded::explain_reported;
 pub use recorded::{RecordedFailure, explain_recording};
 use steps::{KeyEvent, Repair, ViolationFocus};
 use text::{failure_text, prevention_text, property_objection, rule_objection, to_sentence};

@@ -4,6 +4,7 @@
 //! and marks each step that violated a property. It predicts no consequences.
 
 use raftworks_sim::check::liveness::{self, LivenessFailure};
+use raftworks_sim::external::ReportedFailure;
 use raftworks_sim::{Event, EventKind, Note, Run, ServerId, Violation, ViolationDetail};
 
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, ViolationFocus};
@@ -91,6 +92,24 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         property: t!("counterexample-is-violated", property = failure.property()),
         steps,
         highlights: vec![(last, Highlights { servers, arrows })],
+    }
+}
+
+/// Builds the counterexample for a failure that a test reported, and that violates no property.
+/// `run` must have been simulated up to it.
+pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Counterexample {
+    let last = failure.events().checked_sub(1);
+    let events = last.map(|last| steps::key_events(run, &ViolationFocus::default(), last, last));
+    let mut steps = super::steps(&events.unwrap_or_default(), u64::MAX, "", "");
+    if let Some(step) = steps.last_mut() {
+        step.objection = Some(t!("recording-reported-step").to_owned());
+    }
+    Counterexample {
+        headline: failure.headline().to_owned(),
+        details: failure.details().to_owned(),
+        property: t!("recording-reported").to_owned(),
+        steps,
+        highlights: Vec::new(),
     }
 }
 
