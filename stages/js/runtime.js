@@ -9,21 +9,26 @@
   const MAX_REPLY_CHARS = 300000;
   const MAX_PRINTS = 20;
   const MAX_TEXT_CHARS = 300;
+  // The number of top-level statements that are searched for an unclosed bracket.
+  const MAX_STATEMENTS = 100;
   const VARIABLES = ["role", "currentTerm", "votedFor", "commitIndex", "log", "matchIndex"];
   const { parse, stringify } = JSON;
+  const { isArray } = Array;
+  const callWith = Reflect.apply;
   const evaluate = globalThis.eval;
 
-  const nodes = new Map();
-  let create, lineCount;
+  let nodes = { __proto__: null };
+  let create, lineCount, mayThrowNull;
   // The state of the current call. `failure` survives even if the code catches the exception.
-  let input, node, effects, prints, draws, failure;
+  let input, node, effects, effectCount, prints, draws, failure;
 
   // ---- The API
 
-  // Returns the innermost line of the learner's file in an error's stack trace.
+  // Returns the innermost line of the learner's file in an error's stack trace. The text passed to
+  // `JSON.parse`, `eval` or `Function` has the same file name, so its frames are skipped.
   function lineOf(error) {
-    const line = Number(/<input>:(\d+)/.exec(error?.stack)?.[1]);
-    return line <= lineCount ? line : undefined;
+    const line = Number(/ at (?!<eval>|anonymous ).* \(<input>:(\d+)/.exec(error?.stack)?.[1]);
+    return line >= 1 && line <= lineCount ? line : undefined;
   }
 
   function fail(reason) {
@@ -34,8 +39,11 @@
 
   // Serializes the arguments at once, so that later changes to them have no effect.
   function effect(call, args) {
-    if (effects.length >= MAX_EFFECTS) fail({ type: "limit", limit: "output" });
-    effects.push(stringify({ call, args, line: node.trace ? lineOf(new Error()) : undefined }));
+    const line = node.trace ? member("line", lineOf(new Error())) : "";
+    const json = `{${line}"call":"${call}","args":${stringify(args)}}`;
+    const isTooMuch = ++effectCount > MAX_EFFECTS || effects.length + json.length > MAX_REPLY_CHARS;
+    if (isTooMuch) fail({ type: "limit", limit: "output" });
+    effects += effects ? `,${json}` : json;
   }
 
   function format(value, depth = 0) {
@@ -77,7 +85,8 @@
     construct: (RealDate, args) => new RealDate(...(args.length ? args : [input.now_ms])),
   });
 
-  for (const name of ["setTimeout", "setInterval", "clearTimeout", "queueMicrotask", "Promise"]) {
+  const timers = ["setTimeout", "setInterval", "clearTimeout", "clearInterval", "queueMicrotask"];
+  for (const name of [...timers, "Promise"]) {
     const refuse = () => fail({ type: "unavailable", name });
     globalThis[name] = new Proxy(function () {}, { apply: refuse, construct: refuse, get: refuse });
   }
@@ -91,33 +100,65 @@
     apply: (index, command) => effect("apply", [index, command]),
     answer: (read) => effect("answer", [read]),
   });
+  // These would run the learner's code inside every error, or hide its line.
+  delete Error.prepareStackTrace;
+  delete Error.stackTraceLimit;
+  // Only the native build has this.
+  delete globalThis.Atomics;
   // Servers must not share variables.
   Object.freeze(globalThis);
 
   // ---- Loading
 
-  // Returns the syntax error in `source`, if any, without running it.
-  function findSyntaxError(source) {
+  // Returns the syntax error in `source`, if any, without running it. Its column counts bytes.
+  function parseError(source) {
     const prefix = '"use strict"; throw null; ';
     try {
       evaluate(prefix + source);
     } catch (error) {
       if (error === null) return undefined;
-      const [, line = 1, column = 1] = (/<input>:(\d+):(\d+)/.exec(error.stack) ?? []).map(Number);
-      const message = clip(String(error.message));
-      return { line, column: Math.max(1, column - (line === 1 ? prefix.length : 0)), message };
+      if (!(error instanceof SyntaxError)) throw error;
+      const [, line, column] = (/<input>:(\d+):(\d+)/.exec(error.stack) ?? []).map(Number);
+      return { line, column: column - (line === 1 ? prefix.length : 0), message: clip(error.message) };
     }
+  }
+
+  // Like `parseError`, but improves on the errors whose position does not lead to the mistake.
+  function findSyntaxError(source) {
+    const error = parseError(source);
+    if (!error) return undefined;
+    const lines = source.split("\n");
+    const errorInFirst = (count) => parseError(lines.slice(0, count).join("\n"));
+    if (!(error.column > 0)) {
+      // An invalid regular expression has no position. Bisect for the first line that has the error.
+      let [low, high] = [1, lines.length];
+      while (low < high) {
+        const middle = (low + high) >> 1;
+        const found = errorInFirst(middle);
+        if (found && !(found.column > 0)) high = middle;
+        else low = middle + 1;
+      }
+      return { line: low, column: lines[low - 1].search(/\S/) + 1, message: error.message };
+    }
+    // Only an error at the end of the file moves when a line is appended.
+    if (parseError(`${source}\n`).line === error.line) return error;
+    const statements = [...lines.keys()].filter((index) => /^\w/.test(lines[index]));
+    const unclosed = statements.slice(-MAX_STATEMENTS).findLast((index) => !errorInFirst(index));
+    const advice = `; is a bracket missing in the code that starts on line ${unclosed + 1}?`;
+    return { ...error, message: `unexpected end of file${unclosed >= 0 ? advice : ""}` };
   }
 
   function load(source) {
     lineCount = source.split("\n").length;
-    const syntax = findSyntaxError(source);
+    const syntax = findSyntaxError(source.trimEnd());
     if (syntax) return stringify({ type: "syntax", ...syntax });
     // The replacement breaks the syntax unless the keyword is in a comment or string.
-    const keyword = /\basync(?=\s*(function\b|\(|[\w$]+\s*(=>|\()))/g;
-    const async = findSyntaxError(source.replace(keyword, "@sync"));
+    const keyword = /\basync(?=\s*(function\b|\(|\*?\s*[\w$]+\s*(=>|\()))/g;
+    const changed = source.replace(keyword, "@sync");
+    const async = changed !== source && parseError(changed);
     if (async) return stringify({ type: "async", line: async.line });
 
+    mayThrowNull = /\bthrow\b\s*(?!\s|new\b|["'`{])/.test(source);
     const read = (name) => `${name}: typeof ${name} === "undefined" ? undefined : ${name}`;
     const handlers = [...new Set(source.match(/\bon[A-Z]\w*/g))];
     // The learner's code starts on line 1, so that stack traces have its line numbers.
@@ -127,85 +168,110 @@
   }
 
   // ---- Calls
+  //
+  // `JSON.stringify` takes most of the time of a call, so the reply is assembled from pieces, and
+  // unchanged pieces are reused.
 
-  // Returns the log if it differs from the last one reported.
-  function changedLog(log) {
-    if (!Array.isArray(log)) return log ?? null;
+  // Returns a member of a JSON object followed by a comma, or nothing if the value has no JSON form.
+  function member(name, value) {
+    const json = stringify(value);
+    return json === undefined ? "" : `"${name}":${json},`;
+  }
+
+  function isKnownLog(log) {
     const known = node.log;
-    let same = known?.length === log.length;
-    for (let i = 0; same && i < log.length; i++) {
-      same = log[i]?.term === known[i]?.term && log[i]?.command === known[i]?.command;
+    if (known?.length !== log.length) return false;
+    for (let i = log.length - 1; i >= 0; i--) {
+      const entry = log[i], old = known[i];
+      if (entry?.term !== old.term || entry.command !== old.command) return false;
     }
-    if (same) return undefined;
+    return true;
+  }
+
+  // Returns the member `log` if the log differs from the last one reported.
+  function logMember(log) {
+    if (!isArray(log)) return `"log":${stringify(log) ?? null},`;
+    if (isKnownLog(log)) return "";
     if (log.length > MAX_REPLY_CHARS) fail({ type: "limit", limit: "output" });
     const copy = (entry) => ({ term: entry.term, command: entry.command });
     node.log = log.map((entry) => (entry && typeof entry === "object" ? copy(entry) : entry));
-    return node.log;
+    return member("log", node.log);
   }
 
-  function readState() {
-    const state = node.read();
-    state.log = changedLog(state.log);
-    if (state.role !== "leader") state.matchIndex = undefined;
-    if (state.matchIndex instanceof Map) state.matchIndex = Object.fromEntries(state.matchIndex);
-    return state;
+  function stateMember() {
+    const state = node.read(), old = node.state;
+    const { role, currentTerm, votedFor, commitIndex, matchIndex } = state;
+    const isKnown = old && role === old.role && currentTerm === old.currentTerm
+      && votedFor === old.votedFor && commitIndex === old.commitIndex;
+    if (!isKnown) {
+      node.state = state;
+      node.json = member("currentTerm", currentTerm) + member("votedFor", votedFor)
+        + member("commitIndex", commitIndex) + `"role":${stringify(role) ?? null}`;
+    }
+    const toObject = (value) => (value instanceof Map ? Object.fromEntries(value) : value);
+    const progress = role === "leader" ? member("matchIndex", toObject(matchIndex)) : "";
+    return `"state":{${logMember(state.log)}${progress}${node.json}},`;
   }
 
   function invoke() {
     if (input.server) {
       const { me, peers, timing, trace } = input.server;
-      nodes.set(input.node, (node = { trace }));
-      [node.handlers, node.read] = create(me, Object.freeze(peers), timing);
+      nodes[input.node] = node = { __proto__: null, trace };
+      ({ 0: node.handlers, 1: node.read } = create(me, Object.freeze(peers), timing));
     }
-    node = nodes.get(input.node);
+    // `abort` has discarded the node to free its memory.
+    node = nodes[input.node] ?? fail({ type: "limit", limit: "memory" });
     const handler = node.handlers[input.handler];
     if (typeof handler !== "function") fail({ type: "missing_handler" });
-    const result = handler(...input.args);
-    return stringify({ result, state: readState() });
+    return member("result", callWith(handler, undefined, input.args)) + stateMember();
+  }
+
+  // QuickJS throws `null` if it has no memory left for an error object.
+  function isOutOfMemory(error) {
+    if (error === null) return !mayThrowNull;
+    return error instanceof InternalError && error.message === "out of memory";
   }
 
   function describe(error) {
-    if (error === null || (error instanceof InternalError && error.message === "out of memory")) {
-      nodes.clear();
-      node = undefined;
-      return { type: "limit", limit: "memory" };
-    }
     if (!(error instanceof Error)) return { type: "exception", message: clip(format(error)) };
     const line = lineOf(error);
     const message = clip(String(error.message));
-    if (/^(Maximum call stack|stack overflow)/.test(message)) {
-      return { type: "limit", limit: "stack", line };
-    }
+    if (message === "Maximum call stack size exceeded") return { type: "limit", limit: "stack", line };
     return { type: "exception", name: clip(String(error.name)), message, line };
   }
 
-  function reply(json) {
-    const text = `${json.slice(0, -1)},"effects":[${effects}]}`;
+  function reply(members) {
+    const text = `{${members}"effects":[${effects}]}`;
     return text.length <= MAX_REPLY_CHARS ? text : '{"failure":{"type":"limit","limit":"output"}}';
   }
 
-  function call(json) {
-    input = parse(json);
-    effects = [];
-    prints = draws = 0;
-    failure = undefined;
-    try {
-      const outcome = invoke();
-      if (!failure) return reply(outcome);
-    } catch (error) {
-      failure ??= describe(error);
-    }
-    return reply(stringify({ failure }));
+  const replyWithFailure = (reason) => reply(member("failure", { __proto__: null, ...reason }));
+
+  function abort(limit) {
+    if (limit === "memory") nodes = { __proto__: null };
+    node = undefined;
+    return replyWithFailure({ type: "limit", limit });
   }
 
-  return {
-    load,
-    call,
-    drop: (number) => String(nodes.delete(Number(number))),
-    abort(limit) {
-      nodes.clear();
-      node = undefined;
-      return reply(stringify({ failure: { type: "limit", limit } }));
-    },
-  };
+  function call(json) {
+    effects = "";
+    effectCount = prints = draws = 0;
+    failure = undefined;
+    input = parse(json);
+    try {
+      const members = invoke();
+      if (!failure) return reply(members);
+    } catch (error) {
+      try {
+        if (!failure && isOutOfMemory(error)) return abort("memory");
+        failure ??= describe(error);
+      } catch {
+        // Inspecting the thrown value ran the learner's code, which threw again.
+        failure ??= { type: "exception", message: `[${typeof error}]` };
+      }
+    }
+    return replyWithFailure(failure);
+  }
+
+  return { load, call, abort, drop: (number) => `${delete nodes[number]}` };
 })();

@@ -44,6 +44,8 @@ pub enum EngineError {
     /// It threw an exception or returned no string. The runtime catches everything else, so the
     /// memory is exhausted.
     OutOfMemory,
+    /// It returned more than [`MAX_REPLY_BYTES`](crate::program::MAX_REPLY_BYTES).
+    ReplyTooLong,
 }
 
 /// The reason why a file cannot run.
@@ -54,7 +56,7 @@ pub enum LoadError {
     Syntax {
         /// The line, starting at 1.
         line: u32,
-        /// The column, starting at 1.
+        /// The column in characters, starting at 1.
         column: u32,
         /// The parser's message, in English.
         message: String,
@@ -78,13 +80,28 @@ impl<E: Engine> Script<E> {
         if source.len() > MAX_SOURCE_BYTES {
             return Err(LoadError::TooLarge);
         }
-        let reply = engine.invoke("load", source.trim_start_matches('\u{feff}'));
+        let source = source.trim_start_matches('\u{feff}');
+        let source = source.replace("\r\n", "\n").replace('\r', "\n");
+        let reply = engine.invoke("load", &source);
         let error = reply.ok().and_then(|it| serde_json::from_str(&it).ok());
         match error.unwrap_or(Some(LoadError::TooLarge)) {
             None => Ok(Script(engine)),
-            Some(error) => Err(error),
+            Some(mut error) => {
+                if let LoadError::Syntax { line, column, .. } = &mut error {
+                    *column = column_in_chars(&source, *line, *column);
+                }
+                Err(error)
+            }
         }
     }
+}
+
+/// Converts a column of QuickJS, which counts bytes.
+fn column_in_chars(source: &str, line: u32, column: u32) -> u32 {
+    let text = source.lines().nth(line.saturating_sub(1) as usize);
+    let offsets = text.unwrap_or_default().char_indices();
+    let before = offsets.filter(|(offset, _)| offset + 1 < column as usize);
+    before.count() as u32 + 1
 }
 
 impl<E: Engine> Program for Script<E> {
@@ -95,6 +112,7 @@ impl<E: Engine> Program for Script<E> {
             Err(EngineError::Interrupted) => "steps",
             Err(EngineError::StackOverflow) => "stack",
             Err(EngineError::OutOfMemory) => "memory",
+            Err(EngineError::ReplyTooLong) => "output",
         };
         // The runtime adds the console output so far, if it still works.
         let fallback = |_| format!(r#"{{"failure":{{"type":"limit","limit":"{limit}"}}}}"#);

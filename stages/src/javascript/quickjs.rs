@@ -50,14 +50,16 @@ impl Engine for QuickJs {
         self.context.with(|context| {
             let functions = self.functions.clone().restore(&context);
             let function = functions.and_then(|it| it.get::<_, Function<'_>>(function));
-            function.and_then(|it| it.call((argument,))).map_err(|_| {
+            let reply = function.and_then(|it| it.call((argument,)));
+            let reply = reply.map_err(|_| {
                 context.catch();
-                if self.interrupts.get() > MAX_INTERRUPTS {
-                    EngineError::Interrupted
-                } else {
-                    EngineError::OutOfMemory
-                }
-            })
+                EngineError::OutOfMemory
+            });
+            // Some built-in functions swallow the interruption, so check even after a reply.
+            if self.interrupts.get() > MAX_INTERRUPTS {
+                return Err(EngineError::Interrupted);
+            }
+            reply
         })
     }
 }

@@ -1,0 +1,163 @@
+//! Checks that broken and hostile JavaScript ends in a plain result.
+
+mod cases;
+
+use cases::Outcome;
+use raftworks_stages::api::{CallError, Crash, EffectKind, Limit};
+use raftworks_stages::check::Problem;
+use raftworks_stages::javascript::{LoadError, MAX_SOURCE_BYTES, QuickJs, Script};
+use raftworks_stages::{Replay, Report, Stage};
+
+use crate::common::{failure, test};
+
+fn load_error(source: &str) -> Option<LoadError> {
+    Script::load(QuickJs::new().unwrap(), source).err()
+}
+
+/// Tests `source` in stage 1, and passes the outcome to `inspect`.
+fn with_outcome<T>(source: &str, inspect: impl FnOnce(Outcome<'_>) -> T) -> T {
+    match load_error(source) {
+        Some(LoadError::Syntax { line, column, .. }) => inspect(Outcome::Syntax(line, column)),
+        Some(LoadError::Async { line }) => inspect(Outcome::Async(line)),
+        Some(LoadError::TooLarge) => inspect(Outcome::TooLarge),
+        None => match test(Stage::Election, 0, source) {
+            Report::Failed(it) => {
+                let replay = Replay::new(it.trial, it.transcript, "raft.js").unwrap();
+                inspect(outcome_of(&replay.failure().unwrap().problem))
+            }
+            Report::Error(_) => inspect(Outcome::Unreadable),
+            other => panic!("{other:?} for {source}"),
+        },
+    }
+}
+
+fn outcome_of(problem: &Problem) -> Outcome<'_> {
+    match problem {
+        Problem::Error(CallError::Crash(crash)) => match crash {
+            Crash::Exception {
+                name: Some(name),
+                line,
+                ..
+            } => Outcome::Threw(name, line.unwrap_or(0)),
+            Crash::Exception { message, .. } => Outcome::ThrewValue(message),
+            Crash::Unavailable { name, .. } => Outcome::Unavailable(name),
+            Crash::Limit { limit, .. } => match limit {
+                Limit::Steps => Outcome::Steps,
+                Limit::Memory => Outcome::Memory,
+                Limit::Stack => Outcome::Stack,
+                Limit::Output => Outcome::Output,
+            },
+            Crash::MissingHandler => panic!("a handler is missing"),
+        },
+        Problem::Error(CallError::Invalid(invalid)) => Outcome::Invalid(&invalid.path),
+        Problem::Flood => Outcome::Flood,
+        Problem::Stuck { .. } => Outcome::Harmless,
+        other => panic!("unexpected {other:?}"),
+    }
+}
+
+fn check(cases: &[(&str, Outcome<'_>)]) {
+    let mismatch = |(code, expected): &(&str, Outcome<'_>)| {
+        with_outcome(&cases::source(code), |found| {
+            (found != *expected).then(|| format!("{code}\n  {found:?}, expected {expected:?}"))
+        })
+    };
+    let mismatches: Vec<String> = cases.iter().filter_map(mismatch).collect();
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
+}
+
+#[test]
+fn syntax_errors_have_their_line_and_column() {
+    check(cases::SYNTAX);
+}
+
+#[test]
+fn exceptions_have_their_type_and_line() {
+    check(cases::EXCEPTIONS);
+}
+
+#[test]
+fn runaway_code_is_stopped_at_its_limit() {
+    check(cases::LIMITS);
+}
+
+#[test]
+fn a_flood_ends_the_run() {
+    check(cases::FLOODS);
+}
+
+#[test]
+fn malformed_values_are_named() {
+    check(cases::MALFORMED);
+}
+
+#[test]
+fn the_code_reaches_nothing_outside_its_server() {
+    check(cases::ESCAPES);
+}
+
+#[test]
+fn a_syntax_error_on_line_1_has_its_column_after_a_byte_order_mark() {
+    let error = load_error("\u{feff}let a = ;");
+    let Some(LoadError::Syntax { line, column, .. }) = error else {
+        panic!("{error:?}");
+    };
+    assert_eq!((line, column), (1, 9));
+}
+
+#[test]
+fn a_missing_brace_is_traced_to_its_function() {
+    let lines: Vec<&str> = Stage::Reads.solution().lines().collect();
+    let ends = (0..lines.len()).filter(|&index| lines[index] == "}");
+    assert!(ends.clone().count() > 10);
+    for end in ends {
+        let start = lines[..end]
+            .iter()
+            .rposition(|it| it.starts_with("function"));
+        let error = load_error(&[&lines[..end], &lines[end + 1..]].concat().join("\n"));
+        let Some(LoadError::Syntax { message, .. }) = error else {
+            panic!("{error:?}");
+        };
+        let advice = format!("starts on line {}?", start.unwrap() + 1);
+        assert!(message.ends_with(&advice), "{advice}: {message}");
+    }
+}
+
+#[test]
+fn a_file_may_not_exceed_the_size_limit() {
+    let spaces = " ".repeat(MAX_SOURCE_BYTES);
+    assert_eq!(load_error(&spaces), None);
+    assert_eq!(load_error(&(spaces + " ")), Some(LoadError::TooLarge));
+}
+
+#[test]
+fn console_output_survives_an_endless_loop_and_is_bounded() {
+    let code = "console.log('a'.repeat(1e4)); for (let i = 0; ; i++) console.log(i, [{ i }]);";
+    let replay = failure(Stage::Election, &cases::source(code));
+    let effects = replay.calls[0].effects.iter();
+    let lines: Vec<&str> = effects
+        .map(|effect| match &effect.kind {
+            EffectKind::Print(text) => text.as_str(),
+            other => panic!("{other:?}"),
+        })
+        .collect();
+    assert_eq!(lines[0], "a".repeat(300) + "…");
+    assert_eq!((lines[1], &lines[20..]), ("0 [{i: 0}]", &["…"][..]));
+}
+
+#[test]
+fn changes_inside_the_log_are_reported() {
+    let code = "function onStart() { setTimer('election', 5); }
+                function onElectionTimeout() { log[0].term = 1; }";
+    with_outcome(&cases::source(code), |outcome| {
+        assert_eq!(outcome, Outcome::Invalid("log[0]"));
+    });
+}
+
+#[test]
+fn a_failure_that_needs_state_from_earlier_runs_is_not_repeatable() {
+    let counter = "if ((Math.starts = (Math.starts ?? 0) + 1) > 5) throw 1;";
+    let source = format!("{}\n{counter}", Stage::Election.solution());
+    let report = test(Stage::Election, 5, &source);
+    assert!(matches!(report, Report::NotRepeatable(_)), "{report:?}");
+}
