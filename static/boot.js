@@ -89,17 +89,33 @@ async function boot() {
   await keep();
 }
 
+const serviceWorker = isPage && window === window.top ? navigator.serviceWorker : undefined;
+
+// Once a newer version has taken over, the files that this one has not loaded yet are gone. The
+// page then reloads when it needs one. The Build tab loads files for each worker that it starts, so
+// it postpones the update until the playground is closed.
+let usesBuild = false;
+if (serviceWorker?.controller) {
+  serviceWorker.addEventListener("controllerchange", () => {
+    for (const name of ["raftworks:retry", "raftworks:build"]) addEventListener(name, () => location.reload());
+  });
+}
+addEventListener("raftworks:build", () => {
+  usesBuild = true;
+  serviceWorker?.ready.then(({ active }) => active.postMessage("build"));
+});
+
 // Registers the service worker, which makes the playground (but not embeds) work offline.
 // A newer version takes over only after this one has loaded, and serves the next visit.
 async function keep() {
-  if (!isPage || window !== window.top || !navigator.serviceWorker) return;
+  if (!serviceWorker) return;
   try {
-    const registration = await navigator.serviceWorker.register("offline.js");
-    const goOn = () => (registration.installing ?? registration.waiting)?.postMessage("loaded");
+    const registration = await serviceWorker.register("offline.js");
+    const goOn = () => usesBuild || (registration.installing ?? registration.waiting)?.postMessage("loaded");
     registration.addEventListener("updatefound", goOn);
     goOn();
     // On a first visit there is no cached version to update.
-    if (navigator.serviceWorker.controller) await registration.update();
+    if (serviceWorker.controller) await registration.update();
   } catch {
     // The playground still works online without the service worker.
   }

@@ -25,6 +25,9 @@ jobs:
           path: ~/.cache/raftworks
           key: site-tools-${{ hashFiles('Cargo.toml', 'tools/xtask/src/**') }}
           restore-keys: site-tools-
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
       - uses: actions/configure-pages@v5
         id: pages
       - run: cargo xtask site --base-url "$BASE_URL"

@@ -60,6 +60,9 @@ jobs:
       pages: read
     steps:
       - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
       - uses: actions/configure-pages@v5
         id: pages
       - run: cargo xtask site --base-url "$BASE_URL"

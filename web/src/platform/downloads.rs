@@ -4,7 +4,13 @@ use js_sys::{Array, Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use super::{document, window};
+use super::{dispatch_event, document, window};
+
+/// Tells `static/boot.js` that the Build tab is about to load files, so that they are cached for
+/// offline use.
+pub fn announce_build() {
+    dispatch_event("raftworks:build");
+}
 
 /// Downloads a text file. Returns `None` if that fails.
 pub async fn fetch_text(url: &str) -> Option<String> {

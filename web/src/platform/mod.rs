@@ -20,7 +20,7 @@ pub use animation_frame::FrameScheduler;
 pub use color_theme::{custom_properties, cycle_theme, on_system_theme, set_theme, theme};
 pub use crash_screen::{report_panic, set_guard_strings, set_recovery_link};
 pub use deferred::{TaskTimer, queue_microtask};
-pub use downloads::{fetch_text, load_style_sheet, recording_from_element};
+pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
 pub use files::{read_file_range, save_png, save_text};
 pub use focus::{
     blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,

@@ -38,6 +38,8 @@ impl Player {
             on_failure();
             let mut delay_ms = FIRST_RETRY_DELAY_MS;
             loop {
+                // `static/boot.js` reloads the page if an update has removed the file.
+                platform::dispatch_event("raftworks:retry");
                 platform::TimeoutFuture::new(delay_ms).await;
                 if let Some(module) = fetch().await {
                     self.count_downloads(|it| it.retrying -= 1);

@@ -1,12 +1,14 @@
 //! The `cargo xtask` commands that build the browser playground and the project's website.
 //!
 //! - [`playground`]: the optimized build, which uses [`code_splitting`] and [`service_worker`].
+//! - [`bundles`]: the npm packages of the Build tab.
 //! - [`site`]: the playground together with the book and the API documentation.
 //! - [`npm_package`]: the package for embedding the player.
 //! - [`size`]: download sizes and their limits.
 //! - [`screenshots`]: screenshots of the playground.
 //! - [`serve`]: the development server.
 
+pub(crate) mod bundles;
 pub(crate) mod code_splitting;
 pub(crate) mod npm_package;
 pub(crate) mod playground;

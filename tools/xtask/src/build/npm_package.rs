@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
+use crate::build::bundles;
 use crate::build::playground::{self, DIST};
 use crate::install::tools;
 use crate::process::{copy_folder, files_in, output, run};
@@ -29,7 +30,7 @@ const SOURCES: [&str; 5] = [
 ];
 /// Extensions of the player's files in the build, apart from `embed.html`.
 const ASSETS: [&str; 4] = ["css", "js", "svg", "wasm"];
-/// Assets that only the full playground loads.
+/// Assets that only the full playground loads, apart from those of the Build tab.
 const PLAYGROUND_ONLY: [&str; 3] = ["first.css", "offline.js", "worker.js"];
 /// The attribute with which `embed.html` links to the playground next to it.
 const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
@@ -112,7 +113,9 @@ fn tarball() -> TaskResult<PathBuf> {
 fn is_asset(path: &Path) -> bool {
     let is_in =
         |list: &[&str], part: Option<&OsStr>| list.iter().any(|it| part == Some(OsStr::new(it)));
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.parent() == Some(Path::new(DIST))
+        && !bundles::belongs_to_build_tab(&name)
         && is_in(&ASSETS, path.extension())
         && !is_in(&PLAYGROUND_ONLY, path.file_name())
 }
@@ -148,6 +151,15 @@ mod tests {
         let manifest = include_str!("../../../../embed/package.json");
         let manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
+    }
+
+    #[test]
+    fn the_package_omits_the_build_tab() {
+        let is_packed = |name: &&str| is_asset(&Path::new(DIST).join(name));
+        assert!(["boot.js", "split_lazy-0f.wasm"].iter().all(is_packed));
+        let own = ["build.css", "split_build-0f.wasm"];
+        let build = [&bundles::EDITOR[..], &bundles::ENGINE, &own].concat();
+        assert_eq!(build.into_iter().find(is_packed), None);
     }
 
     #[test]

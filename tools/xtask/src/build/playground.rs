@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::{code_splitting, service_worker};
+use crate::build::{bundles, code_splitting, service_worker};
 use crate::install::{browsers, tools};
 use crate::process::{cargo, files_in, run};
 
@@ -19,6 +19,7 @@ const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 /// Builds the playground for publication.
 pub(crate) fn build() -> TaskResult {
     let tools = tools::for_playground(true)?;
+    bundles::build()?;
     let mut trunk = Command::new("trunk");
     trunk.args(["build", "--release"]).env("PATH", &tools.path);
     if tools.splitter {
@@ -40,7 +41,8 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     if !tools.wasm_opt || !tools.esbuild {
         println!("wasm-opt or esbuild is missing; the download will be larger.");
     }
-    let files = files_in(DIST)?;
+    let mut files = files_in(DIST)?;
+    files.retain(|file| !bundles::is_bundle(file));
     let with_extension = |wanted: &'static [&str]| {
         let matches = move |file: &&PathBuf| {
             wanted

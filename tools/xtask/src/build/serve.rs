@@ -10,7 +10,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::build::playground::DIST;
-use crate::build::site;
+use crate::build::{bundles, site};
 use crate::install::tools;
 use crate::process::{copy_folder, format_command};
 
@@ -33,6 +33,8 @@ pub(crate) struct ServeArguments {
 pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     let ServeArguments { port, release } = *arguments;
     let tools = tools::for_playground(false)?;
+    let mut bundled_at = None;
+    bundle_if_changed(&mut bundled_at);
     let port = free_port(port)?;
     let mut command = Command::new("trunk");
     command.args(["serve", "--port", &port.to_string()]);
@@ -64,6 +66,7 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     }
     let served_book = Path::new(DIST).join("book");
     loop {
+        bundle_if_changed(&mut bundled_at);
         if has_book.is_ok() && !served_book.exists() && copy_folder(BOOK, &served_book).is_err() {
             // Trunk emptied the folder during the copy. Start again on the next round.
             let _ = std::fs::remove_dir_all(&served_book);
@@ -71,6 +74,17 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
         if !is_still_running(&mut trunk)? {
             return Ok(());
         }
+    }
+}
+
+/// Bundles the npm packages if their sources have changed since `bundled_at`. A failure affects only
+/// the Build tab, so the server continues.
+fn bundle_if_changed(bundled_at: &mut Option<SystemTime>) {
+    let changed_at = bundles::last_change();
+    if std::mem::replace(bundled_at, changed_at) != changed_at
+        && let Err(error) = bundles::build()
+    {
+        println!("{error}");
     }
 }
 

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use base64::Engine as _;
+use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use crate::TaskResult;
+use crate::build::bundles;
 
 /// Files that are not cached: the service worker itself and those that only embeds use.
 const NOT_CACHED: [&str; 6] = [
@@ -19,14 +21,14 @@ const NOT_CACHED: [&str; 6] = [
     "raft-playground.js",
 ];
 
-/// Fills in the service worker's version and file list. The version is a hash of the cached files
+/// Fills in the service worker's version and file lists. The version is a hash of the cached files
 /// and of the worker itself.
 pub(crate) fn write(dist: &Path) -> TaskResult {
     let worker = dist.join("offline.js");
     let fail = |error: std::io::Error| format!("{}: {error}", worker.display());
     let text = std::fs::read_to_string(&worker).map_err(fail)?;
     let mut version_hasher = Sha256::new_with_prefix(&text);
-    let mut files = BTreeMap::new();
+    let (mut files, mut build_files) = (BTreeMap::new(), BTreeMap::new());
     let mut entries = std::fs::read_dir(dist)
         .and_then(Iterator::collect::<std::io::Result<Vec<_>>>)
         .map_err(fail)?;
@@ -47,9 +49,13 @@ pub(crate) fn write(dist: &Path) -> TaskResult {
             Some(_) => (name, String::new()),
             None => (name, hash),
         };
-        files.insert(name, hash);
+        if bundles::belongs_to_build_tab(&name) {
+            build_files.insert(name, hash);
+        } else {
+            files.insert(name, hash);
+        }
     }
-    let files = serde_json::to_string(&files).map_err(|error| error.to_string())?;
+    let (files, build_files) = (json!(files), json!(build_files));
     let version = encode_base64(version_hasher.finalize().get(..9).unwrap_or_default());
     let mut filled = text;
     for (placeholder, replacement) in [
@@ -58,6 +64,10 @@ pub(crate) fn write(dist: &Path) -> TaskResult {
             format!("const VERSION = \"{version}\";"),
         ),
         ("const FILES = {};", format!("const FILES = {files};")),
+        (
+            "const BUILD_FILES = {};",
+            format!("const BUILD_FILES = {build_files};"),
+        ),
     ] {
         if filled.matches(placeholder).count() != 1 {
             return Err(format!("{} has no line `{placeholder}`", worker.display()));

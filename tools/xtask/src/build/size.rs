@@ -8,8 +8,8 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use crate::TaskResult;
-use crate::build::code_splitting;
 use crate::build::playground::DIST;
+use crate::build::{bundles, code_splitting};
 use crate::install::tools;
 use crate::process::{cargo, run};
 
@@ -17,6 +17,8 @@ use crate::process::{cargo, run};
 const FIRST_ANIMATION_LIMIT: usize = 30_000;
 const INTERACTIVE_LIMIT: usize = 680_000;
 const ELEMENT_LIMIT: usize = 10_000;
+const EDITOR_LIMIT: usize = 160_000;
+const ENGINE_LIMIT: usize = 280_000;
 
 /// Target for the core compiled to WebAssembly, in uncompressed bytes.
 const CORE_TARGET: usize = 100_000;
@@ -113,6 +115,8 @@ pub(crate) fn check() -> TaskResult {
             INTERACTIVE_LIMIT,
         ),
         (ELEMENT, total(&[ELEMENT])?, ELEMENT_LIMIT),
+        ("Build: editor", total(&bundles::EDITOR)?, EDITOR_LIMIT),
+        ("Build: engine", total(&bundles::ENGINE)?, ENGINE_LIMIT),
     ] {
         print_row(name, size);
         println!(

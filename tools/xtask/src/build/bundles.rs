@@ -1,0 +1,67 @@
+//! Bundles the npm packages of the Build tab: its editor and its JavaScript engine.
+//!
+//! `web/npm/bundle.mjs` writes them to `web/npm/public/`, which Trunk copies into the playground.
+
+use std::path::Path;
+use std::process::Command;
+use std::time::SystemTime;
+
+use crate::TaskResult;
+use crate::process::{output, run};
+
+const PACKAGE: &str = "web/npm";
+/// The files that the editor loads.
+pub(crate) const EDITOR: [&str; 1] = ["build-editor.js"];
+/// The files that the engine loads.
+pub(crate) const ENGINE: [&str; 2] = ["build-engine.js", "quickjs.wasm"];
+
+/// Installs the locked packages if needed, and bundles them. Does nothing if npm is missing.
+pub(crate) fn build() -> TaskResult {
+    if output(Command::new("npm").arg("--version")).is_none() {
+        println!("npm is not installed; the Build tab needs it for its editor and engine.");
+        return Ok(());
+    }
+    let npm = |arguments: &[&str]| run(Command::new("npm").args(arguments).current_dir(PACKAGE));
+    let modified_at = |name| modified(&Path::new(PACKAGE).join(name));
+    if modified_at("node_modules/.package-lock.json") < modified_at("package-lock.json") {
+        npm(&["ci", "--ignore-scripts", "--no-audit", "--no-fund"])?;
+    }
+    npm(&["run", "--silent", "bundle"])
+}
+
+/// Returns the time of the latest change to the sources of the bundles.
+pub(crate) fn last_change() -> Option<SystemTime> {
+    let paths = std::fs::read_dir(PACKAGE).ok()?.flatten();
+    let files = paths.map(|it| it.path()).filter(|it| it.is_file());
+    files.filter_map(|it| modified(&it)).max()
+}
+
+/// Returns whether the file is one of the bundles, which are already optimized.
+pub(crate) fn is_bundle(path: &Path) -> bool {
+    EDITOR.iter().chain(&ENGINE).any(|it| path.ends_with(it))
+}
+
+/// Returns whether only the Build tab needs the file with this name in `dist/`.
+pub(crate) fn belongs_to_build_tab(name: &str) -> bool {
+    let prefixes = ["build", "quickjs", "split_build"];
+    prefixes.iter().any(|it| name.starts_with(it))
+}
+
+fn modified(path: &Path) -> Option<SystemTime> {
+    path.metadata().and_then(|it| it.modified()).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_package_is_locked_by_hash_and_names_no_registry() {
+        let lock = include_str!("../../../../web/npm/package-lock.json");
+        let lock: serde_json::Value = serde_json::from_str(lock).unwrap();
+        let packages = lock["packages"].as_object().unwrap();
+        assert!(packages.contains_key("node_modules/quickjs-wasi"));
+        for (name, package) in packages.iter().filter(|(name, _)| !name.is_empty()) {
+            assert!(package["integrity"].is_string(), "{name}");
+            assert!(package["resolved"].is_null(), "{name}");
+        }
+    }
+}
