@@ -1,9 +1,16 @@
-// The Web Worker that runs experiments and searches. It passes each request to the WebAssembly
-// module and posts the responses back; labs/src/worker.rs defines both. The page terminates it.
+// The Web Worker that runs experiments, searches and the tests of the Build tab. It passes each
+// request to the WebAssembly module and posts the responses back; labs/src/worker.rs and
+// web/src/build/worker.rs define them. The page terminates it.
 const wasm = (async () => {
   const module = await import("./raftworks-web.js");
   await module.default({ module_or_path: new URL("raftworks-web_bg.wasm", import.meta.url) });
   return module;
 })();
+
+// The page treats `null` as a failure.
+onunhandledrejection = (event) => {
+  event.preventDefault();
+  postMessage(null);
+};
 
 onmessage = async ({ data }) => (await wasm).work(data, (response) => postMessage(response));

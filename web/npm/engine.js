@@ -18,6 +18,7 @@ export async function start(wasm, runtime, memoryLimit, maxStackSize, maxInterru
   const vm = await QuickJS.create({ wasm, memoryLimit, maxStackSize, interruptHandler, timezoneOffset: 0 });
   const exported = vm.evalCode(runtime, "runtime.js");
   const functions = Object.fromEntries(exported.keys().map((name) => [name, exported.getProp(name)]));
+  const lengthKey = vm.newString("length");
 
   function call(name, text) {
     const argument = vm.newString(text);
@@ -30,9 +31,12 @@ export async function start(wasm, runtime, memoryLimit, maxStackSize, maxInterru
   }
 
   function read(result) {
-    if (result.isString) return result.length <= maxReplyChars ? result.toString() : REPLY_TOO_LONG;
-    vm.getException().dispose();
-    return OUT_OF_MEMORY;
+    if (!result.isString) {
+      vm.getException().dispose();
+      return OUT_OF_MEMORY;
+    }
+    const length = vm.getProp(result, lengthKey).consume((handle) => handle.toNumber());
+    return length <= maxReplyChars ? result.toString() : REPLY_TOO_LONG;
   }
 
   // An exception of the browser unwinds QuickJS without its cleanup, so it must not run again.

@@ -14,17 +14,23 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::platform;
 use crate::player::Player;
+use crate::tabs::{lazy, lazy_build};
 
 /// The entry point of a Web Worker (`static/worker.js`): performs a request, and passes each
-/// response to `post_message`. The protocol is in the lazily loaded module.
+/// response to `post_message`. The protocols are in the lazily loaded modules, and only the Build
+/// tab sends text.
 #[wasm_bindgen]
 pub fn work(request: JsValue, post_message: js_sys::Function) {
     wasm_bindgen_futures::spawn_local(async move {
-        match crate::tabs::lazy::fetch().await {
-            Some(lazy) => (lazy.serve_request)(request, &post_message),
-            // The page treats a message that it cannot decode as a failure.
-            None => drop(post_message.call1(&JsValue::NULL, &JsValue::NULL)),
+        if let Some(text) = request.as_string() {
+            if let Some(build) = lazy_build::fetch().await {
+                return (build.serve_request)(text, post_message);
+            }
+        } else if let Some(lazy) = lazy::fetch().await {
+            return (lazy.serve_request)(request, &post_message);
         }
+        // The page treats a message that it cannot decode as a failure.
+        let _ = post_message.call1(&JsValue::NULL, &JsValue::NULL);
     });
 }
 

@@ -94,7 +94,6 @@ async fn load(language: Language) -> Option<()> {
 fn fetch_translations() -> Result<(), wasm_split_helpers::SplitLoaderError> {
     i18n::load_translations();
     raftworks_labs::i18n::load_translations();
-    raftworks_stages::i18n::load_translations();
     Ok(())
 }
 

@@ -5,14 +5,23 @@
 //! parameters in the URL with `UiChange::SetLabState`, as the labs do.
 //!
 //! - `commands`: the tab's entries in the command palette and the help dialog.
+//! - `runner`: runs the tests of a stage on a pool of workers.
+//! - `worker`: the Web Workers, their protocol and their watchdog.
+//! - `sandbox`: the JavaScript engine inside a worker.
+//! - `bundles`: loads the editor and the engine.
 
+mod bundles;
 mod commands;
+mod runner;
+mod sandbox;
+mod worker;
 
 use std::rc::Rc;
 
 pub(crate) use commands::{commands, keys};
 use raftworks_view::app::commands::{BuildCommand, UiCommand};
 use raftworks_view::app::state::{LabState, Tab, UiChange};
+pub(crate) use worker::serve_request;
 use yew::prelude::*;
 
 use crate::components::UiContext;

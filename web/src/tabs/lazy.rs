@@ -1,5 +1,6 @@
 //! Entry points to the parts of the playground that are downloaded separately from the main code:
-//! the panels, the dialogs, the sequence diagram, the "Break it" and Build tabs, and the labs.
+//! the panels, the dialogs, the sequence diagram, the "Break it" tab and the labs. The Build tab
+//! is a further download behind these.
 //!
 //! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
 //! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.
@@ -22,8 +23,8 @@ use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::player::Player;
-use crate::tabs::{break_it, counterexample};
-use crate::{build, dialogs, labs, panels, recording};
+use crate::tabs::{break_it, counterexample, lazy_build};
+use crate::{dialogs, labs, panels, recording};
 
 /// A recording that is being opened. The error is a message for the user.
 type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;
@@ -88,6 +89,8 @@ impl PartialEq for LazyModule {
 }
 
 fn entry_points() -> LazyModule {
+    // The palette and the help dialog list the Build tab's commands.
+    raftworks_stages::i18n::load_translations();
     LazyModule {
         panel: panels::panel,
         dialog: dialogs::dialog,
@@ -103,8 +106,8 @@ fn entry_points() -> LazyModule {
         render_counterexample: counterexample::render_counterexample,
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
-        build: build::render,
-        build_command: build::execute,
+        build: lazy_build::render,
+        build_command: lazy_build::execute,
         crdt_lab: labs::crdt::render,
         lab_bar: labs::bar::render,
         lab_page: labs::page,

@@ -4,6 +4,7 @@ pub mod break_it;
 pub(crate) mod counterexample;
 pub mod explore;
 pub(crate) mod lazy;
+pub(crate) mod lazy_build;
 pub mod learn;
 
 use raftworks_view::app::state::Tab;

@@ -1,0 +1,89 @@
+//! Runs the learner's code in QuickJS (`web/npm/engine.js`). Use it only inside a
+//! [worker](super::worker), because a built-in function of the engine cannot be interrupted.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use js_sys::{Promise, WebAssembly};
+use raftworks_stages::Program;
+use raftworks_stages::javascript::{
+    Engine, EngineError, MAX_INTERRUPTS, MAX_MEMORY_BYTES, RUNTIME, Script,
+};
+use raftworks_stages::program::MAX_REPLY_BYTES;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+
+use super::bundles::{self, Unavailable};
+use super::worker::{self, WorkerError};
+
+/// Low enough that QuickJS detects runaway recursion before the browser's own stack overflows.
+const MAX_STACK_BYTES: usize = 128 << 10;
+
+#[wasm_bindgen]
+extern "C" {
+    #[derive(Clone)]
+    type Bundle;
+    #[wasm_bindgen(method)]
+    fn start(
+        this: &Bundle,
+        wasm: &JsValue,
+        runtime: &str,
+        max_memory_bytes: usize,
+        max_stack_bytes: usize,
+        max_interrupts: u32,
+        max_reply_chars: usize,
+    ) -> Promise;
+
+    type QuickJs;
+    #[wasm_bindgen(method, js_name = invoke)]
+    fn call(this: &QuickJs, function: &str, argument: &str) -> JsValue;
+}
+
+thread_local! {
+    /// The bundle and the compiled `quickjs.wasm`, which all engines of this worker share.
+    static DOWNLOADED: RefCell<Option<(Bundle, JsValue)>> = const { RefCell::new(None) };
+}
+
+/// Compiles `source` in a new engine.
+pub(super) async fn load(source: &str) -> Result<Rc<dyn Program>, WorkerError> {
+    let (bundle, wasm) = download().await.map_err(WorkerError::Unavailable)?;
+    let engine = bundle.start(
+        &wasm,
+        RUNTIME,
+        MAX_MEMORY_BYTES,
+        MAX_STACK_BYTES,
+        MAX_INTERRUPTS,
+        MAX_REPLY_BYTES,
+    );
+    let engine = JsFuture::from(engine).await;
+    let engine: QuickJs = engine.map_err(|_| WorkerError::Crashed)?.unchecked_into();
+    let script = Script::load(engine, source).map_err(WorkerError::Load)?;
+    Ok(Rc::new(script))
+}
+
+async fn download() -> Result<(Bundle, JsValue), Unavailable> {
+    if let Some(downloaded) = DOWNLOADED.with_borrow(Clone::clone) {
+        return Ok(downloaded);
+    }
+    let bundle: Bundle = bundles::import("build-engine.js").await?.unchecked_into();
+    let bytes = bundles::download("quickjs.wasm").await?;
+    let wasm = JsFuture::from(WebAssembly::compile(&bytes)).await;
+    let downloaded = (bundle, wasm.map_err(|_| Unavailable::Unsupported)?);
+    DOWNLOADED.set(Some(downloaded.clone()));
+    Ok(downloaded)
+}
+
+impl Engine for QuickJs {
+    fn invoke(&self, function: &str, argument: &str) -> Result<String, EngineError> {
+        worker::heartbeat();
+        let reply = self.call(function, argument);
+        // `engine.js` defines the numbers.
+        let error = || match reply.as_f64().map(|number| number as u8) {
+            Some(0) => EngineError::Interrupted,
+            Some(1) => EngineError::StackOverflow,
+            Some(3) => EngineError::ReplyTooLong,
+            _ => EngineError::OutOfMemory,
+        };
+        reply.as_string().ok_or_else(error)
+    }
+}

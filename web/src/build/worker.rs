@@ -1,0 +1,211 @@
+//! The Web Workers (`static/worker.js`) that run the learner's code. Both sides are here: the page
+//! holds a [`Worker`], and the worker calls [`serve_request`]. They exchange JSON text.
+//!
+//! The engine counts the steps of a handler, but a call of a built-in function is one step however
+//! long it takes. A worker therefore sends heartbeats between handlers, and the page terminates it
+//! when they stop.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use gloo_timers::callback::Interval;
+use js_sys::{Date, Function, Reflect};
+use raftworks_stages::javascript::LoadError;
+use raftworks_stages::{Job, JobResult, Program};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Event, MessageEvent, WorkerOptions};
+use yew::Callback;
+
+use super::bundles::Unavailable;
+use super::sandbox;
+use crate::platform::{self, Listener};
+
+/// The message that a worker sends before it calls a handler. Any other text is a response.
+const HEARTBEAT: &str = "";
+/// The shortest time between two heartbeats, and the period of the watchdog.
+const TICK_MS: u32 = 500;
+/// The ticks without a heartbeat after which a worker is terminated. Ten seconds leave a slow phone
+/// enough time to reach the limit on steps, which has the better explanation.
+const MAX_SILENT_TICKS: u32 = 20;
+
+/// Work for a worker.
+#[derive(Serialize, Deserialize)]
+pub(super) enum Request {
+    /// Performs a job, and responds with its [`JobResult`].
+    Test {
+        /// The code to load into a fresh engine. `None` continues with that of the last job.
+        source: Option<String>,
+        job: Job,
+    },
+}
+
+/// The reason why a request has no response. Only after `Load` is the worker still usable.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(super) enum WorkerError {
+    /// The worker or the engine cannot be loaded.
+    Unavailable(Unavailable),
+    /// The learner's code cannot be compiled.
+    Load(LoadError),
+    /// A handler ran for too long, and the worker was terminated.
+    Unresponsive,
+    /// The worker failed, for example because the browser ran out of memory.
+    Crashed,
+}
+
+/// A Web Worker with a watchdog. Dropping it terminates the worker.
+pub(super) struct Worker {
+    connection: Rc<Connection>,
+    _listeners: [Listener; 2],
+}
+
+struct Connection {
+    worker: web_sys::Worker,
+    on_response: RefCell<Callback<Result<String, WorkerError>>>,
+    /// Whether the worker has sent a message, and so has been downloaded.
+    has_started: Cell<bool>,
+    /// Runs from a heartbeat until the next message.
+    watchdog: RefCell<Option<Interval>>,
+}
+
+impl Worker {
+    /// Starts a worker. Requests can be sent at once.
+    pub(super) fn start() -> Result<Worker, Unavailable> {
+        platform::announce_build();
+        let options = WorkerOptions::new();
+        let worker = Reflect::set(&options, &"type".into(), &"module".into())
+            .and_then(|_| web_sys::Worker::new_with_options("worker.js", &options));
+        let connection = Rc::new(Connection {
+            worker: worker.map_err(|_| Unavailable::Unsupported)?,
+            on_response: RefCell::default(),
+            has_started: Cell::new(false),
+            watchdog: RefCell::default(),
+        });
+        let listen = |name| {
+            let receiver = Rc::clone(&connection);
+            Listener::new(&connection.worker, name, move |it| receiver.receive(it))
+        };
+        Ok(Worker {
+            _listeners: ["message", "error"].map(listen),
+            connection,
+        })
+    }
+
+    /// Sends a request. From now on, `on_response` receives all responses.
+    pub(super) fn send<T: DeserializeOwned>(
+        &self,
+        request: &Request,
+        on_response: impl Fn(Result<T, WorkerError>) + 'static,
+    ) {
+        let decode =
+            |json: String| serde_json::from_str(&json).map_err(|_| WorkerError::Crashed)?;
+        let callback = move |json: Result<String, WorkerError>| on_response(json.and_then(decode));
+        self.connection.on_response.replace(callback.into());
+        // Posting a string cannot fail.
+        let _ = self.connection.worker.post_message(&to_message(request));
+    }
+}
+
+impl Drop for Worker {
+    fn drop(&mut self) {
+        self.connection.worker.terminate();
+        self.connection.watchdog.take();
+    }
+}
+
+impl Connection {
+    fn receive(self: &Rc<Self>, event: &Event) {
+        let message = event.dyn_ref::<MessageEvent>();
+        let Some(text) = message.and_then(|it| it.data().as_string()) else {
+            return self.respond(Err(if self.has_started.get() {
+                WorkerError::Crashed
+            } else {
+                WorkerError::Unavailable(Unavailable::Disconnected)
+            }));
+        };
+        self.has_started.set(true);
+        if text == HEARTBEAT {
+            self.restart_watchdog();
+        } else {
+            self.respond(Ok(text));
+        }
+    }
+
+    /// Counts ticks instead of reading a clock, which would advance while the device sleeps. Ticks in
+    /// a background tab do not count, because browsers may suspend its workers.
+    fn restart_watchdog(self: &Rc<Self>) {
+        let (connection, mut ticks) = (Rc::clone(self), 0);
+        self.watchdog.replace(Some(Interval::new(TICK_MS, move || {
+            ticks += u32::from(!platform::is_hidden());
+            if ticks > MAX_SILENT_TICKS {
+                connection.worker.terminate();
+                connection.respond(Err(WorkerError::Unresponsive));
+            }
+        })));
+    }
+
+    fn respond(&self, response: Result<String, WorkerError>) {
+        self.watchdog.take();
+        let on_response = self.on_response.borrow().clone();
+        on_response.emit(response);
+    }
+}
+
+// The rest of this file runs inside the worker.
+
+thread_local! {
+    static POST_MESSAGE: RefCell<Option<Function>> = const { RefCell::new(None) };
+    /// The time of the last heartbeat, unless a response has stopped the watchdog since.
+    static HEARTBEAT_AT_MS: Cell<Option<f64>> = const { Cell::new(None) };
+    /// The code under test.
+    static PROGRAM: RefCell<Option<Rc<dyn Program>>> = const { RefCell::new(None) };
+}
+
+/// Performs a request inside a worker, and passes each message for the page to `post_message`.
+pub(crate) fn serve_request(request: String, post_message: Function) {
+    POST_MESSAGE.set(Some(post_message));
+    wasm_bindgen_futures::spawn_local(async move {
+        match serde_json::from_str(&request) {
+            Ok(Request::Test { source, job }) => respond(&test(source, job).await),
+            Err(_) => respond::<()>(&Err(WorkerError::Crashed)),
+        }
+    });
+}
+
+async fn test(source: Option<String>, job: Job) -> Result<JobResult, WorkerError> {
+    if let Some(source) = source {
+        PROGRAM.take();
+        PROGRAM.set(Some(sandbox::load(&source).await?));
+    }
+    let program = PROGRAM.with_borrow(Clone::clone);
+    Ok(job.perform(&program.ok_or(WorkerError::Crashed)?))
+}
+
+/// Sends a response to the page, which stops the watchdog. Always follow a call of the learner's
+/// code with one.
+pub(super) fn respond<T: Serialize>(response: &Result<T, WorkerError>) {
+    HEARTBEAT_AT_MS.set(None);
+    post(&to_message(response));
+}
+
+/// Restarts the page's watchdog, unless that has just been done.
+pub(super) fn heartbeat() {
+    let now_ms = Date::now();
+    let is_recent = |at_ms: f64| (now_ms - at_ms).abs() < f64::from(TICK_MS);
+    if !HEARTBEAT_AT_MS.get().is_some_and(is_recent) {
+        HEARTBEAT_AT_MS.set(Some(now_ms));
+        post(&HEARTBEAT.into());
+    }
+}
+
+fn post(message: &JsValue) {
+    if let Some(post_message) = POST_MESSAGE.with_borrow(Clone::clone) {
+        let _ = post_message.call1(&JsValue::NULL, message);
+    }
+}
+
+/// Serializes a message, or returns `null`, which the receiver treats as a failure.
+fn to_message(message: &impl Serialize) -> JsValue {
+    serde_json::to_string(message).map_or(JsValue::NULL, JsValue::from)
+}
