@@ -14,6 +14,8 @@
 //! - [`api`]: decodes each call, and connects the handlers to the simulator.
 //! - [`trial`]: the scenarios of each stage.
 //! - [`check`]: the failures, and the checks in addition to the simulator's properties.
+//! - [`task`]: the task and rules of each stage.
+//! - [`reference`](mod@reference): the documentation of the API, for the editor.
 //! - `run`: runs and shrinks one trial.
 //! - `session`: schedules the trials of a stage.
 
@@ -24,9 +26,11 @@ pub mod i18n;
 pub mod javascript;
 pub mod program;
 mod random;
+pub mod reference;
 mod run;
 mod session;
 mod stage;
+pub mod task;
 pub mod trial;
 
 pub use program::{Program, ProgramError, Transcript};
