@@ -34,7 +34,7 @@ pub mod task;
 pub mod trial;
 
 pub use program::{Program, ProgramError, Transcript};
-pub use run::{Replay, ReplayError, Verdict};
+pub use run::{Outcome, Replay, ReplayError, Verdict};
 pub use session::{Counterexample, Job, JobResult, Pass, Progress, Report, SEEDS, Session};
 pub use stage::Stage;
 pub use trial::Trial;

@@ -25,7 +25,8 @@ const SHRINK_BUDGET_CALLS: usize = 20_000;
 pub enum Verdict {
     /// The run passed.
     Passed,
-    /// The run needed a rule from a later stage, and ended there.
+    /// The run ended early, because it needed a rule from a later stage or was unfair to a safe
+    /// design.
     Inconclusive,
     /// The run failed.
     Failed(Failure),
@@ -83,10 +84,20 @@ impl fmt::Display for ReplayError {
 impl std::error::Error for ReplayError {}
 
 /// A finished run.
-pub(crate) struct Outcome {
-    pub(crate) verdict: Verdict,
-    pub(crate) calls: Vec<Call>,
+#[derive(Debug)]
+pub struct Outcome {
+    /// The result.
+    pub verdict: Verdict,
+    /// All calls, in order.
+    pub calls: Vec<Call>,
     pub(crate) world: World,
+}
+
+impl Plan {
+    /// Runs the plan once, without console output or shrinking.
+    pub fn run(&self, program: &Rc<dyn Program>) -> Result<Outcome, ProgramError> {
+        run(self, program, false)
+    }
 }
 
 pub(crate) fn run(
@@ -250,20 +261,26 @@ impl Runner<'_> {
             let mut violations = self.world.violations().iter();
             let worse = violations.find(|it| it.property == Property::NoCommittedTruncation);
             let problem = match (mistake, worse) {
+                (Mistake::StaleRead { .. }, _) if self.rules.has_broken_lease(call) => {
+                    return Some(Verdict::Inconclusive);
+                }
                 (Mistake::AcknowledgedEntryRemoved(_), Some(it)) => Problem::Violation(it.clone()),
                 _ => Problem::Mistake(mistake),
             };
             return Some(self.fail(problem, Some(position), line));
         }
-        // A server that steps down by itself may be elected again, and then needs log repair.
-        let is_elected = after.role == Role::Leader && call.before.role != Role::Leader;
-        let is_reelected = is_elected && std::mem::replace(&mut self.has_elected, true);
-        (is_reelected && self.plan.stage.has_one_leader() && !self.plan.is_steady())
+        // A leader may step down by itself (CheckQuorum), and its successor needs log repair.
+        let has_changed = (after.role == Role::Leader) != (call.before.role == Role::Leader);
+        let is_replaced = has_changed && std::mem::replace(&mut self.has_elected, true);
+        (is_replaced && self.plan.stage.has_one_leader() && !self.plan.is_steady())
             .then_some(Verdict::Inconclusive)
     }
 
     fn verdict_for(&self, violation: &Violation, position: Option<usize>) -> Verdict {
         let call = position.map(|position| &self.calls[position]);
+        if call.is_some_and(|it| self.rules.is_vote_for_leader(it)) {
+            return Verdict::Inconclusive;
+        }
         let old_term_commit = call
             .filter(|_| violation.property == Property::CommitJustified)
             .and_then(|call| self.rules.old_term_commit(call, call.after.as_ref().ok()?));
@@ -295,6 +312,7 @@ impl Runner<'_> {
         match goal.status(world) {
             GoalStatus::Pending => None,
             GoalStatus::Reached => Some(Verdict::Passed),
+            GoalStatus::Excused => Some(Verdict::Inconclusive),
             GoalStatus::Failed(time, problem) => Some(Verdict::Failed(Failure {
                 moment: world.events(),
                 time,
@@ -309,8 +327,10 @@ impl Runner<'_> {
     fn hold_elections(&self) {
         let (plan, world) = (self.plan, &self.world);
         let is_scripted = plan.scenario.is_some_and(|it| it.is_scripted) && self.steps_left > 0;
+        // Some designs refuse all candidates until their own election timer has fired.
+        let is_overdue = || self.goal.iter().any(|it| it.is_election_overdue(world));
         let is_barred = |host: &Host| match plan.stage {
-            Stage::Repair => can_reach_newer_log(world, host),
+            Stage::Repair => can_reach_newer_log(world, host) && !is_overdue(),
             stage => stage.has_one_leader() && host.id() != ServerId(1),
         };
         let select = |is_held: &dyn Fn(&Host) -> bool| {

@@ -125,7 +125,7 @@ pub struct Pass {
     pub scenarios: usize,
     /// The number of seeds.
     pub seeds: usize,
-    /// The number of those runs that ended early, because they needed a rule from a later stage.
+    /// The number of those runs that ended early, [without a verdict](Verdict::Inconclusive).
     pub inconclusive: usize,
     /// The number of calls in all runs.
     pub calls: u64,

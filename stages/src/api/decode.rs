@@ -345,6 +345,8 @@ fn rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
     let at = Place(&Source::Request(name.to_owned()));
     let number = |field| at.number(field, &request[field]);
     Ok(match name {
+        // A pre-vote promises nothing, and has the term that its sender would campaign in.
+        "RequestVote" if is_pre_vote(request) => Rpc::Custom,
         "RequestVote" => Rpc::RequestVote(RequestVote {
             term: number("term")?,
             candidate_id: number("candidateId")?,
@@ -361,6 +363,13 @@ fn rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
         }),
         _ => Rpc::Custom,
     })
+}
+
+/// Returns whether `request` has a flag such as `preVote: true` or `is_pre_vote: true`.
+fn is_pre_vote(request: &Value) -> bool {
+    let fields = request.as_object().into_iter().flatten();
+    let mut flags = fields.filter(|(_, value)| **value == true);
+    flags.any(|(name, _)| name.replace('_', "").to_lowercase().ends_with("prevote"))
 }
 
 /// Validates the values from one source.

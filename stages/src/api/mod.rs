@@ -95,7 +95,7 @@ pub enum Rpc {
     RequestVote(RequestVote),
     /// A leader's request to append entries, or its heartbeat.
     AppendEntries(AppendEntries),
-    /// An RPC that the learner has added, such as `PreVote`.
+    /// An RPC that the learner has added, such as `PreVote`, or a RequestVote with `preVote: true`.
     Custom,
 }
 

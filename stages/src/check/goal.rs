@@ -46,6 +46,8 @@ pub enum Unmet {
 pub(crate) enum GoalStatus {
     Pending,
     Reached,
+    /// The goal is out of reach, even for a correct server.
+    Excused,
     /// The check has failed at this time.
     Failed(Time, Problem),
 }
@@ -110,12 +112,32 @@ impl GoalChecker {
                 self.status(world)
             }
             (None, Ok(_)) => GoalStatus::Reached,
+            (None, Err(_)) if is_over && self.is_led_from_outside(world) => GoalStatus::Excused,
             (None, Err(unmet)) if is_over => {
                 let servers = self.servers.clone();
                 GoalStatus::Failed(self.deadline, Problem::Stuck { servers, unmet })
             }
             _ => GoalStatus::Pending,
         }
+    }
+
+    /// Returns whether half of the time is over, and there is no leader.
+    pub(crate) fn is_election_overdue(&self, world: &World) -> bool {
+        world.now().after_us(RECOVERY_LIMIT_US / 2) > self.deadline
+            && matches!(self.check(world), Err(Unmet::Leader))
+    }
+
+    /// Returns whether a leader that hears nothing still reaches the majority, and has not been
+    /// replaced. Only CheckQuorum would end its term, which no stage requires.
+    fn is_led_from_outside(&self, world: &World) -> bool {
+        let mut leaders = world.hosts().iter().filter(|it| it.is_leader());
+        leaders.any(|leader| {
+            let follows = |it: &Host| {
+                let link = world.link(leader.id(), it.id());
+                it.node().term() == leader.node().term() && link.is_some_and(|link| !link.cut)
+            };
+            !self.servers.contains(&leader.id()) && self.hosts(world).all(follows)
+        })
     }
 
     fn hosts<'a>(&self, world: &'a World) -> impl Iterator<Item = &'a Host> {

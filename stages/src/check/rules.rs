@@ -35,8 +35,14 @@ struct ServerRecord {
     saved: Option<Arc<Saved>>,
     /// The highest term and index that the server has acknowledged.
     acknowledged: (u64, u64),
-    /// The last time at which the server received AppendEntries from a current leader.
-    heard_leader_at: Option<Time>,
+    /// The term and sender of the last AppendEntries from a current leader.
+    leader: Option<(u64, ServerId)>,
+    /// One minimum election timeout after that request, or after a restart. The server may have
+    /// promised not to vote until then.
+    promised_until: Time,
+    /// The term of the server's leadership and the end of a promise to it that a forced election
+    /// timeout has broken.
+    broken_lease: Option<(u64, Time)>,
     volatile: Volatile,
 }
 
@@ -93,6 +99,22 @@ impl RuleChecker {
         (is_new && after.log.term_at(index)? < term && self.is_majority(replicas)).then_some(index)
     }
 
+    /// Returns whether the call granted a vote to the known leader of the term. Such a vote decides
+    /// nothing, so it is safe even after a vote for another server.
+    pub(crate) fn is_vote_for_leader(&self, call: &Call) -> bool {
+        let Trigger::Request { from, request } = &call.trigger else {
+            return false;
+        };
+        matches!(request.rpc, Rpc::RequestVote(it) if self.record(call).leader == Some((it.term, *from)))
+    }
+
+    /// Returns whether the server's lease would be valid if no election timeout had been forced.
+    /// That is a jump of the clock, which leases do not tolerate (dissertation §6.4.1).
+    pub(crate) fn has_broken_lease(&self, call: &Call) -> bool {
+        let lease = self.record(call).broken_lease;
+        lease.is_some_and(|(term, until)| term == call.before.term && call.time < until)
+    }
+
     fn is_majority(&self, count: usize) -> bool {
         2 * count > self.servers.len()
     }
@@ -112,12 +134,14 @@ impl RuleChecker {
         match (&call.trigger, &call.reply) {
             (Trigger::Start, _) => {
                 self.record_mut(call).volatile = Volatile::default();
+                self.renew_promise(call);
                 return check_restored(call, after);
             }
+            (Trigger::ElectionTimeout { is_forced: true }, _) => self.break_promise(call),
             (Trigger::Request { from, request }, Some(reply)) => match &request.rpc {
                 Rpc::RequestVote(request) => self.check_vote(call, after, *from, request, reply)?,
                 Rpc::AppendEntries(request) => {
-                    return self.check_append(call, after, request, reply);
+                    return self.check_append(call, after, *from, request, reply);
                 }
                 Rpc::Custom => return Ok(()),
             },
@@ -139,6 +163,19 @@ impl RuleChecker {
         check_created_entries(call, after)
     }
 
+    fn renew_promise(&mut self, call: &Call) {
+        let until = call.time.after_us(self.election_timeout_min_us);
+        self.record_mut(call).promised_until = until;
+    }
+
+    fn break_promise(&mut self, call: &Call) {
+        let until = self.record(call).promised_until;
+        if let Some((term, leader)) = self.record(call).leader {
+            let lease = &mut self.servers[leader.0 as usize - 1].broken_lease;
+            *lease = (*lease).max(Some((term, until)));
+        }
+    }
+
     fn check_vote(
         &self,
         call: &Call,
@@ -148,9 +185,10 @@ impl RuleChecker {
         reply: &Reply,
     ) -> Result<(), Mistake> {
         // A server that knows of a working leader may ignore candidates (dissertation §4.2.3).
-        let heard_at = self.record(call).heard_leader_at;
-        let is_recent = |time: Time| call.time < time.after_us(self.election_timeout_min_us);
-        let has_leader = call.before.role == Role::Leader || heard_at.is_some_and(is_recent);
+        let record = self.record(call);
+        let has_leader = call.before.role == Role::Leader
+            || call.time < record.promised_until
+            || record.leader.is_some_and(|it| it.0 == call.before.term);
         if reply.is_positive || !has_leader {
             check_adopted(after, request.term)?;
         }
@@ -166,6 +204,7 @@ impl RuleChecker {
         &mut self,
         call: &Call,
         after: &State,
+        leader: ServerId,
         request: &AppendEntries,
         reply: &Reply,
     ) -> Result<(), Mistake> {
@@ -178,11 +217,12 @@ impl RuleChecker {
             return Err(Mistake::AcknowledgedEntryRemoved(index));
         }
         self.check_term_saved(after)?;
-        let record = self.record_mut(call);
         if request.term == after.term {
-            record.heard_leader_at = Some(call.time);
+            self.record_mut(call).leader = Some((request.term, leader));
+            self.renew_promise(call);
         }
         if reply.is_positive {
+            let record = self.record_mut(call);
             record.acknowledged = record.acknowledged.max((after.term, request.last_index()));
             self.check_log_saved(after, request.last_index())?;
         }
