@@ -1,5 +1,11 @@
 //! All integration tests, in one binary so that they link only once.
 
 mod common;
+mod fairness;
 mod javascript;
+mod scenarios;
+mod session;
 mod stages;
+mod tasks;
+mod trials;
+mod variants;

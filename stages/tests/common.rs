@@ -3,12 +3,28 @@
 use std::rc::Rc;
 
 use raftworks_stages::javascript::{QuickJs, Script};
-use raftworks_stages::{Replay, Report, SEEDS, Session, Stage};
+use raftworks_stages::{Outcome, Program, Replay, Report, SEEDS, Session, Stage, Trial};
+
+/// Starts an engine with `source`.
+pub(crate) fn load(source: &str) -> Rc<dyn Program> {
+    Rc::new(Script::load(QuickJs::new().unwrap(), source).unwrap())
+}
+
+/// Runs each of `trials` when its outcome is needed.
+pub(crate) fn outcomes(
+    source: &str,
+    trials: impl IntoIterator<Item = Trial>,
+) -> impl Iterator<Item = (Trial, Outcome)> {
+    let program = load(source);
+    trials.into_iter().map(move |trial| {
+        let outcome = trial.plan().unwrap().run(&program).unwrap();
+        (trial, outcome)
+    })
+}
 
 /// Tests `source` with the first `seeds` seeds of `stage`.
 pub(crate) fn test(stage: Stage, seeds: u32, source: &str) -> Report {
-    let load = |_| Ok(Rc::new(Script::load(QuickJs::new()?, source).unwrap()) as _);
-    Session::new(stage, seeds, None).run(load)
+    Session::new(stage, seeds, None).run(|_| Ok(load(source)))
 }
 
 /// Returns the shrunk failure of `source`, which must fail `stage`.

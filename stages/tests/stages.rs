@@ -1,5 +1,6 @@
 //! Checks the starting file and the solution of each stage.
 
+use raftworks_stages::task::with_missing_stubs;
 use raftworks_stages::{Report, SEEDS, Stage};
 
 use crate::common::{failure, test};
@@ -20,5 +21,46 @@ fn every_solution_passes_its_stage() {
             panic!("the solution of stage {stage} fails");
         };
         assert_eq!(pass.notes, [], "stage {stage}");
+    }
+}
+
+#[test]
+fn every_solution_passes_the_earlier_stages() {
+    for solved in Stage::ALL {
+        for stage in Stage::ALL.into_iter().filter(|&it| it < solved) {
+            let report = test(stage, 1, solved.solution());
+            assert!(matches!(report, Report::Passed(_)), "{solved} in {stage}");
+        }
+    }
+}
+
+#[test]
+fn every_starting_file_is_the_previous_solution_with_todos() {
+    for previous in Stage::ALL {
+        let Some(stage) = previous.next() else { break };
+        let expected = with_missing_stubs(previous.solution(), stage);
+        let found = without_todos(stage.starting_file());
+        assert_eq!(found, without_todos(&expected), "stage {stage}");
+    }
+}
+
+/// Returns the lines of `file`, except for each comment that starts with `TODO`.
+fn without_todos(file: &str) -> Vec<&str> {
+    let mut is_todo = false;
+    let lines = file.lines().filter(|line| {
+        is_todo = line.contains("// TODO") || (is_todo && line.trim().starts_with("//"));
+        !is_todo
+    });
+    lines.collect()
+}
+
+#[test]
+fn only_starting_files_have_todos_and_all_files_fit_the_editor() {
+    for stage in Stage::ALL {
+        let (start, solution) = (stage.starting_file(), stage.solution());
+        assert!(start.contains("// TODO: ") && !solution.contains("TODO"));
+        for line in start.lines().chain(solution.lines()) {
+            assert!(line.chars().count() <= 80, "stage {stage}: {line}");
+        }
     }
 }

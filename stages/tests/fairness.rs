@@ -1,0 +1,93 @@
+//! Checks that safe designs pass.
+
+use raftworks_stages::trial::Origin;
+use raftworks_stages::{Report, SEEDS, Stage, Trial, Verdict};
+
+use crate::common::{outcomes, test};
+use crate::variants::{designs, named};
+
+/// Returns the keys of the notes, and panics unless the stage is passed.
+fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Origin> {
+    match test(stage, seeds, source) {
+        Report::Passed(pass) => pass.notes.into_iter().map(|it| it.origin).collect(),
+        Report::Failed(it) => panic!("{name} fails {:#?}", it.trial),
+        other => panic!("{name} in stage {stage}: {other:?}"),
+    }
+}
+
+#[test]
+fn every_design_passes_the_scenarios_and_only_timer_resets_get_a_note() {
+    let noted = ["new-term-resets-timer", "refusal-resets-timer", "ticks"];
+    for design in designs() {
+        let notes = notes(design.name, Stage::Reads, 1, &design.source);
+        assert_eq!(
+            !notes.is_empty(),
+            noted.contains(&design.name),
+            "{}",
+            design.name
+        );
+    }
+}
+
+/// Each of these runs would fail the design if it did not end early.
+#[test]
+fn a_run_that_is_unfair_to_a_design_has_no_verdict() {
+    let scenario = |key: &str| (Origin::Scenario(key.to_owned()), None);
+    let steps = |text: &str| {
+        (
+            Origin::Seed(1),
+            Some(format!("servers 3\nlatency 10ms\n{text}")),
+        )
+    };
+    for (name, stage, (origin, shrunk)) in [
+        (
+            "sticky-leader",
+            Stage::Heartbeats,
+            scenario("deposed-leader"),
+        ),
+        (
+            "sticky-check-quorum",
+            Stage::Commit,
+            steps("at 400ms partition 1 | rest\nat 1500ms settle all"),
+        ),
+        (
+            "lease-reads",
+            Stage::Reads,
+            steps(
+                "at 10ms timeout 1\nat 40ms write x=1 to 1\nat 75ms cut 1 -> 3\n\
+                 at 215ms partition 1 | rest\nat 215ms timeout 2\nat 230ms write x=2 to 2\n\
+                 at 275ms read x to 1\nat 400ms settle all",
+            ),
+        ),
+    ] {
+        let trial = Trial {
+            stage,
+            origin,
+            shrunk,
+        };
+        for (_, outcome) in outcomes(&named(name).source, [trial]) {
+            assert_eq!(outcome.verdict, Verdict::Inconclusive, "{name}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "takes an hour"]
+fn every_design_passes_every_stage_with_more_seeds() {
+    for design in designs() {
+        for stage in Stage::ALL {
+            notes(design.name, stage, 3 * SEEDS, &design.source);
+        }
+    }
+}
+
+#[test]
+#[ignore = "takes ten minutes"]
+fn every_solution_passes_its_stages_with_more_seeds() {
+    for solved in Stage::ALL {
+        for stage in Stage::ALL.into_iter().filter(|&it| it <= solved) {
+            let name = format!("solution {solved}");
+            assert_eq!(notes(&name, stage, 5 * SEEDS, solved.solution()), []);
+        }
+    }
+}

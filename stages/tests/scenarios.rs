@@ -1,0 +1,173 @@
+//! Checks that each hand-written scenario does to our solution what its comment says.
+
+use raftworks_sim::Role;
+use raftworks_stages::api::{Call, EffectKind, Trigger};
+use raftworks_stages::{Stage, Trial, Verdict};
+
+use crate::common::outcomes;
+
+/// The events that each scenario must contain, in order. [`describe`] defines their text.
+const STORIES: &[(&str, &str)] = &[
+    ("first-leader", "wins 1 []"),
+    (
+        "split-vote",
+        "S1 runs 1; S2 runs 1; S3 runs 1; S4 runs 1; wins 2 []",
+    ),
+    (
+        "late-votes",
+        "S1 vote S2 1; S1 runs 2; S1 vote S4 2; S1 vote S3 1; wins",
+    ),
+    ("isolated-leader", "S1 wins 1 []; wins 2 []"),
+    ("stable-leader", "wins 1 []"),
+    (
+        "deposed-leader",
+        "S1 wins 1 []; S2 wins 2 []; S3 rejects S1 1; wins 3 []",
+    ),
+    ("late-candidate", "S1 wins 1 []; S3 runs 1; S2 refuses S3 1"),
+    (
+        "lagging-follower",
+        "S3 log [1, 1]; S2 log [1, 1, 1, 1]; S3 log [1, 1, 1, 1, 1]",
+    ),
+    ("idle-leader", "S1 ack S2 1 1; S1 ack S3 1 1"),
+    (
+        "missing-entries",
+        "S2 wins 2 [1, 1]; S3 rejects S2 2; S3 rejects S2 2; S3 log [1, 1]",
+    ),
+    (
+        "diverged-log",
+        "S1 log [1, 1, 1, 1]; S3 wins 3 [1, 2, 2]; S1 rejects S3 3; S1 log [1, 2, 2]",
+    ),
+    (
+        "reelected-leader",
+        "S1 ack S2 1 2; S1 log [2]; S1 wins 3 [2]; S1 ack S3 3 3; S1 ack S2 1 3",
+    ),
+    (
+        "outdated-candidate",
+        "S2 log [1, 1]; S1 commits 2; S2 refuses S3 2; S3 log [1, 1]",
+    ),
+    (
+        "longer-log",
+        "S1 log [1, 1]; S2 commits 1; S3 refuses S1 3; S1 grants S3; S1 log [2]",
+    ),
+    (
+        "former-leader",
+        "S2 wins 2 []; S1 times out as leader; S3 rejects S1 1; S1 wins",
+    ),
+    (
+        "figure-8",
+        "S2 log [2]; S1 wins 4 [1]; S1 ack S3 4 1; S2 wins 5 [2]; S3 log [2]",
+    ),
+    ("disruptive-candidate", "S2 log [1]; S2 refuses S3; S2 wins"),
+    (
+        "power-failure",
+        "S1 commits 1; S1 restarts [1]; S2 restarts [1]; S3 restarts [1]",
+    ),
+    (
+        "stale-leader",
+        "S2 commits 2; S1 accepts read; S3 rejects S1 1",
+    ),
+    (
+        "new-leader-read",
+        "S1 commits 1; S2 wins 2 [1]; S2 accepts read; S2 commits 2; S2 answers",
+    ),
+    (
+        "minority-leader",
+        "S3 commits 2; S1 accepts read; S1 ack S2 1 1; S1 ack S2 1 1",
+    ),
+    (
+        "quick-failover",
+        "S1 ack S2 1 1; S3 wins 2 [1]; S3 commits 2; S1 accepts read",
+    ),
+    (
+        "pending-read",
+        "S2 commits 2; S1 accepts read; S1 wins 4 [1, 2]; S1 ack S3 4 2",
+    ),
+    (
+        "late-replies",
+        "S2 commits 2; S1 accepts read; S1 ack S2 1 1",
+    ),
+];
+
+/// Describes a call. Numbers are terms, followed by the index for an acknowledgment.
+fn describe(call: &Call) -> Vec<String> {
+    let (before, after) = (&call.before, call.after.as_ref().unwrap());
+    let log: Vec<u64> = after.log.entries().iter().map(|it| it.term).collect();
+    let is_restart = call.trigger == Trigger::Start && call.moment > 0;
+    let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
+    let is_read = matches!(call.trigger, Trigger::ClientRead(_));
+    let mut effects = call.effects.iter();
+    let events = [
+        (is_restart, format!("restarts {log:?}")),
+        (
+            is_timeout && after.term > before.term,
+            format!("runs {}", after.term),
+        ),
+        (
+            is_timeout && after.role == Role::Leader,
+            "times out as leader".into(),
+        ),
+        (
+            after.role == Role::Leader && before.role != Role::Leader,
+            format!("wins {} {log:?}", after.term),
+        ),
+        (after.log != before.log, format!("log {log:?}")),
+        (
+            after.commit_index > before.commit_index,
+            format!("commits {}", after.commit_index),
+        ),
+        (is_read && call.result == true, "accepts read".into()),
+        (
+            effects.any(|it| matches!(it.kind, EffectKind::Answer(_))),
+            "answers".into(),
+        ),
+    ];
+    let events = events.into_iter().filter(|it| it.0).map(|it| it.1);
+    let events = describe_message(call).into_iter().chain(events);
+    events
+        .map(|it| format!(" S{} {it} ", call.server))
+        .collect()
+}
+
+fn describe_message(call: &Call) -> Option<String> {
+    use raftworks_stages::api::Rpc::{AppendEntries, RequestVote};
+    Some(match &call.trigger {
+        Trigger::Request { from, request } => {
+            match (&request.rpc, call.reply.as_ref()?.is_positive) {
+                (RequestVote(it), true) => format!("grants S{from} {}", it.term),
+                (RequestVote(it), false) => format!("refuses S{from} {}", it.term),
+                (AppendEntries(it), false) => format!("rejects S{from} {}", it.term),
+                _ => return None,
+            }
+        }
+        Trigger::Reply {
+            from,
+            request,
+            reply,
+        } => match (&request.rpc, reply.is_positive) {
+            (RequestVote(it), true) => format!("vote S{from} {}", it.term),
+            (AppendEntries(it), true) => format!("ack S{from} {} {}", it.term, it.last_index()),
+            _ => return None,
+        },
+        _ => return None,
+    })
+}
+
+#[test]
+fn every_scenario_tells_its_story() {
+    let mut problems = Vec::new();
+    for stage in Stage::ALL {
+        for (trial, outcome) in outcomes(stage.solution(), Trial::all(stage, 0)) {
+            assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
+            let key = trial.plan().unwrap().scenario.unwrap().key;
+            let (_, story) = STORIES.iter().find(|it| it.0 == key).expect(key);
+            let events: Vec<String> = outcome.calls.iter().flat_map(describe).collect();
+            let mut rest = events.iter();
+            let mut expected = story.split("; ").map(|it| format!(" {it} "));
+            if let Some(missing) = expected.find(|it| !rest.any(|event| event.contains(it))) {
+                let events = events.join(";");
+                problems.push(format!("{key} in stage {stage} lacks{missing}in:{events}"));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n\n"));
+}

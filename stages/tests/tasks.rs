@@ -1,0 +1,163 @@
+//! Checks the tasks, the stubs and the API documentation against the files that they describe.
+
+use std::collections::BTreeSet;
+
+use raftworks_stages::api::Trigger;
+use raftworks_stages::reference::{ApiKind, api_items};
+use raftworks_stages::task::{HANDLERS, Task, with_missing_stubs};
+use raftworks_stages::{Report, Stage, Trial};
+use raftworks_view::i18n::{LANGUAGES, Language, with_language};
+
+use crate::common::{outcomes, test};
+use crate::variants::designs;
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|it: char| !it.is_alphanumeric())
+}
+
+fn text(stage: Stage) -> String {
+    let task = Task::of(stage);
+    let rules: Vec<&str> = task.rules.iter().map(|rule| rule.text).collect();
+    format!("{} {} {}", task.headline, task.goal, rules.join(" "))
+}
+
+#[test]
+fn every_rule_names_a_function_in_the_file_that_a_learner_keeps() {
+    for stage in Stage::ALL {
+        let kept = with_missing_stubs(Stage::Election.starting_file(), stage);
+        for rule in Task::of(stage).rules {
+            let declaration = format!("function {}(", rule.function);
+            assert!(kept.contains(&declaration), "{rule:?}");
+        }
+    }
+}
+
+#[test]
+fn the_tasks_name_the_same_identifiers_in_every_language() {
+    let identifiers = |stage, language| -> BTreeSet<String> {
+        let text = with_language(language, || text(stage));
+        let is_camel_case = |word: &&str| word.chars().skip(1).any(char::is_uppercase);
+        words(&text)
+            .filter(is_camel_case)
+            .map(str::to_owned)
+            .collect()
+    };
+    for stage in Stage::ALL {
+        let english = identifiers(stage, Language::English);
+        for language in LANGUAGES {
+            assert_eq!(identifiers(stage, language), english, "stage {stage}");
+        }
+    }
+}
+
+#[test]
+fn every_field_of_a_request_is_named_by_the_time_that_it_is_checked() {
+    let mut known = String::new();
+    for stage in [Stage::Election, Stage::Heartbeats] {
+        known += &text(stage);
+        let calls = outcomes(stage.solution(), Trial::all(stage, 0)).flat_map(|it| it.1.calls);
+        for call in calls {
+            for (_, request, _) in call.sent() {
+                for field in request.json.as_object().unwrap().keys() {
+                    assert!(words(&known).any(|word| word == field), "{field}");
+                }
+            }
+        }
+    }
+}
+
+/// A leader that appends a no-op entry never shows the bug of Figure 8.
+#[test]
+fn only_the_last_stage_mentions_no_op_entries() {
+    for stage in Stage::ALL {
+        let mentions = [&text(stage), stage.solution()].map(|it| it.contains("no-op"));
+        assert_eq!(mentions, [stage == Stage::Reads; 2], "stage {stage}");
+    }
+}
+
+#[test]
+fn stubs_are_appended_once_and_keep_the_earlier_stage_passing() {
+    for stage in [Stage::Election, Stage::Heartbeats, Stage::Persistence] {
+        let source = format!("{}// onClientRead comes later", stage.solution());
+        let extended = with_missing_stubs(&source, Stage::Reads);
+        assert!(extended.starts_with(&source));
+        for (handler, _) in HANDLERS {
+            let declaration = format!("\nfunction {handler}(");
+            assert_eq!(extended.matches(&declaration).count(), 1, "{handler}");
+        }
+        assert_eq!(with_missing_stubs(&extended, Stage::Reads), extended);
+        let report = test(stage, 1, &extended);
+        assert!(matches!(report, Report::Passed(_)), "stage {stage}");
+    }
+}
+
+#[test]
+fn a_handler_gets_no_stub_however_it_is_declared() {
+    for design in designs() {
+        assert_eq!(
+            with_missing_stubs(&design.source, Stage::Reads),
+            design.source
+        );
+    }
+    let has_stub = |code: &str| {
+        let source = format!("{}{code}", Stage::Persistence.solution());
+        with_missing_stubs(&source, Stage::Reads) != source
+    };
+    for code in [
+        "const { onClientRead } = server;",
+        "const url = 'http://ü\\''; var onClientRead;",
+        "const quote = /\"/; let onClientRead;",
+        "/**/ let onClientRead; /* */",
+    ] {
+        assert!(!has_stub(code), "{code}");
+    }
+    for code in [
+        "/* function onClientRead() {}\n*/",
+        "console.log(\"onClientRead\", `\nonClientRead`);",
+        "function onClientReady() {}",
+        "/* '",
+    ] {
+        assert!(has_stub(code), "{code}");
+    }
+}
+
+#[test]
+fn a_file_without_handlers_gets_stubs_that_run() {
+    let stage = Stage::Commit;
+    assert_eq!(with_missing_stubs(" \n", stage), stage.starting_file());
+    let (state, _) = stage.solution().split_once("function").unwrap();
+    let source = with_missing_stubs(state, stage);
+    let (_, outcome) = outcomes(&source, Trial::all(stage, 0)).next().unwrap();
+    assert_eq!(outcome.calls[0].trigger, Trigger::Start);
+    assert!(outcome.calls.iter().all(|call| call.after.is_ok()));
+}
+
+#[test]
+fn every_handler_and_field_is_documented_once() {
+    let items = api_items();
+    let names: BTreeSet<&str> = items.iter().map(|it| it.name).collect();
+    assert_eq!(names.len(), items.len());
+    let handlers = items.iter().filter(|it| it.kind == ApiKind::Handler);
+    assert!(
+        handlers
+            .clone()
+            .map(|it| it.name)
+            .eq(HANDLERS.map(|it| it.0))
+    );
+    for handler in handlers {
+        assert!(Stage::Reads.solution().contains(handler.signature));
+    }
+    let stage = Stage::Persistence;
+    let (_, outcome) = outcomes(stage.solution(), Trial::all(stage, 0))
+        .next()
+        .unwrap();
+    for call in &outcome.calls {
+        let requests = call.sent().map(|(_, request, _)| &request.json);
+        let objects = requests
+            .chain([&call.result])
+            .filter_map(|it| it.as_object());
+        for field in objects.flat_map(|it| it.keys()) {
+            assert!(names.contains(field.as_str()), "{field}");
+        }
+    }
+}

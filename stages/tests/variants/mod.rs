@@ -1,0 +1,130 @@
+//! Typical bugs and safe designs, written as edits to our solutions.
+//!
+//! `bugs.txt` and `designs.txt` list the variants:
+//!
+//! ```text
+//! == 3 append-blindly
+//! # Entries are pushed even if the log has them.
+//! @@ onAppendEntries
+//! -    if (index > lastIndex()) log.push(entry);
+//! +    log.push(entry);
+//! ```
+//!
+//! The first line names the stage whose solution is edited. `@@` starts an edit of a function, or of
+//! the whole file if it has no name. Its `-` and context lines must match exactly once there,
+//! ignoring indentation. An edit with only `+` lines replaces the function, or extends the file.
+//! A line such as `< empty-heartbeats` applies the edits of that design.
+
+use raftworks_stages::Stage;
+
+const BUGS: &str = include_str!("bugs.txt");
+const DESIGNS: &str = include_str!("designs.txt");
+
+/// Complete servers that share no code with our solutions.
+const REWRITES: [(&str, &str); 2] = [
+    ("classes", include_str!("classes.js")),
+    ("ticks", include_str!("ticks.js")),
+];
+
+/// An edited solution.
+pub(crate) struct Variant {
+    pub(crate) name: &'static str,
+    /// The stage that must catch a bug. A design solves this stage and all earlier ones.
+    pub(crate) stage: Stage,
+    pub(crate) source: String,
+    edits: &'static str,
+}
+
+impl Variant {
+    /// Returns the solution of another stage with the same edits, if they match there.
+    pub(crate) fn in_stage(&self, stage: Stage) -> Option<String> {
+        edited(stage, self.edits).ok()
+    }
+}
+
+/// Returns the files with one bug each.
+pub(crate) fn bugs() -> Vec<Variant> {
+    sections(BUGS).map(variant).collect()
+}
+
+/// Returns the correct files.
+pub(crate) fn designs() -> Vec<Variant> {
+    let rewrites = REWRITES.map(|(name, source)| Variant {
+        name,
+        stage: Stage::Reads,
+        source: source.to_owned(),
+        edits: "",
+    });
+    sections(DESIGNS).map(variant).chain(rewrites).collect()
+}
+
+/// Returns the bug or design called `name`.
+pub(crate) fn named(name: &str) -> Variant {
+    let mut all = bugs().into_iter().chain(designs());
+    all.find(|it| it.name == name).expect(name)
+}
+
+/// Returns the stage, name and edits of each variant in `table`.
+fn sections(table: &'static str) -> impl Iterator<Item = (Stage, &'static str, &'static str)> {
+    table.split("\n== ").skip(1).map(|section| {
+        let (header, edits) = section.split_once('\n').unwrap();
+        let (number, name) = header.split_once(' ').unwrap();
+        (Stage::new(number.parse().unwrap()).unwrap(), name, edits)
+    })
+}
+
+fn variant((stage, name, edits): (Stage, &'static str, &'static str)) -> Variant {
+    let source = edited(stage, edits);
+    Variant {
+        name,
+        stage,
+        source: source.unwrap_or_else(|edit| panic!("{name}: no single match for\n{edit}")),
+        edits,
+    }
+}
+
+/// Returns the edited solution of `stage`, or the first edit that does not match.
+fn edited(stage: Stage, edits: &'static str) -> Result<String, &'static str> {
+    let mut lines = stage.solution().lines().collect();
+    apply_all(&mut lines, edits)?;
+    Ok(lines.join("\n") + "\n")
+}
+
+fn apply_all(lines: &mut Vec<&'static str>, edits: &'static str) -> Result<(), &'static str> {
+    for base in edits.lines().filter_map(|line| line.strip_prefix("< ")) {
+        let (.., edits) = sections(DESIGNS).find(|it| it.1 == base).ok_or(base)?;
+        apply_all(lines, edits)?;
+    }
+    for edit in edits.split("\n@@").skip(1) {
+        let (function, edit) = edit.split_once('\n').ok_or(edit)?;
+        apply(lines, function.trim(), edit).ok_or(edit)?;
+    }
+    Ok(())
+}
+
+fn apply(lines: &mut Vec<&'static str>, function: &str, edit: &'static str) -> Option<()> {
+    let side = |sign| {
+        edit.lines()
+            .filter_map(move |it| it.strip_prefix([sign, ' ']))
+    };
+    let old: Vec<&str> = side('-').map(str::trim).collect();
+    let declaration = format!("function {function}(");
+    let scope = match lines.iter().position(|it| it.starts_with(&declaration)) {
+        Some(first) => first..first + 1 + lines[first..].iter().position(|it| *it == "}")?,
+        None if !function.is_empty() => return None,
+        None if old.is_empty() => lines.len()..lines.len(),
+        None => 0..lines.len(),
+    };
+    let replaced = if old.is_empty() {
+        scope
+    } else {
+        let text = |at: usize| lines[at..scope.end].iter().map(|it| it.trim());
+        let is_match = |at: &usize| text(*at).take(old.len()).eq(old.iter().copied());
+        let [at] = scope.clone().filter(is_match).collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        at..at + old.len()
+    };
+    lines.splice(replaced, side('+'));
+    Some(())
+}
