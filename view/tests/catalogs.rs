@@ -1,47 +1,61 @@
-//! Tests the translation files for problems that the build script does not detect: unused messages,
-//! and a mismatch between the supported languages and the translations present.
+//! Tests the translation files of all crates for problems that the build script does not detect:
+//! unused messages, and a mismatch between the supported languages and the translations present.
 
 #![cfg(not(target_arch = "wasm32"))]
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use raftworks_view::i18n::{LANGUAGES, SIGNATURES};
+use raftworks_view::i18n::LANGUAGES;
 
-/// Appends all Rust sources under `folder` to `sources`.
-fn read_sources(folder: &Path, sources: &mut String) {
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            read_sources(&path, sources);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            *sources += &fs::read_to_string(path).unwrap();
-        }
+/// The crates with catalogs, each with the crates that can use its messages.
+const CATALOGS: [(&str, &[&str]); 3] = [
+    ("view", &["view", "labs", "stages", "web", "cli"]),
+    ("labs", &["labs", "web", "cli"]),
+    ("stages", &["stages", "web", "cli"]),
+];
+
+fn folder(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(name)
+}
+
+/// Returns the text of all files under `path` that have `extension`.
+fn read_all(path: &Path, extension: &str) -> String {
+    if path.is_dir() {
+        let entries = fs::read_dir(path).unwrap();
+        let texts = entries.map(|entry| read_all(&entry.unwrap().path(), extension));
+        texts.collect()
+    } else if path.extension().is_some_and(|it| it == extension) {
+        fs::read_to_string(path).unwrap()
+    } else {
+        String::new()
     }
 }
 
 #[test]
 fn every_message_is_used() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let mut sources = String::new();
-    for folder in ["view/src", "labs/src", "web/src", "cli/src"] {
-        read_sources(&root.join(folder), &mut sources);
+    for (owner, users) in CATALOGS {
+        let read_sources = |user: &&str| read_all(&folder(user).join("src"), "rs");
+        let sources: String = users.iter().map(read_sources).collect();
+        let literals = sources.split('"').filter_map(|key| key.split('.').next());
+        let literals: BTreeSet<&str> = literals.collect();
+        let catalog = read_all(&folder(owner).join("locales/en"), "ftl");
+        let messages = catalog
+            .lines()
+            .filter(|it| it.starts_with(char::is_alphabetic));
+        let ids = messages.filter_map(|line| line.split([' ', '=']).next());
+        let unused: Vec<&str> = ids.filter(|id| !literals.contains(id)).collect();
+        assert!(unused.is_empty(), "unused messages in {owner}: {unused:?}");
     }
-    let id = |key: &str| key.split('.').next().unwrap().to_owned();
-    let literals: BTreeSet<String> = sources.split('"').map(id).collect();
-    let ids = SIGNATURES.iter().map(|signature| id(signature.key));
-    let unused: BTreeSet<String> = ids.filter(|id| !literals.contains(id)).collect();
-    assert!(unused.is_empty(), "unused messages: {unused:?}");
 }
 
 #[test]
 fn the_languages_are_those_that_have_catalogs() {
-    let locales = Path::new(env!("CARGO_MANIFEST_DIR")).join("locales");
-    let folders: BTreeSet<String> = fs::read_dir(locales)
-        .unwrap()
-        .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-        .collect();
-    let codes = LANGUAGES.map(|language| language.code().to_owned());
-    assert_eq!(folders, BTreeSet::from(codes));
+    let codes = BTreeSet::from(LANGUAGES.map(|language| language.code().to_owned()));
+    for (owner, _) in CATALOGS {
+        let entries = fs::read_dir(folder(owner).join("locales")).unwrap();
+        let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+        assert_eq!(names.collect::<BTreeSet<_>>(), codes, "{owner}");
+    }
 }
