@@ -1,0 +1,258 @@
+// The code editor of the Build tab. web/src/build/editor.rs is its only caller.
+//
+// CodeMirror runs in a shadow root. There it installs its styles as constructed style sheets, which
+// the Content Security Policy allows; in the document it would add an inline <style> element.
+import { acceptCompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
+import { defaultKeymap, history, historyKeymap, isolateHistory } from "@codemirror/commands";
+import { javascriptLanguage } from "@codemirror/lang-javascript";
+import { bracketMatching, indentOnInput } from "@codemirror/language";
+import { search, searchKeymap } from "@codemirror/search";
+import { Compartment, EditorState, StateEffect } from "@codemirror/state";
+import {
+  EditorView, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers, tooltips,
+} from "@codemirror/view";
+
+import { completion } from "./editor/completion.js";
+import { apiItems, documentation, showMessage } from "./editor/documentation.js";
+import { errorPosition, markedLines, marks, setMarks } from "./editor/marks.js";
+import { difference, findDefinition } from "./editor/syntax.js";
+import { theme } from "./editor/theme.js";
+
+// The size of the largest file that can be dropped on the editor. The engine's limit is lower.
+const MAX_DROPPED_BYTES = 1 << 20;
+// The number of lines that stay visible above a mark or a function.
+const CONTEXT_LINES = 2;
+
+const localized = new Compartment();
+const isTouch = () => matchMedia("(pointer: coarse)").matches;
+
+// The state and scroll position of the user's own file while it is not shown, so that its undo
+// history survives a look at the solution or at another tab.
+let parked;
+
+// Creates an editor in `container`, which takes the focus when the user presses Escape.
+// `onEdit(text)` is called synchronously for each of the user's edits.
+export function createEditor(container, onEdit, onRun) {
+  return new Editor(container, onEdit, onRun);
+}
+
+class Editor {
+  #container;
+  #onEdit;
+  #view;
+  #listeners = new AbortController();
+  #resizes = new ResizeObserver(() => this.#reveal());
+  #locale = [];
+  #shown = {};
+  #isUpdating = false;
+  // The last scroll position, which cannot be read once the editor has left the document.
+  #scroll;
+  // Scrolls to something. It waits while the editor is hidden, as it can be on a phone.
+  #pendingReveal;
+
+  constructor(container, onEdit, onRun) {
+    this.#container = container;
+    this.#onEdit = onEdit;
+    const host = container.appendChild(document.createElement("div"));
+    const root = host.attachShadow({ mode: "open" });
+    this.#view = new EditorView({ root, parent: root, dispatchTransactions: (all) => this.#apply(all) });
+    const { signal } = this.#listeners;
+    root.addEventListener("keydown", (event) => this.#handleKey(event, onRun), { signal });
+    root.addEventListener("drop", (event) => this.#handleDrop(event), { signal, capture: true });
+    preventZoomOnFocus(signal);
+    this.#resizes.observe(container);
+  }
+
+  // Sets the text that depends on the language. `phrases` pairs each key with its translation.
+  localize({ items, phrases }) {
+    this.#locale = [apiItems.of(items), EditorState.phrases.of(Object.fromEntries(phrases))];
+    if (this.#shown.text === undefined) return;
+    this.#view.dispatch({ effects: localized.reconfigure(this.#locale) });
+  }
+
+  // Shows `props`, which `Shown` in editor.rs describes.
+  update(props) {
+    const previous = this.#shown;
+    const isOtherFile = props.readOnly !== previous.readOnly || (props.readOnly && props.text !== previous.text);
+    if (isOtherFile) this.#open(props);
+    this.#shown = props;
+    this.#setText(props.text);
+
+    const changed = (key) => JSON.stringify(props[key]) !== JSON.stringify(previous[key]);
+    if (isOtherFile || props.tested !== previous.tested || changed("mark") || changed("error")) {
+      this.#view.dispatch({ effects: setMarks.of(props) });
+    }
+    // Playback must not scroll the text away from someone who is typing.
+    const followsMark = props.mark && (props.mark.isFailure || !this.#view.hasFocus);
+    if (followsMark && (isOtherFile || changed("mark"))) this.#pendingReveal = () => this.#showMark();
+    if (props.error && changed("error")) this.#pendingReveal = () => this.#showError();
+    if (props.jump && previous.text !== undefined && changed("jump")) {
+      this.#pendingReveal = () => this.#showFunction(props.jump[0]);
+    }
+    this.#reveal();
+  }
+
+  destroy() {
+    this.#park();
+    this.#listeners.abort();
+    this.#resizes.disconnect();
+    this.#view.destroy();
+    this.#container.replaceChildren();
+  }
+
+  #apply(transactions) {
+    this.#view.update(transactions);
+    const isEdit = !this.#isUpdating && transactions.some((it) => it.docChanged);
+    if (isEdit) this.#onEdit(this.#view.state.doc.toString());
+  }
+
+  #park() {
+    if (this.#shown.readOnly === false) parked = { state: this.#view.state, scroll: this.#scroll };
+  }
+
+  #open({ text, readOnly }) {
+    this.#park();
+    const all = [extensions(readOnly), localized.of(this.#locale), this.#trackScrolling()];
+    if (parked && !readOnly) {
+      const effects = [StateEffect.reconfigure.of(all), localized.reconfigure(this.#locale)];
+      this.#view.setState(parked.state.update({ effects }).state);
+    } else {
+      this.#view.setState(EditorState.create({ doc: text, extensions: all }));
+    }
+    const scroll = (this.#scroll = readOnly ? undefined : parked?.scroll);
+    this.#pendingReveal = () => this.#view.dispatch({ effects: scroll ?? EditorView.scrollIntoView(0) });
+  }
+
+  #trackScrolling() {
+    return EditorView.domEventObservers({ scroll: (_, view) => (this.#scroll = view.scrollSnapshot()) });
+  }
+
+  // Applies a change from outside, such as a reset or another browser tab's edit, as one undo step.
+  #setText(text) {
+    const { state } = this.#view;
+    const changes = difference(state.doc, state.toText(text));
+    if (changes.empty) return;
+    this.#isUpdating = true;
+    try {
+      this.#view.dispatch({ changes, annotations: isolateHistory.of("full") });
+    } finally {
+      this.#isUpdating = false;
+    }
+  }
+
+  #reveal() {
+    if (!this.#container.clientHeight) return;
+    const reveal = this.#pendingReveal;
+    this.#pendingReveal = undefined;
+    reveal?.();
+  }
+
+  // Scrolls to the marked lines unless they are all visible. The cursor and the focus stay put.
+  #showMark() {
+    const view = this.#view;
+    const lines = markedLines(view.state);
+    if (!lines) return;
+    const { top, bottom } = view.scrollDOM.getBoundingClientRect();
+    const [first, last] = [lines.first, lines.last].map((it) => view.lineBlockAt(it.from));
+    const isVisible = view.documentTop + first.top >= top && view.documentTop + last.bottom <= bottom;
+    if (!isVisible) view.dispatch({ effects: this.#scrollToTop(first.from, last.bottom - first.top) });
+  }
+
+  #showError() {
+    const anchor = errorPosition(this.#view.state);
+    if (anchor !== undefined) this.#moveCursor(anchor, EditorView.scrollIntoView(anchor, { y: "center" }));
+  }
+
+  #showFunction(name) {
+    const { state } = this.#view;
+    const definition = findDefinition(state, name);
+    if (!definition) return showMessage(this.#view, state.phrase("no function", name));
+    this.#moveCursor(definition.from, this.#scrollToTop(state.doc.lineAt(definition.from).from, 0));
+  }
+
+  // Leaves out the context above if `height` pixels would not fit below it.
+  #scrollToTop(position, height) {
+    const { defaultLineHeight, scrollDOM } = this.#view;
+    const spare = Math.max(0, scrollDOM.clientHeight - height);
+    const yMargin = Math.min(spare, CONTEXT_LINES * defaultLineHeight) + 4;
+    return EditorView.scrollIntoView(position, { y: "start", yMargin });
+  }
+
+  #moveCursor(anchor, effects) {
+    this.#view.dispatch({ selection: { anchor }, effects });
+    // On a touchscreen, the keyboard would cover the code.
+    if (!isTouch()) this.#view.focus();
+  }
+
+  // Runs after CodeMirror's key bindings, for the text and for the search panel.
+  #handleKey(event, onRun) {
+    const key = (event.ctrlKey || event.metaKey) && !event.altKey ? `Mod-${event.key}` : event.key;
+    // Outside the shadow root, the event's target is the host, so the playground could not tell
+    // typing from its single-key shortcuts. Only the command palette's shortcut may pass.
+    if (key !== "Mod-k" || event.defaultPrevented) event.stopPropagation();
+    // The file is saved already, and the browser would offer to save the page.
+    if (key === "Mod-s" || key === "Mod-Enter") event.preventDefault();
+    if (key === "Mod-Enter" && !event.repeat) onRun();
+    if (key === "Escape" && !event.defaultPrevented && !event.isComposing) this.#container.focus();
+  }
+
+  // Opens a dropped JavaScript file. The playground opens other files, such as recordings.
+  async #handleDrop(event) {
+    const [file] = event.dataTransfer.files;
+    if (!file) return;
+    event.preventDefault();
+    if (!file.name.endsWith(".js") || this.#view.state.readOnly) return;
+    event.stopPropagation();
+    const text = file.size <= MAX_DROPPED_BYTES ? await file.text().catch(() => null) : null;
+    const { state } = this.#view;
+    if (this.#listeners.signal.aborted || state.readOnly) return;
+    if (text === null) return showMessage(this.#view, state.phrase("cannot open", file.name));
+    const changes = difference(state.doc, state.toText(text));
+    this.#view.dispatch({ changes, annotations: isolateHistory.of("full") });
+  }
+}
+
+function extensions(readOnly) {
+  return [
+    javascriptLanguage,
+    theme,
+    lineNumbers(),
+    highlightActiveLineGutter(),
+    highlightSpecialChars(),
+    history(),
+    indentOnInput(),
+    bracketMatching(),
+    closeBrackets(),
+    search({ top: true }),
+    marks,
+    documentation,
+    readOnly ? [] : completion,
+    tooltips({ tooltipSpace: (view) => view.dom.getBoundingClientRect() }),
+    EditorState.readOnly.of(readOnly),
+    EditorState.tabSize.of(2),
+    EditorView.contentAttributes.compute([EditorState.phrases], (state) => ({
+      "aria-label": state.phrase("name"),
+      "aria-description": state.phrase("keys"),
+      inputmode: readOnly ? "none" : "text",
+      tabindex: "0",
+    })),
+    keymap.of([
+      // Tab never indents, so that it can always move the focus on.
+      { key: "Tab", run: acceptCompletion },
+      ...closeBracketsKeymap,
+      ...searchKeymap,
+      ...historyKeymap,
+      ...defaultKeymap.filter(({ key }) => key !== "Mod-Enter" && key !== "Escape"),
+    ]),
+  ];
+}
+
+// Safari on iOS zooms in when text smaller than 16 px gets the focus, unless the page sets a maximum
+// scale. Unlike other browsers, it still lets the user zoom.
+function preventZoomOnFocus(signal) {
+  const viewport = document.querySelector("meta[name=viewport]");
+  if (!viewport || !CSS.supports("-webkit-touch-callout", "none")) return;
+  const { content } = viewport;
+  viewport.content = `${content}, maximum-scale=1`;
+  signal.addEventListener("abort", () => (viewport.content = content));
+}

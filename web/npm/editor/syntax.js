@@ -1,0 +1,41 @@
+// Queries about the text and its syntax tree.
+import { ensureSyntaxTree, syntaxTree } from "@codemirror/language";
+import { ChangeSet } from "@codemirror/state";
+
+const PARSE_TIMEOUT_MS = 200;
+
+export const textOf = (state, { from, to }) => state.sliceDoc(from, to);
+
+// Returns the node that names the top-level function or variable `name`, if there is one.
+export function findDefinition(state, name) {
+  const tree = ensureSyntaxTree(state, state.doc.length, PARSE_TIMEOUT_MS) ?? syntaxTree(state);
+  const declarations = ["FunctionDeclaration", "VariableDeclaration"].flatMap((it) => tree.topNode.getChildren(it));
+  const definitions = declarations.flatMap((it) => it.getChildren("VariableDefinition"));
+  return definitions.find((it) => textOf(state, it) === name);
+}
+
+// Returns whether the top-level statement around `node` has a parameter or local variable `name`.
+export function isLocal(state, node, name) {
+  let statement = node;
+  while (statement.parent?.parent) statement = statement.parent;
+  let isFound = false;
+  statement.cursor().iterate((it) => {
+    if (it.name !== "VariableDefinition" && it.name !== "PropertyName") return;
+    if (textOf(state, it) !== name) return;
+    const { parent, nextSibling } = it.node;
+    const isShorthand = parent.name === "PatternProperty" && nextSibling?.name !== ":";
+    isFound ||= it.name === "PropertyName" ? isShorthand : !parent.parent?.type.isTop;
+  });
+  return isFound;
+}
+
+// Returns one replacement that turns the document `from` into `to` and keeps their common ends.
+export function difference(from, to) {
+  const [a, b] = [from.toString(), to.toString()];
+  if (a === b) return ChangeSet.empty(a.length);
+  const shorter = Math.min(a.length, b.length);
+  let [start, end] = [0, 0];
+  while (start < shorter && a[start] === b[start]) start++;
+  while (start + end < shorter && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
+  return ChangeSet.of({ from: start, to: a.length - end, insert: to.slice(start, b.length - end) }, a.length);
+}
