@@ -16,6 +16,8 @@
     "Resume from the last good state",
     "Start over",
   ];
+  // A file that could not be saved: its name, a label and the contents, separated by line breaks.
+  let unsaved = "";
   let hasCrashed = false;
 
   const element = (tag, properties, ...children) => {
@@ -61,6 +63,11 @@
       element("div", { className: "actions" },
         element("button", { className: "button", id: "go-on", type: "button", textContent: resumeLabel, onclick: () => reloadAt(link) }),
         element("button", { className: "button", id: "start-over", type: "button", textContent: restartLabel, onclick: () => reloadAt(start.href) })));
+    if (unsaved) {
+      const [download, textContent, ...lines] = unsaved.split("\n");
+      const href = URL.createObjectURL(new Blob([lines.join("\n")]));
+      dialog.lastChild.before(element("a", { download, textContent, href }));
+    }
     dialog.setAttribute("role", "alertdialog");
     dialog.setAttribute("aria-label", title);
     const app = document.getElementById("app");
@@ -75,6 +82,7 @@
       lastGoodLink = link;
       window.dispatchEvent(new Event("raftworks:change"));
     },
+    offer: (text) => { unsaved = text; },
     teach: (text) => { strings = text.split("\n"); },
     panicked: (message) => showCrashDialog(message),
     isDown: () => hasCrashed,

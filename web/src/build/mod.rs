@@ -5,6 +5,9 @@
 //! parameters in the URL with `UiChange::SetLabState`, as the labs do.
 //!
 //! - `commands`: the tab's entries in the command palette and the help dialog.
+//! - `editor`: the code editor.
+//! - `file`: the user's file and progress, in local storage.
+//! - `share`: links with code.
 //! - `runner`: runs the tests of a stage on a pool of workers.
 //! - `worker`: the Web Workers, their protocol and their watchdog.
 //! - `sandbox`: the JavaScript engine inside a worker.
@@ -12,8 +15,11 @@
 
 mod bundles;
 mod commands;
+mod editor;
+mod file;
 mod runner;
 mod sandbox;
+mod share;
 mod worker;
 
 use std::rc::Rc;

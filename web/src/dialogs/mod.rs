@@ -7,7 +7,7 @@ mod editor;
 mod help;
 mod palette;
 mod recap;
-mod share;
+pub(crate) mod share;
 mod table_of_contents;
 
 use editor::{Draft, Editor};

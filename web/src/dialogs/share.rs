@@ -13,8 +13,7 @@ use crate::components::{UiContext, button};
 use crate::platform;
 use crate::player::Player;
 
-/// The share dialog: links and embed code for the current state. Copies the link on opening, if the
-/// browser allows it.
+/// The share dialog: links and embed code for the current state.
 #[component]
 pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     // Embeds have no tabs, so their snippets use the link without one.
@@ -26,23 +25,6 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
         }
         _ => (*bare).clone(),
     });
-    let copied = use_state(|| None::<bool>);
-    let copy = {
-        let (link, copied) = (link.clone(), copied.clone());
-        Callback::from(move |()| {
-            let copied = copied.clone();
-            platform::copy_to_clipboard(&link, move |ok| copied.set(Some(ok)));
-        })
-    };
-    {
-        let copy = copy.clone();
-        use_effect_with((), move |()| copy.emit(()));
-    }
-    let status = match *copied {
-        Some(true) => t!("page-copied"),
-        Some(false) => t!("page-copy-this"),
-        None => "",
-    };
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
     let from_start = decode(fragment).map(|link| from_start(ui.state.tab, link));
     let from_start = [url, "#", &from_start.unwrap_or_default()].concat();
@@ -56,13 +38,50 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     );
     html! {
         <div class="share-form">
-            <p aria-live="polite" data-part="copied">{ status }</p>
-            { snippet(t!("page-link"), "link", (*link).clone()) }
-            <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
+            <CopiedLink link={(*link).clone()} copied={t!("page-copied")} not_copied={t!("page-copy-this")} />
             { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
             { snippet(t!("page-embed-code"), "embed-code", element) }
             { snippet(t!("page-iframe-code"), "frame-code", iframe) }
         </div>
+    }
+}
+
+/// Properties of [`CopiedLink`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct CopiedLinkProps {
+    pub(crate) link: String,
+    /// The status once the link is on the clipboard.
+    pub(crate) copied: &'static str,
+    /// The status if the browser refuses to copy it.
+    pub(crate) not_copied: &'static str,
+}
+
+/// A link with a Copy button. Copies the link on opening, if the browser allows it.
+#[component]
+pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
+    let copied = use_state(|| None::<bool>);
+    let copy = {
+        let (link, copied) = (props.link.clone(), copied.clone());
+        Callback::from(move |()| {
+            let copied = copied.clone();
+            platform::copy_to_clipboard(&link, move |ok| copied.set(Some(ok)));
+        })
+    };
+    {
+        let copy = copy.clone();
+        use_effect_with((), move |()| copy.emit(()));
+    }
+    let status = match *copied {
+        Some(true) => props.copied,
+        Some(false) => props.not_copied,
+        None => "",
+    };
+    html! {
+        <>
+            <p aria-live="polite" data-part="copied">{ status }</p>
+            { snippet(t!("page-link"), "link", props.link.clone()) }
+            <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
+        </>
     }
 }
 

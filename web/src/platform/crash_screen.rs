@@ -23,6 +23,12 @@ pub fn set_guard_strings(strings: &[&str]) {
     call_guard("teach", &strings.join("\n"));
 }
 
+/// Gives the crash guard a file to offer after a panic, as a label and the contents, or withdraws it.
+pub fn set_unsaved_file(name: &str, file: Option<(&str, &str)>) {
+    let lines = file.map(|(label, contents)| [name, label, contents].join("\n"));
+    call_guard("offer", &lines.unwrap_or_default());
+}
+
 fn call_guard(method: &str, text: &str) {
     let Some(window) = window() else { return };
     let guard = Reflect::get(&window, &"raftworksGuard".into());

@@ -18,7 +18,7 @@ mod workers;
 
 pub use animation_frame::FrameScheduler;
 pub use color_theme::{custom_properties, cycle_theme, on_system_theme, set_theme, theme};
-pub use crash_screen::{report_panic, set_guard_strings, set_recovery_link};
+pub use crash_screen::{report_panic, set_guard_strings, set_recovery_link, set_unsaved_file};
 pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
 pub use files::{read_file_range, save_png, save_text};
@@ -34,7 +34,7 @@ pub use media_queries::{has_coarse_pointer, is_narrow, is_one_column, prefers_re
 pub use observers::{SizeWatcher, VisibilityWatcher};
 pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, load, load_for_session, remove, store,
-    store_for_session,
+    store_for_session, try_store,
 };
 pub use url::{fragment, open_tab, playground_url, query, set_fragment, set_query};
 use wasm_bindgen::JsCast;

@@ -1,4 +1,4 @@
-//! Access to `localStorage` and `sessionStorage`. Storage errors are ignored.
+//! Access to `localStorage` and `sessionStorage`. Only [`try_store`] reports errors.
 
 use super::window;
 
@@ -12,9 +12,12 @@ pub const CHAPTER_KEY: &str = "raftworks-chapter";
 
 /// Writes a value to local storage.
 pub fn store(key: &str, value: &str) {
-    if let Some(storage) = storage() {
-        let _ = storage.set_item(key, value);
-    }
+    try_store(key, value);
+}
+
+/// Writes a value to local storage. Returns `false` if the storage is full or disabled.
+pub fn try_store(key: &str, value: &str) -> bool {
+    storage().is_some_and(|storage| storage.set_item(key, value).is_ok())
 }
 
 /// Removes a value from local storage.

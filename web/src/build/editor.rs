@@ -1,0 +1,331 @@
+//! The code editor: a component around CodeMirror, which `web/npm/editor.js` sets up and which is
+//! downloaded on first use.
+//!
+//! The editor writes each edit to the [`SavedFile`] before the browser handles the next event, and
+//! reads the file back whenever it renders. No property carries the user's text, so none can be stale.
+
+use std::cell::RefCell;
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+use raftworks_stages::reference::{ApiItem, ApiKind, api_items};
+use raftworks_stages::t;
+use raftworks_view::i18n;
+use serde::Serialize;
+use wasm_bindgen::prelude::*;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::bundles::{self, Unavailable};
+use super::file::{self, SavedFile, link_button, use_saved_file};
+use crate::components::use_language;
+use crate::platform::Timeout;
+use crate::player::Player;
+
+/// The delay between two attempts to download the editor.
+const RETRY_DELAY_MS: u32 = 3_000;
+
+/// The lines of a handler call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Mark {
+    /// The lines in the tested source, starting at 1.
+    pub(super) lines: RangeInclusive<u32>,
+    /// The number of the call's step in the explanation, if it is one.
+    pub(super) step: Option<usize>,
+    /// Whether this is the failing call, which is marked in red.
+    pub(super) is_failure: bool,
+}
+
+/// A request to move the cursor to a function.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Jump {
+    /// The function's name.
+    pub(super) function: AttrValue,
+    /// Distinguishes this request from an earlier one for the same function.
+    pub(super) serial: u32,
+}
+
+/// Properties of [`CodeEditor`].
+#[derive(Properties, PartialEq)]
+pub(super) struct CodeEditorProps {
+    pub(super) player: Player,
+    /// Code to show in place of the user's file, such as a solution.
+    pub(super) read_only: Option<Rc<str>>,
+    /// The source that `mark` and `syntax_error` refer to. The editor maps them through later edits.
+    pub(super) tested: Option<Rc<str>>,
+    /// The lines to mark and to scroll into view.
+    pub(super) mark: Option<Mark>,
+    /// The line and column of a syntax error, starting at 1. The cursor moves there.
+    pub(super) syntax_error: Option<(u32, u32)>,
+    /// The latest request to jump to a function.
+    pub(super) jump: Option<Jump>,
+    /// Called on Ctrl+Enter.
+    pub(super) on_run: Callback<()>,
+}
+
+/// Edits the user's file, or shows other code read-only.
+#[component]
+pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
+    use_language(&props.player);
+    let file = use_saved_file();
+    let bundle = use_bundle();
+    let container = use_node_ref();
+    use_editor(&container, bundle.clone().and_then(Result::ok), props);
+    html! {
+        <div class="code-editor">
+            <div ref={container} class="code-text" data-part="editor" role="group" tabindex="-1"
+                aria-label={t!("code-name")} hidden={!matches!(bundle, Some(Ok(_)))} />
+            <div class="code-status" role="status" hidden={matches!(bundle, Some(Ok(_)))}>
+                if let Some(Err(reason)) = bundle {
+                    { unavailable(reason, props.read_only.clone()) }
+                } else {
+                    <p class="muted">{ t!("code-loading") }</p>
+                }
+            </div>
+            { file::notices(file) }
+        </div>
+    }
+}
+
+fn unavailable(reason: Unavailable, read_only: Option<Rc<str>>) -> Html {
+    let text = match reason {
+        Unavailable::NotBundled => t!("code-not-bundled"),
+        Unavailable::Disconnected => t!("code-disconnected"),
+        Unavailable::Unsupported => t!("code-unsupported"),
+    };
+    let download = move || match &read_only {
+        Some(source) => file::download(source),
+        None => SavedFile::get().download(),
+    };
+    html! {
+        <>
+            <p data-part="editor-unavailable">{ text }</p>
+            { link_button(t!("code-download"), "download-code", download) }
+        </>
+    }
+}
+
+#[wasm_bindgen]
+extern "C" {
+    /// The exports of `editor.js`.
+    #[derive(Clone, PartialEq)]
+    type Bundle;
+    #[wasm_bindgen(method, js_name = createEditor)]
+    fn create_editor(this: &Bundle, parent: &Element, edit: &JsValue, run: &JsValue) -> Editor;
+
+    type Editor;
+    #[wasm_bindgen(method)]
+    fn localize(this: &Editor, locale: JsValue);
+    #[wasm_bindgen(method)]
+    fn update(this: &Editor, shown: JsValue);
+    #[wasm_bindgen(method)]
+    fn destroy(this: &Editor);
+}
+
+thread_local! {
+    static BUNDLE: RefCell<Option<Bundle>> = const { RefCell::new(None) };
+}
+
+/// Downloads the editor, and returns `None` meanwhile. Retries while there is no connection.
+#[hook]
+fn use_bundle() -> Option<Result<Bundle, Unavailable>> {
+    let bundle = use_state(|| BUNDLE.with_borrow(Clone::clone).map(Ok));
+    let failures = use_state(|| 0_u32);
+    let (set_bundle, set_failures) = (bundle.setter(), failures.setter());
+    use_effect_with(*failures, move |&failures| {
+        let attempt = async move {
+            let exports = bundles::import("build-editor.js").await;
+            let result: Result<Bundle, _> = exports.map(JsCast::unchecked_into);
+            BUNDLE.set(result.clone().ok());
+            if result == Err(Unavailable::Disconnected) {
+                set_failures.set(failures + 1);
+            }
+            set_bundle.set(Some(result));
+        };
+        let delay_ms = if failures == 0 { 0 } else { RETRY_DELAY_MS };
+        let start = || Timeout::new(delay_ms, || wasm_bindgen_futures::spawn_local(attempt));
+        let timeout = BUNDLE.with_borrow(Option::is_none).then(start);
+        move || drop(timeout)
+    });
+    (*bundle).clone()
+}
+
+/// An editor and the callbacks that it holds.
+struct Mounted {
+    editor: Editor,
+    _on_edit: Closure<dyn Fn(String)>,
+    _on_run: Closure<dyn Fn()>,
+}
+
+impl Mounted {
+    fn new(bundle: &Bundle, container: &Element, on_run: Rc<RefCell<Callback<()>>>) -> Mounted {
+        let on_edit = Closure::<dyn Fn(String)>::new(|text: String| SavedFile::get().edit(&text));
+        let on_run = Closure::<dyn Fn()>::new(move || {
+            let on_run = on_run.borrow().clone();
+            on_run.emit(());
+        });
+        Mounted {
+            editor: bundle.create_editor(container, on_edit.as_ref(), on_run.as_ref()),
+            _on_edit: on_edit,
+            _on_run: on_run,
+        }
+    }
+}
+
+impl Drop for Mounted {
+    fn drop(&mut self) {
+        self.editor.destroy();
+    }
+}
+
+/// Creates the editor in `container` once the bundle is there, and updates it after each render.
+#[hook]
+fn use_editor(container: &NodeRef, bundle: Option<Bundle>, props: &CodeEditorProps) {
+    let mounted = use_mut_ref(|| None::<(Mounted, Option<i18n::Language>)>);
+    let on_run = use_mut_ref(Callback::noop);
+    on_run.replace(props.on_run.clone());
+    let (container, shown) = (container.clone(), Shown::new(props));
+    use_effect(move || {
+        let Some((bundle, container)) = bundle.zip(container.cast::<Element>()) else {
+            return;
+        };
+        let mut mounted = mounted.borrow_mut();
+        let (Mounted { editor, .. }, language) =
+            mounted.get_or_insert_with(|| (Mounted::new(&bundle, &container, on_run), None));
+        if language.replace(i18n::language()) != Some(i18n::language()) {
+            editor.localize(to_js(&Locale::current()));
+        }
+        editor.update(to_js(&shown.with_current_file()));
+    });
+}
+
+fn to_js(value: &impl Serialize) -> JsValue {
+    serde_wasm_bindgen::to_value(value).unwrap_or_default()
+}
+
+/// The argument of the editor's `update`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Shown {
+    text: Option<String>,
+    read_only: bool,
+    tested: Option<String>,
+    mark: Option<ShownMark>,
+    /// The line and column.
+    error: Option<(u32, u32)>,
+    /// The function and the serial number.
+    jump: Option<(String, u32)>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ShownMark {
+    first: u32,
+    last: u32,
+    step: Option<u32>,
+    is_failure: bool,
+}
+
+impl Shown {
+    fn new(props: &CodeEditorProps) -> Shown {
+        let jump = props.jump.as_ref();
+        Shown {
+            text: props.read_only.as_deref().map(str::to_owned),
+            read_only: props.read_only.is_some(),
+            tested: props.tested.as_deref().map(str::to_owned),
+            mark: props.mark.as_ref().map(|mark| ShownMark {
+                first: *mark.lines.start(),
+                last: *mark.lines.end(),
+                step: mark.step.map(|step| step as u32),
+                is_failure: mark.is_failure,
+            }),
+            error: props.syntax_error,
+            jump: jump.map(|it| (it.function.to_string(), it.serial)),
+        }
+    }
+
+    /// Adds the user's file. The user may have typed since the render, so it is read only now.
+    fn with_current_file(mut self) -> Shown {
+        let current = || SavedFile::get().source().to_string();
+        self.text.get_or_insert_with(current);
+        self
+    }
+}
+
+/// The argument of the editor's `localize`.
+#[derive(Serialize)]
+struct Locale {
+    items: Vec<Item>,
+    phrases: Vec<(&'static str, &'static str)>,
+}
+
+/// An [`ApiItem`] as the editor reads it.
+#[derive(Serialize)]
+struct Item {
+    name: &'static str,
+    signature: &'static str,
+    documentation: &'static str,
+    kind: &'static str,
+    /// The usual names of the objects that have this field or method.
+    owners: Vec<&'static str>,
+}
+
+impl Locale {
+    fn current() -> Locale {
+        Locale {
+            items: api_items().into_iter().map(Item::new).collect(),
+            phrases: phrases(),
+        }
+    }
+}
+
+impl Item {
+    fn new(item: ApiItem) -> Item {
+        let (kind, owners) = match item.kind {
+            ApiKind::Handler => ("handler", Vec::new()),
+            ApiKind::Parameter => ("parameter", Vec::new()),
+            ApiKind::Variable => ("variable", Vec::new()),
+            ApiKind::Function => ("function", Vec::new()),
+            ApiKind::Constant => ("constant", Vec::new()),
+            ApiKind::Field(owners) => ("field", owners.to_vec()),
+            ApiKind::Method(owner) => ("method", vec![owner]),
+        };
+        Item {
+            name: item.name,
+            signature: item.signature,
+            documentation: item.documentation,
+            kind,
+            owners,
+        }
+    }
+}
+
+/// Returns the text for each key that `editor.js` or CodeMirror looks up.
+fn phrases() -> Vec<(&'static str, &'static str)> {
+    vec![
+        ("name", t!("code-name")),
+        ("keys", t!("code-keys")),
+        ("no function", t!("code-no-function")),
+        ("no documentation", t!("code-no-documentation")),
+        ("cannot open", t!("code-cannot-open")),
+        ("Completions", t!("code-completions")),
+        ("Control character", t!("code-control-character")),
+        ("Selection deleted", t!("code-selection-deleted")),
+        ("Go to line", t!("code-go-to-line")),
+        ("go", t!("code-go-to-line.go")),
+        ("close", raftworks_view::t!("page-close")),
+        ("Find", t!("code-find")),
+        ("next", t!("code-find.next")),
+        ("previous", t!("code-find.previous")),
+        ("match case", t!("code-find.case")),
+        ("regexp", t!("code-find.pattern")),
+        ("by word", t!("code-find.word")),
+        ("current match", t!("code-find.current")),
+        ("on line", t!("code-find.line")),
+        ("Replace", t!("code-replace")),
+        ("replace", t!("code-replace.one")),
+        ("replace all", t!("code-replace.all")),
+        ("replaced match on line $", t!("code-replace.done-one")),
+        ("replaced $ matches", t!("code-replace.done-all")),
+    ]
+}

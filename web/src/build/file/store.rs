@@ -1,0 +1,535 @@
+//! Keeps the learner's file and progress in a key-value storage that all browser tabs share.
+//!
+//! Three rules protect the file:
+//!
+//! 1. Every edit is written before [`Store::edit`] returns. The file is plain text under a key of
+//!    its own, so damage to other values cannot affect it.
+//! 2. A change that discards most of the file writes a [`Backup`] first. Backups are never deleted.
+//! 3. A tab writes only if the storage still holds the version that it last saw. Otherwise its own
+//!    text becomes a backup, and it continues with the stored one.
+//!
+//! For example, if the storage is full when the user resets the file, the backup cannot be written.
+//! The stored file then stays as it is, and [`Store::is_saved`] returns `false`.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use raftworks_stages::task::with_missing_stubs;
+use raftworks_stages::{Stage, Trial};
+use serde::{Deserialize, Serialize};
+
+/// The prefix of all keys.
+pub(super) const KEY_PREFIX: &str = "raftworks-build-";
+const FILE_KEY: &str = "raftworks-build-file";
+const STAGE_KEY: &str = "raftworks-build-stage";
+const PASSED_KEY: &str = "raftworks-build-passed";
+const FAILURE_KEY: &str = "raftworks-build-failure";
+
+/// The number of lines that an edit can remove without causing a backup, however short the file is.
+const FEW_LINES: usize = 5;
+
+/// A key-value storage, such as `localStorage`.
+pub(super) trait Storage {
+    /// Reads a value.
+    fn get(&self, key: &str) -> Option<String>;
+    /// Writes a value, and returns whether that succeeded.
+    fn set(&self, key: &str, value: &str) -> bool;
+}
+
+/// An earlier version of the file.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub(super) struct Backup {
+    pub(super) source: String,
+    pub(super) stage: Stage,
+    /// The time at which it was replaced, in milliseconds since 1970.
+    pub(super) time_ms: f64,
+}
+
+/// The reason why the editor no longer shows a version, which the user may want back.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) enum Displaced {
+    /// The user replaced the file.
+    Replaced(Backup),
+    /// Another tab had saved a newer version.
+    Conflict(Backup),
+}
+
+/// One browser tab's view of the file.
+pub(super) struct Store<S> {
+    storage: S,
+    now_ms: fn() -> f64,
+    /// The file. Until the first edit, the stage's starting file takes its place.
+    text: Option<Rc<str>>,
+    /// The stored file, as this tab last read or wrote it.
+    stored: Option<Rc<str>>,
+    stage: Stage,
+    passed: BTreeSet<Stage>,
+    last_failure: Option<Trial>,
+    backups: Vec<Backup>,
+    /// Backups that must be written before the file.
+    unsaved_backups: Vec<Backup>,
+    displaced: Option<Displaced>,
+}
+
+impl<S: Storage> Store<S> {
+    /// Reads the storage. Opening writes nothing.
+    pub(super) fn open(storage: S, now_ms: fn() -> f64) -> Store<S> {
+        let mut store = Store {
+            storage,
+            now_ms,
+            text: None,
+            stored: None,
+            stage: Stage::Election,
+            passed: BTreeSet::new(),
+            last_failure: None,
+            backups: Vec::new(),
+            unsaved_backups: Vec::new(),
+            displaced: None,
+        };
+        store.refresh();
+        store
+    }
+
+    pub(super) fn source(&self) -> Rc<str> {
+        let starting_file = || self.stage.starting_file().into();
+        self.text.clone().unwrap_or_else(starting_file)
+    }
+
+    pub(super) fn stage(&self) -> Stage {
+        self.stage
+    }
+
+    pub(super) fn has_passed(&self, stage: Stage) -> bool {
+        self.passed.contains(&stage)
+    }
+
+    pub(super) fn last_failure(&self) -> Option<&Trial> {
+        self.last_failure.as_ref()
+    }
+
+    /// Returns the earlier versions, oldest first.
+    pub(super) fn backups(&self) -> impl DoubleEndedIterator<Item = &Backup> {
+        self.backups.iter().chain(&self.unsaved_backups)
+    }
+
+    pub(super) fn displaced(&self) -> Option<&Displaced> {
+        self.displaced.as_ref()
+    }
+
+    pub(super) fn dismiss_displaced(&mut self) {
+        self.displaced = None;
+    }
+
+    /// Returns whether a reload would lose no code.
+    pub(super) fn is_saved(&self) -> bool {
+        self.text == self.stored && self.unsaved_backups.is_empty()
+    }
+
+    /// Follows the changes of other tabs, and retries the writes that have failed.
+    pub(super) fn refresh(&mut self) {
+        self.synchronize();
+        self.backups = self.read_backups();
+        self.stage = self.read(STAGE_KEY).unwrap_or(self.stage);
+        let passed: Vec<Stage> = self.read(PASSED_KEY).unwrap_or_default();
+        self.passed.extend(passed);
+        if let Some(last_failure) = self.read(FAILURE_KEY) {
+            self.last_failure = last_failure;
+        }
+    }
+
+    /// Saves the text of the editor.
+    pub(super) fn edit(&mut self, text: &str) {
+        if discards_most(&self.source(), text) {
+            self.back_up();
+        }
+        // A conflict happens while the user is typing, so its notice must outlast the next key.
+        self.displaced
+            .take_if(|it| matches!(it, Displaced::Replaced(_)));
+        self.text = Some(text.into());
+        self.synchronize();
+    }
+
+    /// Replaces the file and the stage, and keeps the current file as a backup.
+    pub(super) fn replace(&mut self, source: &str, stage: Stage) {
+        self.refresh();
+        if *self.source() != *source {
+            self.displaced = self.back_up().map(Displaced::Replaced);
+            self.text = Some(source.into());
+            self.synchronize();
+        }
+        self.set_stage(stage);
+    }
+
+    /// Switches to `stage`. The user's code stays, and gets stubs for the handlers that it lacks.
+    pub(super) fn select_stage(&mut self, stage: Stage) {
+        self.refresh();
+        self.text = self.text.take().map(|text| {
+            if is_starting_file(&text) {
+                stage.starting_file().into()
+            } else {
+                with_missing_stubs(&text, stage).into()
+            }
+        });
+        self.synchronize();
+        self.set_stage(stage);
+    }
+
+    pub(super) fn record_pass(&mut self, stage: Stage) {
+        self.refresh();
+        self.passed.insert(stage);
+        self.write(PASSED_KEY, &self.passed);
+        self.last_failure.take_if(|it| it.stage == stage);
+        self.write(FAILURE_KEY, &self.last_failure);
+    }
+
+    pub(super) fn record_failure(&mut self, trial: Trial) {
+        self.last_failure = Some(trial);
+        self.write(FAILURE_KEY, &self.last_failure);
+    }
+
+    fn set_stage(&mut self, stage: Stage) {
+        self.stage = stage;
+        self.write(STAGE_KEY, &stage);
+    }
+
+    /// Makes the file and the stored file equal, unless that would lose either.
+    fn synchronize(&mut self) {
+        if !self.write_backups() {
+            return;
+        }
+        match self.storage.get(FILE_KEY) {
+            Some(theirs) if Some(&*theirs) != self.stored.as_deref() => self.adopt(theirs.into()),
+            Some(_) => self.write_file(),
+            None => {
+                // The storage may have been cleared while this tab was open.
+                self.stored = None;
+                self.write_file();
+            }
+        }
+    }
+
+    /// Continues with the file that another tab has written.
+    fn adopt(&mut self, theirs: Rc<str>) {
+        let has_own_edits = self.text != self.stored && self.text.as_ref() != Some(&theirs);
+        if has_own_edits && !is_starting_file(&self.source()) {
+            let own = self.to_backup();
+            if !self.write_backup(&own) {
+                return;
+            }
+            self.displaced = Some(Displaced::Conflict(own));
+        }
+        self.text = Some(theirs);
+        self.stored.clone_from(&self.text);
+    }
+
+    fn write_file(&mut self) {
+        let changed = self.text.as_ref().filter(|_| self.text != self.stored);
+        if changed.is_some_and(|text| self.storage.set(FILE_KEY, text)) {
+            self.stored.clone_from(&self.text);
+        }
+    }
+
+    fn to_backup(&self) -> Backup {
+        Backup {
+            source: self.source().to_string(),
+            stage: self.stage,
+            time_ms: (self.now_ms)(),
+        }
+    }
+
+    /// Queues a backup of the file and returns it, unless the file contains no work of the user's.
+    fn back_up(&mut self) -> Option<Backup> {
+        let backup = self.to_backup();
+        if is_starting_file(&backup.source) || backup.source.trim().is_empty() {
+            return None;
+        }
+        self.unsaved_backups.retain(|it| it.source != backup.source);
+        self.unsaved_backups.push(backup.clone());
+        Some(backup)
+    }
+
+    /// Writes the queued backups, and returns whether none is left.
+    fn write_backups(&mut self) -> bool {
+        let mut queued = std::mem::take(&mut self.unsaved_backups);
+        queued.retain(|backup| !self.write_backup(backup));
+        self.unsaved_backups = queued;
+        self.unsaved_backups.is_empty()
+    }
+
+    /// Returns whether the storage now has a backup with this text.
+    fn write_backup(&mut self, backup: &Backup) -> bool {
+        self.backups = self.read_backups();
+        if self.backups.iter().any(|it| it.source == backup.source) {
+            return true;
+        }
+        let is_written = self.write(&backup_key(self.backups.len()), backup);
+        self.backups.extend(is_written.then(|| backup.clone()));
+        is_written
+    }
+
+    /// Reads all backups. A damaged one is returned as it is, because it may still contain the code.
+    fn read_backups(&self) -> Vec<Backup> {
+        let values = (0..usize::MAX).map_while(|index| self.storage.get(&backup_key(index)));
+        let parse = |source: String| {
+            serde_json::from_str(&source).unwrap_or(Backup {
+                source,
+                stage: self.stage,
+                time_ms: 0.0,
+            })
+        };
+        values.map(parse).collect()
+    }
+
+    fn read<T: for<'a> Deserialize<'a>>(&self, key: &str) -> Option<T> {
+        serde_json::from_str(&self.storage.get(key)?).ok()
+    }
+
+    fn write(&self, key: &str, value: &impl Serialize) -> bool {
+        serde_json::to_string(value).is_ok_and(|json| self.storage.set(key, &json))
+    }
+}
+
+fn backup_key(index: usize) -> String {
+    format!("{KEY_PREFIX}backup-{index}")
+}
+
+fn is_starting_file(text: &str) -> bool {
+    Stage::ALL.iter().any(|it| it.starting_file() == text)
+}
+
+/// Returns whether an edit removes most lines, as typing after "select all" does.
+fn discards_most(old: &str, new: &str) -> bool {
+    let [old, new] = [old, new].map(|it| it.lines().map(str::trim).collect::<BTreeSet<_>>());
+    old.difference(&new).count() > FEW_LINES.max(old.len() / 2)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::{Cell, RefCell};
+    use std::collections::BTreeMap;
+
+    use proptest::prelude::*;
+
+    use super::*;
+
+    /// The storage of one browser. A full one refuses to grow.
+    #[derive(Default)]
+    struct Browser {
+        values: RefCell<BTreeMap<String, String>>,
+        is_full: Cell<bool>,
+    }
+
+    impl Storage for &Browser {
+        fn get(&self, key: &str) -> Option<String> {
+            self.values.borrow().get(key).cloned()
+        }
+
+        fn set(&self, key: &str, value: &str) -> bool {
+            let fits = self.get(key).is_some_and(|old| old.len() >= value.len());
+            if self.is_full.get() && !fits {
+                return false;
+            }
+            self.values.borrow_mut().insert(key.into(), value.into());
+            true
+        }
+    }
+
+    impl Browser {
+        fn open_tab(&self) -> Store<&Browser> {
+            Store::open(self, || 1.0)
+        }
+    }
+
+    /// Returns a file that has no line in common with that of another name.
+    fn code(name: &str) -> String {
+        let lines: Vec<_> = (0..20).map(|it| format!("let {name}{it};")).collect();
+        lines.join("\n")
+    }
+
+    fn backups(store: &Store<&Browser>) -> Vec<String> {
+        store.backups().map(|it| it.source.clone()).collect()
+    }
+
+    fn trial(stage: Stage) -> Trial {
+        Trial::all(stage, 1).last().unwrap()
+    }
+
+    #[test]
+    fn the_file_and_the_progress_survive_a_reload() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        assert!(browser.values.borrow().is_empty());
+        tab.record_pass(Stage::Election);
+        tab.select_stage(Stage::Commit);
+        tab.record_failure(trial(Stage::Commit));
+        tab.edit("mine");
+        let tab = browser.open_tab();
+        assert_eq!((&*tab.source(), tab.stage()), ("mine", Stage::Commit));
+        assert!(tab.has_passed(Stage::Election) && !tab.has_passed(Stage::Commit));
+        assert_eq!(tab.last_failure(), Some(&trial(Stage::Commit)));
+    }
+
+    #[test]
+    fn a_pass_clears_only_the_failure_of_its_stage() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.record_failure(trial(Stage::Commit));
+        tab.record_pass(Stage::Election);
+        assert!(browser.open_tab().last_failure().is_some());
+        tab.record_pass(Stage::Commit);
+        assert!(browser.open_tab().last_failure().is_none());
+    }
+
+    #[test]
+    fn selecting_a_stage_replaces_only_a_starting_file() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.select_stage(Stage::Repair);
+        assert_eq!(&*tab.source(), Stage::Repair.starting_file());
+        tab.edit(Stage::Repair.starting_file());
+        tab.select_stage(Stage::Heartbeats);
+        assert_eq!(&*tab.source(), Stage::Heartbeats.starting_file());
+        tab.edit(&code("a"));
+        tab.select_stage(Stage::Reads);
+        let source = browser.open_tab().source();
+        assert!(source.starts_with(&code("a")) && source.contains("onClientRead"));
+    }
+
+    #[test]
+    fn every_replaced_version_survives_a_reload() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        for name in ["a", "b", "a"] {
+            tab.edit(&code(name));
+            tab.replace(Stage::Election.starting_file(), Stage::Election);
+            let displaced = tab.displaced();
+            assert!(matches!(displaced, Some(Displaced::Replaced(it)) if it.source == code(name)));
+        }
+        assert_eq!(backups(&browser.open_tab()), [code("a"), code("b")]);
+    }
+
+    #[test]
+    fn only_an_edit_that_discards_most_lines_causes_a_backup() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.edit(&code("a"));
+        tab.edit(&code("a").replace("let", "  let"));
+        tab.edit(&format!("first\n{}\nlast", code("a")));
+        tab.edit(&code("a"));
+        assert!(backups(&tab).is_empty());
+        tab.edit("x");
+        tab.edit("xy");
+        assert_eq!(backups(&browser.open_tab()), [code("a")]);
+    }
+
+    #[test]
+    fn tabs_follow_each_other() {
+        let browser = Browser::default();
+        let (mut first, mut second) = (browser.open_tab(), browser.open_tab());
+        first.select_stage(Stage::Commit);
+        first.edit("one");
+        first.record_pass(Stage::Election);
+        second.record_pass(Stage::Heartbeats);
+        second.edit("one two");
+        first.refresh();
+        for tab in [first, second] {
+            assert_eq!((&*tab.source(), tab.stage()), ("one two", Stage::Commit));
+            assert!(tab.has_passed(Stage::Election) && tab.has_passed(Stage::Heartbeats));
+            assert_eq!((tab.displaced(), tab.backups().count()), (None, 0));
+        }
+    }
+
+    #[test]
+    fn a_stale_tab_does_not_overwrite_newer_work() {
+        let browser = Browser::default();
+        let (mut current, mut stale) = (browser.open_tab(), browser.open_tab());
+        current.edit("newer");
+        stale.edit("older");
+        assert_eq!(&*stale.source(), "newer");
+        assert!(matches!(stale.displaced(), Some(Displaced::Conflict(_))));
+        let reloaded = browser.open_tab();
+        assert_eq!(&*reloaded.source(), "newer");
+        assert_eq!(backups(&reloaded), ["older"]);
+    }
+
+    #[test]
+    fn a_full_storage_is_reported_until_a_write_succeeds() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        browser.is_full.set(true);
+        tab.edit("mine");
+        assert!(!tab.is_saved());
+        assert_eq!(&*tab.source(), "mine");
+        browser.is_full.set(false);
+        tab.refresh();
+        assert!(tab.is_saved());
+        assert_eq!(&*browser.open_tab().source(), "mine");
+    }
+
+    #[test]
+    fn the_stored_file_stays_until_its_backup_is_written() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.edit(&code("a"));
+        browser.is_full.set(true);
+        tab.replace("short", Stage::Election);
+        assert!(!tab.is_saved());
+        assert_eq!(backups(&tab), [code("a")]);
+        assert_eq!(*browser.open_tab().source(), code("a"));
+    }
+
+    #[test]
+    fn an_open_tab_saves_its_file_again_after_the_storage_is_cleared() {
+        let browser = Browser::default();
+        let mut tab = browser.open_tab();
+        tab.edit("mine");
+        browser.values.borrow_mut().clear();
+        tab.refresh();
+        assert_eq!(&*browser.open_tab().source(), "mine");
+    }
+
+    #[test]
+    fn damaged_values_affect_neither_the_file_nor_other_backups() {
+        let browser = &Browser::default();
+        browser.open_tab().edit("mine");
+        for damage in ["", "9", "[0]", "{\"source\":\"cut o"] {
+            for key in [STAGE_KEY, PASSED_KEY, FAILURE_KEY, &backup_key(0)] {
+                browser.set(key, damage);
+            }
+            let mut tab = browser.open_tab();
+            assert_eq!((&*tab.source(), tab.stage()), ("mine", Stage::Election));
+            assert_eq!(tab.last_failure(), None);
+            tab.replace("other", Stage::Election);
+            tab.replace("mine", Stage::Election);
+            assert_eq!(backups(&browser.open_tab()), [damage, "mine", "other"]);
+        }
+    }
+
+    proptest! {
+        /// Each step appends a line that is unique, or does something that might lose one.
+        #[test]
+        fn no_saved_line_is_ever_lost(steps in prop::collection::vec((0..2usize, 0..8u8), 0..30)) {
+            let browser = Browser::default();
+            let mut tabs = [browser.open_tab(), browser.open_tab()];
+            let mut saved = Vec::new();
+            for (number, (index, action)) in steps.into_iter().enumerate() {
+                let tab = &mut tabs[index];
+                match action {
+                    0..=2 => {
+                        let line = format!("\n// <{number}>");
+                        tab.edit(&format!("{}{line}", tab.source()));
+                        saved.extend(tab.is_saved().then_some(line));
+                    }
+                    3 => tab.replace("// other", Stage::Election),
+                    4 => tab.select_stage(Stage::Heartbeats),
+                    5 => tab.refresh(),
+                    6 => *tab = browser.open_tab(),
+                    _ => browser.is_full.set(!browser.is_full.get()),
+                }
+                let reloaded = browser.open_tab();
+                let everything = backups(&reloaded).concat() + &*reloaded.source();
+                prop_assert!(saved.iter().all(|line| everything.contains(line)));
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! Shares code through a link, and marks the code that came from one.
+
+mod link;
+
+pub(crate) use link::SharedCode;
+use raftworks_stages::t;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::file::{SavedFile, download_button, link_button};
+use crate::components::use_language;
+use crate::dialogs::share::CopiedLink;
+use crate::platform;
+use crate::player::Player;
+
+/// Renders the contents of the Share dialog.
+pub(super) fn dialog(code: &SharedCode) -> Html {
+    let Some(fragment) = code.fragment() else {
+        return html! { <p data-part="no-link">{ t!("share-code-too-large") }</p> };
+    };
+    let contents = match code.trial {
+        Some(_) => t!("share-code-with-failure", stage = code.stage),
+        None => t!("share-code-only", stage = code.stage),
+    };
+    html! {
+        <div class="share-form">
+            <CopiedLink link={platform::playground_url(&fragment)}
+                copied={t!("share-code-copied")} not_copied={t!("share-code-copy-this")} />
+            <p data-part="link-contents">{ contents }{ " " }{ t!("share-code-snapshot") }</p>
+        </div>
+    }
+}
+
+/// Properties of [`SharedNotice`].
+#[derive(Properties, PartialEq)]
+pub(super) struct SharedNoticeProps {
+    pub(super) player: Player,
+    /// The code that the editor shows.
+    pub(super) shared: SharedCode,
+    /// Returns to the user's own file.
+    pub(super) on_close: Callback<()>,
+}
+
+/// Says that the code came from a link, and offers to leave or to adopt it.
+#[component]
+pub(super) fn SharedNotice(props: &SharedNoticeProps) -> Html {
+    use_language(&props.player);
+    let node = use_node_ref();
+    // `None` until the user has first asked to replace their code.
+    let is_confirming = use_state(|| None::<bool>);
+    use_effect_with((*is_confirming, node.clone()), |(is_confirming, node)| {
+        // The button that had the focus is gone.
+        if let Some(element) = is_confirming.and(node.cast::<Element>()) {
+            platform::focus(&element);
+        }
+    });
+    let show_confirmation = |is_shown| {
+        let is_confirming = is_confirming.setter();
+        move || is_confirming.set(Some(is_shown))
+    };
+    let (shared, on_close) = (props.shared.clone(), props.on_close.clone());
+    let contents = if *is_confirming == Some(true) {
+        confirmation(shared, on_close, show_confirmation(false))
+    } else {
+        origin(&shared, on_close, show_confirmation(true))
+    };
+    html! {
+        <div ref={node} class="code-notice is-top" data-part="shared" role="group" tabindex="-1"
+            aria-labelledby="shared-code-text">{ contents }</div>
+    }
+}
+
+fn origin(shared: &SharedCode, on_close: Callback<()>, confirm: impl Fn() + 'static) -> Html {
+    html! {
+        <>
+            <p id="shared-code-text">
+                <span class="tag">{ t!("shared-tag") }</span>{ " " }{ t!("shared-origin") }
+                if shared.has_unknown_trial {
+                    { " " }{ t!("shared-unknown-trial") }
+                }
+            </p>
+            { link_button(t!("shared-back"), "back-to-my-code", move || on_close.emit(())) }
+            { link_button(t!("shared-replace"), "replace-my-code", confirm) }
+        </>
+    }
+}
+
+fn confirmation(shared: SharedCode, on_close: Callback<()>, cancel: impl Fn() + 'static) -> Html {
+    let file = SavedFile::get();
+    let replace = move || {
+        file.replace(&shared.source, shared.stage);
+        on_close.emit(());
+    };
+    html! {
+        <>
+            <p id="shared-code-text">
+                <b>{ t!("shared-confirm") }</b>{ " " }{ t!("shared-confirm.details") }
+            </p>
+            { download_button(file) }
+            { link_button(t!("shared-confirm.yes"), "confirm-replace", replace) }
+            { link_button(raftworks_view::t!("page-cancel"), "cancel-replace", cancel) }
+        </>
+    }
+}
