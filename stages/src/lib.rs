@@ -16,11 +16,13 @@
 //! - [`check`]: the failures, and the checks in addition to the simulator's properties.
 //! - [`task`]: the task and rules of each stage.
 //! - [`reference`](mod@reference): the documentation of the API, for the editor.
+//! - [`explain`]: turns a result into text for the learner.
 //! - `run`: runs and shrinks one trial.
 //! - `session`: schedules the trials of a stage.
 
 pub mod api;
 pub mod check;
+pub mod explain;
 #[doc(hidden)]
 pub mod i18n;
 pub mod javascript;

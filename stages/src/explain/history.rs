@@ -1,0 +1,409 @@
+//! Queries on the calls and faults of a recorded run.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
+use std::sync::Arc;
+
+use raftworks_sim::{Action, EventKind, Role, ServerId, Time, World};
+
+use super::SourceLanguage;
+use crate::Replay;
+use crate::api::{
+    AppendEntries, Call, EffectKind, Entry, Reply, RequestVote, Rpc, State, Timer, Trigger,
+};
+use crate::check::Failure;
+
+/// The time in flight from which a message counts as delayed even if no other has overtaken it.
+const LONG_DELAY_US: u64 = 100_000;
+
+/// A failed run.
+pub(super) struct History<'a> {
+    pub(super) replay: &'a Replay,
+    pub(super) failure: &'a Failure,
+    pub(super) language: SourceLanguage,
+    pub(super) calls: Vec<Record>,
+}
+
+/// A call and its place in the run.
+pub(super) struct Record {
+    call: Call,
+    pub(super) position: usize,
+    /// The state after the call, or the one before if the call has no valid result.
+    pub(super) after: Arc<State>,
+    /// The position of the call that sent the message which this call handles.
+    sender: Option<usize>,
+}
+
+/// A crash, or a set of links that is cut.
+pub(super) struct Fault {
+    pub(super) moment: u64,
+    pub(super) time: Time,
+    pub(super) kind: FaultKind,
+    /// The moment and time at which the first of its links or servers works again.
+    pub(super) end: Option<(u64, Time)>,
+}
+
+pub(super) enum FaultKind {
+    Crash(Vec<ServerId>),
+    /// The smallest side is separated from all other servers.
+    Partition(Vec<ServerId>),
+    /// The links from the first servers to the second are cut.
+    Cut(Vec<ServerId>, Vec<ServerId>),
+}
+
+impl<'a> History<'a> {
+    pub(super) fn new(replay: &'a Replay, failure: &'a Failure, language: SourceLanguage) -> Self {
+        // A message shares its allocation with the call that sent it, and with its duplicates.
+        let mut senders = BTreeMap::new();
+        let mut calls = Vec::new();
+        for (position, call) in replay.calls.iter().enumerate() {
+            for effect in &call.effects {
+                if let EffectKind::Send(_, request) = &effect.kind {
+                    senders.insert(Arc::as_ptr(request).addr(), position);
+                }
+            }
+            let reply = call.reply.as_ref();
+            senders.extend(reply.map(|it| (Arc::as_ptr(&it.json).addr(), position)));
+            let address = match &call.trigger {
+                Trigger::Request { request, .. } => Some(Arc::as_ptr(request).addr()),
+                Trigger::Reply { reply, .. } => Some(Arc::as_ptr(&reply.json).addr()),
+                _ => None,
+            };
+            calls.push(Record {
+                call: call.clone(),
+                position,
+                after: Arc::clone(call.after.as_ref().unwrap_or(&call.before)),
+                sender: address.and_then(|it| senders.get(&it).copied()),
+            });
+        }
+        History {
+            replay,
+            failure,
+            language,
+            calls,
+        }
+    }
+
+    pub(super) fn failing_call(&self) -> Option<&Record> {
+        self.calls.get(self.failure.call?)
+    }
+
+    pub(super) fn size(&self) -> usize {
+        self.replay.plan.faults.cluster.servers as usize
+    }
+
+    pub(super) fn majority(&self) -> usize {
+        self.size() / 2 + 1
+    }
+
+    /// Returns `timing.electionMin` in microseconds.
+    pub(super) fn min_timeout_us(&self) -> u64 {
+        self.replay.plan.faults.cluster.election_timeout.min_us
+    }
+
+    /// Returns the calls of `server`, in order.
+    pub(super) fn of(&self, server: ServerId) -> impl DoubleEndedIterator<Item = &Record> {
+        self.calls.iter().filter(move |it| it.server == server)
+    }
+
+    /// Returns the calls of all servers before `call`, latest first.
+    pub(super) fn before(&self, call: &Record) -> impl Iterator<Item = &Record> + use<'_> {
+        self.calls[..call.position].iter().rev()
+    }
+
+    /// Returns `call` and the earlier calls of its server, latest first.
+    pub(super) fn up_to(&self, call: &Record) -> impl Iterator<Item = &Record> + use<'_> {
+        let server = call.server;
+        let all = self.calls[..=call.position].iter().rev();
+        all.filter(move |it| it.server == server)
+    }
+
+    /// Returns the calls of the server of `call` from its latest start up to `call`, in order.
+    pub(super) fn since_start(&self, call: &Record) -> Vec<&Record> {
+        let mut calls: Vec<&Record> = self.up_to(call).collect();
+        let start = calls.iter().position(|it| it.trigger == Trigger::Start);
+        calls.truncate(start.map_or(usize::MAX, |it| it + 1));
+        calls.reverse();
+        calls
+    }
+
+    /// Like [`History::since_start`], but only the calls that end in the same term as `call`.
+    pub(super) fn in_term(&self, call: &Record) -> Vec<&Record> {
+        let mut calls = self.since_start(call);
+        calls.retain(|it| it.after.term == call.after.term);
+        calls
+    }
+
+    /// Returns the call that sent the message which `call` handles.
+    pub(super) fn sender(&self, call: &Record) -> Option<&Record> {
+        self.calls.get(call.sender?)
+    }
+
+    /// Returns whether the message of `call` was overtaken on its link, or took very long.
+    pub(super) fn is_delayed(&self, call: &Record) -> bool {
+        let overtakes = |it: &Record| it.peer() == call.peer() && it.sender > call.sender;
+        self.sender(call).is_some_and(|sender| {
+            sender.time.after_us(LONG_DELAY_US) <= call.time || self.up_to(call).any(overtakes)
+        })
+    }
+
+    /// Returns whether the network has already delivered a copy of the message of `call`.
+    pub(super) fn is_duplicate(&self, call: &Record) -> bool {
+        let is_copy = |it: &Record| match (&it.trigger, &call.trigger) {
+            (Trigger::Request { request: a, .. }, Trigger::Request { request: b, .. })
+            | (Trigger::Reply { request: a, .. }, Trigger::Reply { request: b, .. }) => {
+                Arc::ptr_eq(a, b) && it.trigger == call.trigger
+            }
+            _ => false,
+        };
+        self.up_to(call).skip(1).any(is_copy)
+    }
+
+    /// Returns the servers whose log has `entry` at `index` after `call`.
+    pub(super) fn holders(&self, call: &Record, index: u64, entry: Entry) -> Vec<ServerId> {
+        let has_entry = |&server: &ServerId| {
+            let mut calls = self.calls[..=call.position].iter();
+            let latest = calls.rfind(|it| it.server == server);
+            latest.is_some_and(|it| it.after.log.get(index) == Some(entry))
+        };
+        let servers = (1..=self.size() as u64).map(ServerId);
+        servers.filter(has_entry).collect()
+    }
+
+    /// Returns the first of `replies` from each server, until those servers and the receiver are a
+    /// majority. Returns `None` if they never are.
+    pub(super) fn quorum<'r>(
+        &self,
+        replies: impl IntoIterator<Item = &'r Record>,
+    ) -> Option<Vec<&'r Record>> {
+        let mut peers = BTreeSet::new();
+        let distinct = replies.into_iter().filter(|it| peers.insert(it.peer()));
+        let quorum: Vec<_> = distinct.take(self.majority() - 1).collect();
+        (quorum.len() + 1 == self.majority()).then_some(quorum)
+    }
+
+    /// Plays the first `moment` events, and returns their faults.
+    pub(super) fn faults(&self, moment: u64) -> Vec<Fault> {
+        let recording = &self.replay.recording;
+        let mut world = World::new(recording.scenario(), recording.seed());
+        let mut faults: Vec<Fault> = Vec::new();
+        while world.events() < moment {
+            let Some(event) = world.step() else { break };
+            let EventKind::Acted {
+                action,
+                groups,
+                skipped: None,
+                ..
+            } = &event.kind
+            else {
+                continue;
+            };
+            let kind = FaultKind::new(action, groups);
+            let (moment, time) = (world.events(), world.now());
+            for fault in faults.iter_mut().filter(|it| !it.kind.is_active(&world)) {
+                fault.end.get_or_insert((moment, time));
+            }
+            if let Some(kind) = kind.filter(|it| it.is_active(&world)) {
+                add_fault(&mut faults, moment, time, kind);
+            }
+        }
+        faults
+    }
+}
+
+/// Adds a fault. Simultaneous cuts of the links to one server become a single fault.
+fn add_fault(faults: &mut Vec<Fault>, moment: u64, time: Time, kind: FaultKind) {
+    if let Some(last) = faults.last_mut().filter(|it| it.time == time)
+        && let (FaultKind::Cut(senders, old_to), FaultKind::Cut(from, to)) = (&mut last.kind, &kind)
+        && old_to == to
+    {
+        senders.extend(from);
+        last.moment = moment;
+        return;
+    }
+    faults.push(Fault {
+        moment,
+        time,
+        kind,
+        end: None,
+    });
+}
+
+impl FaultKind {
+    fn new(action: &Action, groups: &[Vec<ServerId>]) -> Option<FaultKind> {
+        Some(match (action, groups) {
+            (Action::Crash(_), [servers]) => FaultKind::Crash(servers.clone()),
+            (Action::Cut { .. }, [from, to]) => FaultKind::Cut(from.clone(), to.clone()),
+            (Action::Partition(_), _) => {
+                let sides = groups.iter().filter(|it| !it.is_empty());
+                FaultKind::Partition(sides.min_by_key(|it| it.len())?.clone())
+            }
+            _ => return None,
+        })
+    }
+
+    fn is_active(&self, world: &World) -> bool {
+        let is_cut = |from, to| from == to || world.link(from, to).is_some_and(|it| it.cut);
+        let are_cut = |from: &[ServerId], to: &[ServerId]| {
+            from.iter().all(|&a| to.iter().all(|&b| is_cut(a, b)))
+        };
+        match self {
+            FaultKind::Crash(servers) => {
+                let mut hosts = servers.iter().filter_map(|&id| world.host(id));
+                hosts.all(|it| !it.is_up())
+            }
+            FaultKind::Cut(from, to) => are_cut(from, to),
+            FaultKind::Partition(side) => {
+                let all = world.hosts().iter().map(raftworks_sim::Host::id);
+                let rest: Vec<_> = all.filter(|id| !side.contains(id)).collect();
+                !rest.is_empty() && are_cut(side, &rest) && are_cut(&rest, side)
+            }
+        }
+    }
+}
+
+impl Deref for Record {
+    type Target = Call;
+
+    fn deref(&self) -> &Call {
+        &self.call
+    }
+}
+
+impl Record {
+    pub(super) fn handler(&self) -> Cow<'static, str> {
+        self.trigger.handler()
+    }
+
+    /// Returns the sender of the request or reply.
+    pub(super) fn peer(&self) -> Option<ServerId> {
+        match self.trigger {
+            Trigger::Request { from, .. } | Trigger::Reply { from, .. } => Some(from),
+            _ => None,
+        }
+    }
+
+    /// Returns the `term` of the request or reply.
+    pub(super) fn message_term(&self) -> Option<u64> {
+        match &self.trigger {
+            Trigger::Request { request, .. } => request.rpc.term(),
+            Trigger::Reply { request, reply, .. } => request.rpc.term().and(Some(reply.term)),
+            _ => None,
+        }
+    }
+
+    fn request(&self) -> Option<(ServerId, &Rpc)> {
+        match &self.trigger {
+            Trigger::Request { from, request } => Some((*from, &request.rpc)),
+            _ => None,
+        }
+    }
+
+    fn received_reply(&self) -> Option<(ServerId, &Rpc, &Reply)> {
+        match &self.trigger {
+            Trigger::Reply {
+                from,
+                request,
+                reply,
+            } => Some((*from, &request.rpc, reply)),
+            _ => None,
+        }
+    }
+
+    /// Returns the sender and arguments of `onRequestVote`.
+    pub(super) fn vote_request(&self) -> Option<(ServerId, &RequestVote)> {
+        match self.request()? {
+            (from, Rpc::RequestVote(request)) => Some((from, request)),
+            _ => None,
+        }
+    }
+
+    /// Returns the sender and arguments of `onAppendEntries`.
+    pub(super) fn append_request(&self) -> Option<(ServerId, &AppendEntries)> {
+        match self.request()? {
+            (from, Rpc::AppendEntries(request)) => Some((from, request)),
+            _ => None,
+        }
+    }
+
+    /// Returns the sender, request and `voteGranted` of `onRequestVoteReply`.
+    pub(super) fn vote_reply(&self) -> Option<(ServerId, &RequestVote, bool)> {
+        match self.received_reply()? {
+            (from, Rpc::RequestVote(request), reply) => Some((from, request, reply.is_positive)),
+            _ => None,
+        }
+    }
+
+    /// Returns the sender, request and `success` of `onAppendEntriesReply`.
+    pub(super) fn append_reply(&self) -> Option<(ServerId, &AppendEntries, bool)> {
+        match self.received_reply()? {
+            (from, Rpc::AppendEntries(request), reply) => Some((from, request, reply.is_positive)),
+            _ => None,
+        }
+    }
+
+    /// Returns whether the call receives a vote for `term`.
+    pub(super) fn receives_vote(&self, term: u64) -> bool {
+        matches!(self.vote_reply(), Some((_, request, true)) if request.term == term)
+    }
+
+    /// Returns whether the call receives a success for its own term that covers `index`.
+    pub(super) fn receives_ack(&self, index: u64) -> bool {
+        matches!(self.append_reply(), Some((_, request, true))
+            if request.term == self.before.term && request.last_index() >= index)
+    }
+
+    /// Returns whether the call grants a vote or reports success.
+    pub(super) fn agrees(&self) -> bool {
+        self.reply.as_ref().is_some_and(|it| it.is_positive)
+    }
+
+    pub(super) fn is_elected(&self) -> bool {
+        self.after.role == Role::Leader && self.before.role != Role::Leader
+    }
+
+    /// Returns whether the server becomes a candidate in a new term.
+    pub(super) fn is_campaign(&self) -> bool {
+        self.after.role == Role::Candidate
+            && self.after.term > self.before.term
+            && self.after.voted_for == Some(self.server)
+    }
+
+    pub(super) fn is_timeout(&self) -> bool {
+        matches!(self.trigger, Trigger::ElectionTimeout { .. })
+    }
+
+    pub(super) fn sets(&self, timer: Timer) -> bool {
+        self.timer_delay_us(timer).is_some()
+    }
+
+    /// Returns whether the call puts `entry` at `index`.
+    pub(super) fn stores(&self, index: u64, entry: Entry) -> bool {
+        self.trigger != Trigger::Start
+            && self.after.log.get(index) == Some(entry)
+            && self.before.log.get(index) != Some(entry)
+    }
+
+    /// Returns the AppendEntries requests that the call sends, each with its recipient.
+    pub(super) fn sent_appends(&self) -> impl Iterator<Item = (ServerId, &AppendEntries)> {
+        self.sent().filter_map(|(to, it, _)| match &it.rpc {
+            Rpc::AppendEntries(request) => Some((to, request)),
+            _ => None,
+        })
+    }
+
+    /// Returns the first AppendEntries request that the call sends to `follower`.
+    pub(super) fn append_to(&self, follower: ServerId) -> Option<&AppendEntries> {
+        let mut sent = self.sent_appends();
+        sent.find_map(|(to, request)| (to == follower).then_some(request))
+    }
+
+    /// Returns the indexes that the call applies.
+    pub(super) fn applied(&self) -> impl Iterator<Item = u64> {
+        self.effects.iter().filter_map(|it| match it.kind {
+            EffectKind::Apply(index, _) => Some(index),
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,389 @@
+//! Explains calls that break a rule of Figure 2 or of the API.
+
+use raftworks_sim::{Role, ServerId};
+
+use super::history::{History, Record};
+use super::narrate::entries;
+use super::panel::{role_value, vote_value};
+use super::story::{Story, cause, story};
+use super::text::escape;
+use crate::api::{EffectKind, State, Trigger, command_text};
+use crate::check::{Mistake, Persistent};
+use crate::t;
+
+pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) -> Story {
+    let (term, peer) = (call.after.term, call.peer().unwrap_or(call.server));
+    match mistake {
+        Mistake::TermIgnored(higher) => {
+            let sender = history.sender(call);
+            let adoption = sender.and_then(|it| history.in_term(it).first().copied());
+            story!(call, "term-ignored", "rule-terms", higher, term, peer)
+                .flagging("currentTerm")
+                .after(adoption)
+                .with_context()
+        }
+        Mistake::WrongField {
+            rpc,
+            field,
+            found,
+            expected,
+        } => {
+            let story = story!(
+                call,
+                "wrong-field",
+                "rule-append-fields",
+                rpc,
+                field,
+                found,
+                expected
+            );
+            match rpc {
+                "RequestVote" => story.with_rule(t!("rule-vote-fields")),
+                _ => story,
+            }
+        }
+        Mistake::SentWrongEntry(index) => {
+            story!(call, "sent-wrong-entry", "rule-append-fields", index)
+        }
+        Mistake::WrongReplyTerm(found) => {
+            story!(call, "wrong-reply-term", "rule-replies", found, term).with_context()
+        }
+        Mistake::AcceptedStaleRequest(old) => {
+            let earlier = history.up_to(call).nth(1);
+            let adoption = earlier.and_then(|it| history.in_term(it).first().copied());
+            story!(
+                call,
+                "stale-request",
+                "rule-stale-request",
+                old,
+                term = call.before.term,
+                peer
+            )
+            .after(adoption)
+            .with_context()
+        }
+        Mistake::VoteNotRecorded(candidate) => {
+            let vote = vote_value(call.after.voted_for);
+            let story = if candidate == call.server {
+                story!(call, "own-vote-missing", "rule-campaign", vote, term)
+            } else {
+                story!(call, "vote-not-recorded", "rule-one-vote", vote, candidate)
+            };
+            story.flagging("votedFor")
+        }
+        Mistake::MismatchAccepted => mismatch(history, call),
+        Mistake::EntryNotStored(index) => not_stored(history, call, index),
+        Mistake::MisplacedEntry(index) => misplaced(history, call, index),
+        Mistake::EntryCreatedWrongly(index) => {
+            let found = call.after.log.term_at(index).unwrap_or_default();
+            let story = match call.after.role {
+                Role::Leader => story!(
+                    call,
+                    "entry-with-wrong-term",
+                    "rule-command",
+                    index,
+                    found,
+                    term
+                ),
+                role => story!(
+                    call,
+                    "entry-without-leader",
+                    "rule-command",
+                    index,
+                    role = role_value(role)
+                ),
+            };
+            story.flagging("log")
+        }
+        Mistake::AcknowledgedEntryRemoved(index) => {
+            let story = story!(call, "removed-acknowledged", "rule-truncate", index, term);
+            removal(history, call, index, story)
+        }
+        Mistake::OldTermCommitted(index) => old_term_commit(history, call, index),
+        Mistake::AppliedOutOfOrder { index, previous } => {
+            out_of_order(history, call, index, previous)
+        }
+        Mistake::AppliedUncommitted(index) => {
+            story!(
+                call,
+                "applied-uncommitted",
+                "rule-apply",
+                index,
+                commit = call.after.commit_index
+            )
+        }
+        Mistake::AppliedWrongCommand(index) => {
+            let command = call.after.log.get(index).and_then(|it| it.command);
+            let expected =
+                command.map_or("null".to_owned(), |it| format!("\"{}\"", command_text(it)));
+            story!(call, "applied-wrong-command", "rule-apply", index, expected)
+        }
+        Mistake::CommandNotAppended => {
+            let has_grown = call.after.log.last_index() > call.before.log.last_index();
+            story!(call, "command-not-appended", "rule-command", has_grown).flagging("log")
+        }
+        Mistake::CommandNotAccepted => story!(
+            call,
+            "command-not-accepted",
+            "rule-command",
+            result = result(call)
+        ),
+        Mistake::EntryResent { follower, index } => {
+            let mut calls = history.in_term(call).into_iter();
+            let ack = calls.find(|it| it.peer() == Some(follower) && it.receives_ack(index));
+            story!(call, "entry-resent", "rule-progress", follower, index).after(ack)
+        }
+        Mistake::NotSaved(variable) => not_saved(history, call, variable),
+        Mistake::NotRestored(variable) => not_restored(history, call, variable),
+        Mistake::ReadNotAccepted(read) => {
+            let arrival = history
+                .up_to(call)
+                .find(|it| it.trigger == Trigger::ClientRead(read));
+            story!(call, "read-not-accepted", "rule-accept-read", read).after(arrival)
+        }
+        Mistake::StaleRead {
+            read,
+            applied,
+            acknowledged,
+        } => {
+            let story = story!(call, "stale-read", "rule-read", applied, acknowledged);
+            stale_read(history, call, read, acknowledged, story)
+        }
+    }
+}
+
+/// Describes the return value of `call`, as the object of a sentence.
+pub(super) fn result(call: &Record) -> String {
+    if call.result.is_null() {
+        return t!("phrase-nothing").to_owned();
+    }
+    let json = raftworks_view::markup::shorten(&call.result.to_string(), 40);
+    format!("`{}`", escape(&json.replace(char::is_control, " ")))
+}
+
+fn mismatch(history: &History<'_>, call: &Record) -> Story {
+    let Some((_, request)) = call.append_request() else {
+        return Story::default();
+    };
+    let (index, expected, log) = (
+        request.prev_log_index,
+        request.prev_log_term,
+        &call.before.log,
+    );
+    let is_heartbeat = request.entries.is_empty();
+    let story = match log.term_at(index) {
+        Some(found) => story!(
+            call,
+            "mismatch-term",
+            "rule-consistency",
+            index,
+            expected,
+            found,
+            is_heartbeat
+        ),
+        None => story!(
+            call,
+            "mismatch-gap",
+            "rule-consistency",
+            index,
+            last = log.last_index(),
+            is_heartbeat
+        ),
+    };
+    let theirs = history.sender(call).and_then(|it| it.after.log.get(index));
+    story
+        .after_entry(history, index, log.get(index))
+        .after_entry(history, index, theirs)
+        .with_context()
+}
+
+fn not_stored(history: &History<'_>, call: &Record, index: u64) -> Story {
+    let theirs = history.sender(call).and_then(|it| it.after.log.get(index));
+    let story = match call.after.log.get(index).zip(theirs) {
+        Some((own, theirs)) if own.term != theirs.term => story!(
+            call,
+            "conflict-kept",
+            "rule-truncate",
+            index,
+            found = own.term,
+            expected = theirs.term
+        )
+        .after_entry(history, index, Some(own)),
+        _ => story!(call, "entry-not-stored", "rule-append", index),
+    };
+    story
+        .after_entry(history, index, theirs)
+        .flagging("log")
+        .with_context()
+}
+
+fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
+    let entry = call.after.log.get(index);
+    let request = call.append_request().map(|(_, it)| it);
+    let mut sent = request.into_iter().flat_map(|it| it.indexed_entries());
+    let story = match sent.find(|&(_, it)| Some(it) == entry) {
+        Some((proper, _)) if call.before.log.get(proper) == entry => {
+            story!(call, "entry-duplicated", "rule-append", index, proper)
+                .after_entry(history, proper, entry)
+        }
+        Some((proper, _)) => {
+            let own = call.before.log.get(proper);
+            story!(call, "entry-misplaced", "rule-append", index, proper)
+                .after_entry(history, proper, own)
+                .after_entry(history, proper, entry)
+        }
+        None => story!(call, "entry-altered", "rule-append", index),
+    };
+    story.flagging("log").with_context()
+}
+
+/// Completes the story of a call that has removed the entry at `index`.
+pub(super) fn removal(history: &History<'_>, call: &Record, index: u64, story: Story) -> Story {
+    let log = &call.before.log;
+    let story = match call.append_request() {
+        Some((_, request)) if !call.agrees() => story.because(cause!(
+            "cause-removed-on-refusal",
+            index = request.prev_log_index
+        )),
+        Some((_, request)) => {
+            let mut sent = request.indexed_entries();
+            match sent.any(|(at, it)| log.term_at(at).is_some_and(|own| own != it.term)) {
+                true => story,
+                false => story.because(cause!("cause-no-conflict")),
+            }
+        }
+        None => story,
+    };
+    story
+        .after_entry(history, index, log.get(index))
+        .flagging("log")
+        .with_context()
+}
+
+pub(super) fn old_term_commit(history: &History<'_>, call: &Record, index: u64) -> Story {
+    let (entry, term) = (call.after.log.get(index), call.after.term);
+    let old = entry.map_or(0, |it| it.term);
+    let is_rival = |it: &&Record| {
+        let other = it.after.log.get(index).filter(|other| other.term > old);
+        it.after.role == Role::Leader && other.is_some_and(|other| it.stores(index, other))
+    };
+    let election = history.up_to(call).find(|it| it.is_elected());
+    story!(call, "old-term-commit", "rule-own-term", index, old, term)
+        .after_entry(history, index, entry)
+        .after(history.before(call).find(is_rival))
+        .after(election)
+        .flagging("commitIndex")
+        .with_context()
+}
+
+fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
+    let calls = history.since_start(call);
+    let applies = |index| calls.iter().find(|it| it.applied().any(|it| it == index));
+    let (story, earlier) = if index > previous {
+        let skipped = entries(previous + 1, index - 1);
+        (
+            story!(call, "apply-skipped", "rule-apply", index, skipped),
+            previous,
+        )
+    } else {
+        (
+            story!(call, "applied-again", "rule-apply", index, previous),
+            index,
+        )
+    };
+    match applies(earlier) {
+        Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
+        None => story,
+    }
+}
+
+/// Returns the name of `variable`, and a description of its value in memory and on the disk.
+fn persistent(variable: Persistent, state: &State) -> (&'static str, String, String) {
+    let saved = state.saved.as_deref();
+    let code = |value: String| format!("`{value}`");
+    match variable {
+        Persistent::Term => {
+            let on_disk = saved.map_or(0, |it| it.term);
+            ("currentTerm", state.term.to_string(), on_disk.to_string())
+        }
+        Persistent::Vote => {
+            let on_disk = vote_value(saved.and_then(|it| it.voted_for));
+            ("votedFor", code(vote_value(state.voted_for)), code(on_disk))
+        }
+        Persistent::Log(index) => {
+            let entry = |term: Option<u64>| match term {
+                Some(term) => t!("phrase-entry-of-term", index, term),
+                None => t!("phrase-no-entry", index),
+            };
+            let on_disk = saved.and_then(|it| it.log.term_at(index));
+            ("log", entry(state.log.term_at(index)), entry(on_disk))
+        }
+    }
+}
+
+fn not_saved(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
+    let (name, memory, disk) = persistent(variable, &call.after);
+    let changes = |it: &&Record| match variable {
+        Persistent::Term => it.before.term != it.after.term,
+        Persistent::Vote => {
+            it.before.voted_for != it.after.voted_for || it.before.term != it.after.term
+        }
+        Persistent::Log(index) => it.before.log.get(index) != it.after.log.get(index),
+    };
+    let change = history.up_to(call).find(changes).unwrap_or(call);
+    let handler = change.handler();
+    let cause = if change.effects.iter().any(|it| it.kind == EffectKind::Save) {
+        cause!("cause-saved-too-early", handler, name)
+    } else {
+        cause!("cause-never-saved", handler, name)
+    };
+    story!(call, "not-saved", "rule-save", name, memory, disk)
+        .because(cause)
+        .after_outcome(change, t!("outcome-unsaved", name))
+        .flagging(name)
+}
+
+fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
+    let mut state = State::clone(&call.after);
+    state.saved.clone_from(&call.before.saved);
+    let (name, memory, disk) = persistent(variable, &state);
+    let saves = |it: &&Record| it.effects.iter().any(|it| it.kind == EffectKind::Save);
+    let mut story = story!(call, "not-restored", "rule-restore", name, memory, disk);
+    if let Some(save) = history.up_to(call).skip(1).find(saves) {
+        story = story.after_outcome(save, t!("outcome-saves"));
+    }
+    story.flagging(name).with_context()
+}
+
+fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story: Story) -> Story {
+    let (server, term) = (call.server, call.after.term);
+    let calls = history.since_start(call).into_iter();
+    let calls: Vec<_> = calls
+        .skip_while(|it| it.trigger != Trigger::ClientRead(read))
+        .collect();
+    let arrival = calls.first().copied().unwrap_or(call);
+    let successor = history
+        .before(arrival)
+        .find(|it| it.is_elected() && it.after.term > term);
+    // A reply confirms the leadership only if its request was sent after the read arrived.
+    let is_early = |reply: &&&Record| {
+        let request = history.sender(reply).and_then(|it| history.sender(it));
+        reply.receives_ack(0) && request.is_some_and(|it| it.position < arrival.position)
+    };
+    let leader: ServerId = successor.map_or(server, |it| it.server);
+    let cause = match (successor, calls.iter().rfind(is_early)) {
+        _ if call.after.role != Role::Leader => cause!("cause-read-by-follower", server),
+        _ if arrival.before.term != term => {
+            cause!("cause-read-from-old-term", term = arrival.before.term)
+        }
+        (Some(_), Some(_)) => cause!("cause-read-old-replies", leader),
+        (Some(_), None) => cause!("cause-read-unconfirmed", leader, server),
+        (None, _) => cause!("cause-read-not-applied", server),
+    };
+    let mut story = story.because(cause).after(successor).after([arrival]);
+    let mut earlier = history.calls.iter().take(arrival.position);
+    if let Some(write) = earlier.find(|it| it.applied().any(|it| it == index)) {
+        story = story.after_outcome(write, t!("outcome-applies", index));
+    }
+    story.with_context()
+}

@@ -1,0 +1,164 @@
+//! Describes single calls and faults in the present tense.
+
+use raftworks_sim::{Role, ServerId};
+use raftworks_view::describe::{capitalize, servers};
+use raftworks_view::i18n::duration;
+
+use super::history::{Fault, FaultKind, History, Record};
+use crate::api::{Rpc, Trigger};
+use crate::t;
+
+/// The names of a request or reply.
+pub(super) struct MessageName {
+    /// With an indefinite article, as the object of a sentence.
+    pub(super) any: String,
+    /// As the object of a sentence, after a step has said that the network delays it.
+    old: &'static str,
+    /// For an arrow in the cluster view.
+    pub(super) label: &'static str,
+}
+
+/// Names the message that `call` handles.
+pub(super) fn message(call: &Record) -> Option<MessageName> {
+    macro_rules! name {
+        ($id:literal $(, $($arguments:tt)+)?) => {
+            MessageName {
+                any: t!($id $(, $($arguments)+)?).into(),
+                old: t!(concat!($id, ".old")),
+                label: t!(concat!($id, ".label")),
+            }
+        };
+    }
+    Some(match &call.trigger {
+        Trigger::Request { request, .. } => match &request.rpc {
+            Rpc::RequestVote(_) => name!("message-vote-request"),
+            Rpc::AppendEntries(it) if it.entries.is_empty() => name!("message-heartbeat"),
+            Rpc::AppendEntries(it) => {
+                let entries = entries(it.prev_log_index + 1, it.last_index());
+                name!("message-entries", entries)
+            }
+            Rpc::Custom => name!("message-request", rpc = request.name),
+        },
+        Trigger::Reply { request, reply, .. } => match (&request.rpc, reply.is_positive) {
+            (Rpc::RequestVote(_), true) => name!("message-vote"),
+            (Rpc::AppendEntries(it), true) if it.last_index() == 0 => name!("message-success"),
+            (Rpc::AppendEntries(it), true) => name!("message-ack", index = it.last_index()),
+            (Rpc::Custom, _) => name!("message-reply", rpc = request.name),
+            (_, false) => name!("message-refusal"),
+        },
+        _ => return None,
+    })
+}
+
+/// Names a range of entries.
+pub(super) fn entries(first: u64, last: u64) -> String {
+    if first == last {
+        t!("phrase-entry", index = first)
+    } else {
+        t!("phrase-entries", first, last)
+    }
+}
+
+/// Describes the trigger of `call`. The server is the subject, so that "It" may follow.
+pub(super) fn trigger(history: &History<'_>, call: &Record, is_old: bool) -> String {
+    let server = call.server;
+    let Some((from, name)) = call.peer().zip(message(call)) else {
+        let is_first = history.up_to(call).nth(1).is_none();
+        return match call.trigger {
+            Trigger::Start if is_first => t!("step-starts", server),
+            Trigger::Start => t!("step-restarts", server),
+            Trigger::ElectionTimeout { .. } => t!("step-times-out", server),
+            Trigger::ClientRequest(_) => t!("step-command", server),
+            Trigger::ClientRead(_) => t!("step-read", server),
+            _ => t!("step-heartbeat-due", server),
+        };
+    };
+    let is_notable = |term: &u64| *term != call.before.term || call.vote_request().is_some();
+    let message = name.any;
+    match call.message_term().filter(is_notable) {
+        _ if history.is_duplicate(call) => t!("step-receives-again", server, message, from),
+        _ if is_old => t!("step-receives-old", server, message = name.old),
+        Some(term) => t!("step-receives-term", server, message, from, term),
+        None => t!("step-receives", server, message, from),
+    }
+}
+
+/// Describes a call that is not at fault.
+pub(super) fn call(history: &History<'_>, call: &Record) -> String {
+    let (server, term, index) = (call.server, call.after.term, call.after.log.last_index());
+    match (&call.trigger, call.vote_request()) {
+        _ if call.is_elected() => t!("step-elected", server, term),
+        _ if call.is_campaign() => t!("step-campaigns", server, term),
+        (_, Some((candidate, request))) if call.agrees() => {
+            t!("step-votes", server, candidate, term = request.term)
+        }
+        (Trigger::ClientRequest(_), _) if index > call.before.log.last_index() => {
+            t!("step-writes", server, index, term)
+        }
+        _ => match outcome(call) {
+            Some(outcome) => format!("{} {outcome}", trigger(history, call, false)),
+            None => trigger(history, call, false),
+        },
+    }
+}
+
+/// Describes the most important result of a call, as a sentence that starts with "It".
+fn outcome(call: &Record) -> Option<String> {
+    let (before, after) = (&call.before, &call.after);
+    let last = after.log.last_index();
+    let retry = match call.append_reply() {
+        Some((peer, _, false)) => call.append_to(peer),
+        _ => None,
+    };
+    Some(match (after.log.first_difference(&before.log), retry) {
+        _ if call.trigger == Trigger::Start => return None,
+        (Some(index), _) if index > before.log.last_index() => {
+            t!("outcome-appends", entries = entries(index, last))
+        }
+        (Some(index), _) => t!("outcome-truncates", index),
+        (_, Some(request)) => t!("outcome-retries", index = request.prev_log_index),
+        _ if after.role == Role::Follower && before.role == Role::Leader => {
+            t!("outcome-steps-down").to_owned()
+        }
+        _ if after.commit_index > before.commit_index => {
+            t!("outcome-commits", index = after.commit_index)
+        }
+        _ if after.term > before.term => t!("outcome-adopts", term = after.term),
+        _ if call.reply.is_some() && call.message_term().is_some() && !call.agrees() => {
+            t!("outcome-refuses").to_owned()
+        }
+        _ => return None,
+    })
+}
+
+/// Describes a fault, and its duration if it has ended.
+pub(super) fn fault(fault: &Fault) -> String {
+    let names = |ids: &[ServerId]| capitalize(&servers(ids));
+    let is_over = fault.end.is_some();
+    let time = duration(fault.end.map_or(0, |(_, end)| end.0 - fault.time.0));
+    match &fault.kind {
+        FaultKind::Crash(ids) => t!(
+            "fault-crash",
+            servers = names(ids),
+            count = ids.len(),
+            is_over,
+            time
+        ),
+        FaultKind::Partition(ids) => {
+            t!(
+                "fault-partition",
+                servers = names(ids),
+                count = ids.len(),
+                is_over,
+                time
+            )
+        }
+        FaultKind::Cut(from, to) => t!(
+            "fault-cut",
+            from = servers(from),
+            to = servers(to),
+            is_over,
+            time
+        ),
+    }
+}

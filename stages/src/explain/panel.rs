@@ -1,0 +1,385 @@
+//! The call panel: one call of a handler with its arguments, effects and state.
+
+use raftworks_sim::{Event, EventKind, Role, ServerId, Time};
+use raftworks_view::describe;
+use raftworks_view::i18n::{duration, join};
+use raftworks_view::markup::shorten;
+use serde_json::Value;
+
+use super::{SourceLanguage, Text};
+use crate::api::{Call, EffectKind, Entry, Log, State, Timer, Trigger, command_text};
+use crate::{Replay, t};
+
+/// The number of a server's latest console lines that a panel has.
+const MAX_CONSOLE_LINES: usize = 200;
+/// The length at which a value is cut off.
+const MAX_VALUE_CHARS: usize = 160;
+/// The number of fields that a row has at most.
+const MAX_FIELDS: usize = 16;
+/// The fields of Figure 2, in its order.
+const FIELD_ORDER: [&str; 12] = [
+    "term",
+    "candidateId",
+    "lastLogIndex",
+    "lastLogTerm",
+    "leaderId",
+    "prevLogIndex",
+    "prevLogTerm",
+    "entries",
+    "leaderCommit",
+    "currentTerm",
+    "votedFor",
+    "log",
+];
+
+/// One call of a handler, ready for display.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CallPanel {
+    /// The position of the call in [`Replay::calls`].
+    pub position: usize,
+    /// The server whose handler ran.
+    pub server: ServerId,
+    /// The handler, as named in the learner's language.
+    pub handler: String,
+    /// A line such as "Server 2 ran `onAppendEntries` at 382 ms".
+    pub title: Text,
+    /// The arguments, the return value and the calls to our API.
+    pub rows: Vec<PanelRow>,
+    /// The server's latest console lines up to and including this call, oldest first.
+    pub console: Vec<ConsoleLine>,
+    /// The server's variables.
+    pub state: Vec<StateRow>,
+}
+
+/// A labeled value, such as the request.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PanelRow {
+    /// The label.
+    pub label: &'static str,
+    /// The parts of the value, to be separated by commas.
+    pub fields: Vec<Field>,
+}
+
+/// A part of a [`PanelRow`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Field {
+    /// The name, to be followed by a colon. A plain value has none.
+    pub name: Option<String>,
+    /// The value.
+    pub value: String,
+}
+
+/// The output of one call to `console.log`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ConsoleLine {
+    /// The moment to seek to.
+    pub moment: u64,
+    /// The formatted time, such as `371 ms`.
+    pub time: String,
+    /// The text, verbatim.
+    pub text: String,
+    /// Whether the panel's call printed it.
+    pub is_current: bool,
+}
+
+/// A variable before and after a call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StateRow {
+    /// The variable, as named in the learner's language.
+    pub name: String,
+    /// The value before the call, unless the server has just started.
+    pub before: Option<StateValue>,
+    /// The value after the call, unless the call has no valid result.
+    pub after: Option<StateValue>,
+    /// Whether the explanation finds fault with the new value.
+    pub is_wrong: bool,
+}
+
+/// The value of a variable.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum StateValue {
+    /// A number, role or other short text.
+    Text(String),
+    /// The term of each log entry, from index 1 on.
+    Log(Vec<u64>),
+}
+
+/// Returns the panel for the event that ends at `moment`, or `None` if that event called no handler.
+/// [`event_caption`] describes such an event.
+pub fn call_panel(replay: &Replay, moment: u64, language: SourceLanguage) -> Option<CallPanel> {
+    let position = replay.calls.partition_point(|call| call.moment < moment);
+    let is_at_moment = replay.calls.get(position)?.moment == moment;
+    CallPanel::new(replay, is_at_moment.then_some(position)?, None, language)
+}
+
+/// Describes an event of a replay that called no handler.
+pub fn event_caption(event: &Event) -> String {
+    match &event.kind {
+        EventKind::DeadlinePassed { server } => t!("panel-timer-held", server),
+        EventKind::Acted {
+            action: raftworks_sim::Action::TimeOut(_),
+            ..
+        } => t!("panel-timeout-skipped").to_owned(),
+        EventKind::Delivered { message, .. } => match message.servers() {
+            Some((from, server)) => t!("panel-reply-dropped", from, server),
+            None => describe::event_sentence(event).text,
+        },
+        _ => describe::event_sentence(event).text,
+    }
+}
+
+impl CallPanel {
+    /// Describes the call at `position`. `wrong` is a variable to flag.
+    pub(super) fn new(
+        replay: &Replay,
+        position: usize,
+        wrong: Option<&str>,
+        language: SourceLanguage,
+    ) -> Option<CallPanel> {
+        let call = replay.calls.get(position)?;
+        let (server, handler) = (call.server, call.trigger.handler());
+        let title = t!("panel-title", server, handler, time = millis(call.time));
+        let mut rows = arguments(call);
+        rows.extend(effects(call));
+        rows.retain(|row| !row.fields.is_empty());
+        Some(CallPanel {
+            position,
+            server,
+            handler: language.name(&handler),
+            title: Text::new(&title, language),
+            rows,
+            console: console(&replay.calls[..=position], server),
+            state: state(call, wrong, language),
+        })
+    }
+}
+
+impl StateRow {
+    /// Returns whether the call changed the variable.
+    pub fn has_changed(&self) -> bool {
+        self.before.is_some() && self.after.is_some() && self.before != self.after
+    }
+}
+
+/// Formats a log as its terms, such as `[1, 1, 2]`, or as "empty".
+impl std::fmt::Display for StateValue {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            StateValue::Text(text) => f.write_str(text),
+            StateValue::Log(terms) if terms.is_empty() => f.write_str(t!("panel-empty-log")),
+            StateValue::Log(terms) => write!(f, "[{}]", join(terms, ", ")),
+        }
+    }
+}
+
+/// Formats the fields as in `term: 1, success: true`, without the label.
+impl std::fmt::Display for PanelRow {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let fields = self.fields.iter().map(|field| match &field.name {
+            Some(name) => format!("{name}: {}", field.value),
+            None => field.value.clone(),
+        });
+        f.write_str(&join(fields, ", "))
+    }
+}
+
+fn millis(time: Time) -> String {
+    format!("{} ms", time.0 / 1_000)
+}
+
+fn row(label: &'static str, fields: Vec<Field>) -> PanelRow {
+    PanelRow { label, fields }
+}
+
+fn plain(value: String) -> Field {
+    Field { name: None, value }
+}
+
+fn arguments(call: &Call) -> Vec<PanelRow> {
+    let result = |label| match &call.after {
+        Err(_) if call.result.is_null() => row(label, Vec::new()),
+        _ => row(label, fields(&call.result)),
+    };
+    let peer = |id: &ServerId| row(t!("panel-peer"), vec![plain(id.to_string())]);
+    match &call.trigger {
+        Trigger::Start => {
+            let saved = call.before.saved.as_ref().map(|it| &it.json);
+            vec![row(t!("panel-disk"), fields(saved.unwrap_or(&Value::Null)))]
+        }
+        Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout => Vec::new(),
+        // A request of Figure 2 names its sender.
+        Trigger::Request { from, request } => {
+            let request_row = row(t!("panel-request"), fields(&request.json));
+            let mut rows = vec![request_row, result(t!("panel-reply"))];
+            rows.extend(request.rpc.term().is_none().then(|| peer(from)));
+            rows
+        }
+        Trigger::Reply {
+            from,
+            request,
+            reply,
+        } => vec![
+            row(t!("panel-reply"), fields(&reply.json)),
+            row(t!("panel-request"), fields(&request.json)),
+            peer(from),
+        ],
+        Trigger::ClientRequest(command) => vec![
+            row(t!("panel-command"), fields(&command_text(*command).into())),
+            result(t!("panel-result")),
+        ],
+        Trigger::ClientRead(read) => vec![
+            row(t!("panel-read"), vec![plain(read.to_string())]),
+            result(t!("panel-result")),
+        ],
+    }
+}
+
+/// Summarizes the calls to our API in one row.
+fn effects(call: &Call) -> Option<PanelRow> {
+    let mut parts: Vec<String> = Vec::new();
+    for effect in &call.effects {
+        let part = match &effect.kind {
+            EffectKind::Send(_, request) => {
+                let same = call.sent().filter(|(_, it, _)| it.name == request.name);
+                let mut peers: Vec<ServerId> = same.map(|(to, ..)| to).collect();
+                peers.sort_unstable();
+                peers.dedup();
+                let servers = describe::servers(&peers);
+                t!("panel-sent", rpc = request.name, servers)
+            }
+            EffectKind::SetTimer(Timer::Election, us) => {
+                t!("panel-election-timer", delay = duration(*us))
+            }
+            EffectKind::SetTimer(Timer::Heartbeat, us) => {
+                t!("panel-heartbeat-timer", delay = duration(*us))
+            }
+            EffectKind::Save => t!("panel-saved").to_owned(),
+            EffectKind::Apply(index, _) => t!("panel-applied", index),
+            EffectKind::Answer(read) => t!("panel-answered", read),
+            EffectKind::Print(_) => continue,
+        };
+        if parts.len() == MAX_FIELDS {
+            parts.push("…".to_owned());
+            break;
+        } else if !parts.contains(&part) {
+            parts.push(part);
+        }
+    }
+    let fields = parts.into_iter().map(plain).collect();
+    Some(row(t!("panel-effects"), fields))
+}
+
+fn fields(value: &Value) -> Vec<Field> {
+    let Some(object) = value.as_object().filter(|it| !it.is_empty()) else {
+        return vec![plain(display(value))];
+    };
+    let mut all: Vec<_> = object.iter().collect();
+    let rank = |name: &str| FIELD_ORDER.iter().position(|it| *it == name);
+    all.sort_by_key(|(name, _)| rank(name).unwrap_or(usize::MAX));
+    let field = |(name, value): &(&String, &Value)| Field {
+        name: Some(printable(name)),
+        value: display(value),
+    };
+    let mut shown: Vec<Field> = all.iter().take(MAX_FIELDS).map(field).collect();
+    shown.extend((all.len() > MAX_FIELDS).then(|| plain("…".to_owned())));
+    shown
+}
+
+/// Formats a value like a JavaScript literal.
+fn display(value: &Value) -> String {
+    printable(&match value {
+        Value::Array(items) => {
+            let items = items.iter().take(MAX_VALUE_CHARS).map(display);
+            format!("[{}]", join(items, ", "))
+        }
+        Value::Object(object) if !object.is_empty() => format!("{{{}}}", row("", fields(value))),
+        _ => value.to_string(),
+    })
+}
+
+fn printable(text: &str) -> String {
+    shorten(text, MAX_VALUE_CHARS).replace(char::is_control, " ")
+}
+
+fn console(calls: &[Call], server: ServerId) -> Vec<ConsoleLine> {
+    let latest_first = calls.iter().rev().enumerate();
+    let own = latest_first.filter(|(_, call)| call.server == server);
+    let lines = own.flat_map(|(age, call)| {
+        let effects = call.effects.iter().rev();
+        effects.filter_map(move |effect| match &effect.kind {
+            EffectKind::Print(text) => Some(ConsoleLine {
+                moment: call.moment,
+                time: millis(call.time),
+                text: text.clone(),
+                is_current: age == 0,
+            }),
+            _ => None,
+        })
+    });
+    let mut lines: Vec<_> = lines.take(MAX_CONSOLE_LINES).collect();
+    lines.reverse();
+    lines
+}
+
+/// Lists the variables. `votedFor` and `matchIndex` appear only where they matter, to save space.
+fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<StateRow> {
+    let before = (call.trigger != Trigger::Start).then_some(&*call.before);
+    let after = call.after.as_deref().ok();
+    let handler = call.trigger.handler();
+    let is_election = handler.starts_with("onRequestVote") || handler == "onElectionTimeout";
+    let names = [
+        "role",
+        "currentTerm",
+        "votedFor",
+        "log",
+        "commitIndex",
+        "matchIndex",
+    ];
+    let rows = names.into_iter().filter_map(|name| {
+        let row = StateRow {
+            name: language.name(name),
+            before: before.map(|it| variable(it, name, language)),
+            after: after.map(|it| variable(it, name, language)),
+            is_wrong: wrong == Some(name),
+        };
+        let is_relevant = match name {
+            "votedFor" => is_election || before.is_none() || row.has_changed(),
+            "matchIndex" => {
+                handler == "onAppendEntriesReply" && !call.before.match_index.is_empty()
+            }
+            _ => true,
+        };
+        (is_relevant || row.is_wrong).then_some(row)
+    });
+    rows.collect()
+}
+
+fn variable(state: &State, name: &str, language: SourceLanguage) -> StateValue {
+    let terms = |log: &Log| log.entries().iter().map(|it: &Entry| it.term).collect();
+    StateValue::Text(match name {
+        "role" => role_value(state.role).to_owned(),
+        "currentTerm" => state.term.to_string(),
+        "votedFor" => language.name(&vote_value(state.voted_for)),
+        "log" => return StateValue::Log(terms(&state.log)),
+        "commitIndex" => state.commit_index.to_string(),
+        _ => {
+            let all = state.match_index.iter();
+            let all = all.map(|(id, index)| format!("{id}: {index}"));
+            format!("{{{}}}", join(all, ", "))
+        }
+    })
+}
+
+/// Returns the value of the variable `role`.
+pub(super) fn role_value(role: Role) -> &'static str {
+    match role {
+        Role::Leader => "leader",
+        Role::Candidate => "candidate",
+        _ => "follower",
+    }
+}
+
+/// Returns the value of the variable `votedFor`.
+pub(super) fn vote_value(vote: Option<ServerId>) -> String {
+    vote.map_or_else(|| "null".to_owned(), |id| id.to_string())
+}

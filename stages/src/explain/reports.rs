@@ -1,0 +1,194 @@
+//! The text for everything but a failure: a pass, the progress, and code that cannot be tested.
+
+use super::{SourceLanguage, Text};
+use crate::javascript::{LoadError, MAX_SOURCE_BYTES};
+use crate::trial::Origin;
+use crate::{Pass, ProgramError, Progress, Replay, Stage, Trial, Verdict, t};
+
+/// The name of a run, for the corner of the cluster view.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RunLabel {
+    /// The title of the scenario, or a text such as "Seed 4".
+    pub title: String,
+    /// A text such as "shrunk to 4 steps" or "passed".
+    pub status: String,
+}
+
+/// The text for a passed stage.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PassSummary {
+    /// A text such as "Stage 3 passed."
+    pub headline: String,
+    /// The behavior that the tests have observed.
+    pub details: Text,
+    /// The counts, each as a formatted number and its label.
+    pub counts: Vec<(String, String)>,
+    /// A sentence on the next stage's work.
+    pub outlook: Text,
+    /// Risks that do not fail the stage, and runs without a verdict.
+    pub notes: Vec<Text>,
+}
+
+/// The reason why the code could not be tested.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Notice {
+    /// One sentence on what went wrong.
+    pub headline: Text,
+    /// Advice, which may be empty.
+    pub details: Text,
+    /// The message of the parser, engine or process, verbatim.
+    pub quote: Option<String>,
+}
+
+impl RunLabel {
+    /// Names the run of `replay`. For a failure, use the label of its explanation.
+    pub fn new(replay: &Replay) -> RunLabel {
+        let status = match replay.verdict {
+            Verdict::Passed => t!("label-passed"),
+            Verdict::Inconclusive => t!("label-inconclusive"),
+            Verdict::Failed(_) => t!("label-failed"),
+        };
+        RunLabel {
+            title: trial_title(&replay.trial),
+            status: status.to_owned(),
+        }
+    }
+}
+
+impl PassSummary {
+    /// Describes `pass`.
+    pub fn new(pass: &Pass, language: SourceLanguage) -> PassSummary {
+        let (details, outlook) = stage_text(pass.stage);
+        let (scenarios, seeds, calls) = (pass.scenarios as u64, pass.seeds as u64, pass.calls);
+        let counts = [
+            (scenarios, t!("pass-scenarios", count = scenarios)),
+            (seeds, t!("pass-seeds", count = seeds)),
+            (calls, t!("pass-calls").to_owned()),
+            (0, t!("pass-violations").to_owned()),
+        ];
+        let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
+        let count = pass.inconclusive;
+        notes.extend((count > 0).then(|| t!("pass-inconclusive", count)));
+        PassSummary {
+            headline: t!("pass-headline", stage = pass.stage),
+            details: Text::new(details, language),
+            counts: counts.map(|(count, label)| (grouped(count), label)).into(),
+            outlook: Text::new(outlook, language),
+            notes: notes.iter().map(|it| Text::new(it, language)).collect(),
+        }
+    }
+}
+
+impl Notice {
+    /// Describes a JavaScript file that cannot be loaded.
+    pub fn load_error(error: &LoadError) -> Notice {
+        match error {
+            LoadError::Syntax { line, message, .. } => {
+                Notice::new(&t!("notice-syntax", line), "", Some(message))
+            }
+            LoadError::Async { line } => {
+                Notice::new(&t!("notice-async", line), t!("notice-async.details"), None)
+            }
+            LoadError::TooLarge => {
+                let details = t!("notice-large.details", limit = MAX_SOURCE_BYTES / 1_000);
+                Notice::new(t!("notice-large"), &details, None)
+            }
+        }
+    }
+
+    /// Describes [`Report::NotRepeatable`](crate::Report::NotRepeatable).
+    pub fn not_repeatable(trial: &Trial) -> Notice {
+        let details = t!("notice-not-repeatable.details", title = trial_title(trial));
+        Notice::new(t!("notice-not-repeatable"), &details, None)
+    }
+
+    /// Describes [`Report::Error`](crate::Report::Error).
+    pub fn program_error(error: &ProgramError) -> Notice {
+        Notice::new(t!("notice-error"), "", Some(&error.0))
+    }
+
+    fn new(headline: &str, details: &str, quote: Option<&String>) -> Notice {
+        Notice {
+            headline: Text::new(headline, SourceLanguage::JavaScript),
+            details: Text::new(details, SourceLanguage::JavaScript),
+            quote: quote.cloned(),
+        }
+    }
+}
+
+/// Returns a text such as "Testing seed 87 of 200".
+pub fn progress_text(progress: &Progress) -> String {
+    match *progress {
+        Progress::Testing {
+            ref origin,
+            done,
+            total,
+        } => match *origin {
+            Origin::Scenario(ref key) => t!("progress-scenario", title = scenario_title(key)),
+            // The scenarios precede the seeds, unless a seed is the last failure.
+            Origin::Seed(seed) if done == 0 => t!("progress-retry", seed),
+            Origin::Seed(seed) => {
+                let seeds = total.saturating_sub(done + 1) + seed as usize;
+                t!("progress-seed", seed, seeds)
+            }
+        },
+        Progress::Shrinking => t!("progress-shrinking").to_owned(),
+        Progress::Finishing => t!("progress-finishing").to_owned(),
+    }
+}
+
+/// Returns the title of a hand-written scenario, or a text such as "Seed 4".
+pub fn trial_title(trial: &Trial) -> String {
+    match &trial.origin {
+        Origin::Scenario(key) => scenario_title(key).to_owned(),
+        Origin::Seed(seed) => t!("label-seed", seed),
+    }
+}
+
+fn scenario_title(key: &str) -> &str {
+    macro_rules! titles {
+        ($($key:literal)+) => {
+            match key {
+                $($key => t!(concat!("scenario.", $key)),)+
+                _ => key,
+            }
+        };
+    }
+    titles!(
+        "first-leader" "split-vote" "isolated-leader" "stable-leader" "deposed-leader"
+        "late-candidate" "lagging-follower" "idle-leader" "diverged-log" "figure-8"
+        "disruptive-candidate" "power-failure" "stale-leader" "late-replies" "late-votes"
+        "missing-entries" "reelected-leader" "outdated-candidate" "longer-log" "former-leader"
+        "new-leader-read" "minority-leader" "quick-failover" "pending-read"
+    )
+}
+
+/// Explains a missed advisory scenario. A pass has no calls, so the note cannot name the cause.
+fn note(trial: &Trial) -> String {
+    t!("pass-note", title = trial_title(trial))
+}
+
+/// Returns the achievement of `stage`, and the outlook.
+fn stage_text(stage: Stage) -> (&'static str, &'static str) {
+    match stage {
+        Stage::Election => (t!("pass-1"), t!("pass-1.outlook")),
+        Stage::Heartbeats => (t!("pass-2"), t!("pass-2.outlook")),
+        Stage::Replication => (t!("pass-3"), t!("pass-3.outlook")),
+        Stage::Commit => (t!("pass-4"), t!("pass-4.outlook")),
+        Stage::Repair => (t!("pass-5"), t!("pass-5.outlook")),
+        Stage::Restriction => (t!("pass-6"), t!("pass-6.outlook")),
+        Stage::Persistence => (t!("pass-7"), t!("pass-7.outlook")),
+        Stage::Reads => (t!("pass-8"), t!("pass-8.outlook")),
+    }
+}
+
+/// Formats a number with thousands separators.
+pub(super) fn grouped(number: u64) -> String {
+    match number {
+        0..1_000 => number.to_string(),
+        _ => {
+            let (thousands, separator) = (grouped(number / 1_000), t!("thousands-separator"));
+            format!("{thousands}{separator}{:03}", number % 1_000)
+        }
+    }
+}

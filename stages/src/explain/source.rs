@@ -1,0 +1,247 @@
+//! The names and lines of the learner's code.
+
+use std::ops::RangeInclusive;
+
+/// The names of our API that are not handlers.
+const NAMES: &[&str] = &[
+    "term",
+    "command",
+    "candidateId",
+    "lastLogIndex",
+    "lastLogTerm",
+    "voteGranted",
+    "leaderId",
+    "prevLogIndex",
+    "prevLogTerm",
+    "entries",
+    "leaderCommit",
+    "success",
+    "role",
+    "currentTerm",
+    "votedFor",
+    "log",
+    "commitIndex",
+    "lastApplied",
+    "nextIndex",
+    "matchIndex",
+    "me",
+    "peers",
+    "send",
+    "setTimer",
+    "save",
+    "apply",
+    "answer",
+    "timing.electionMin",
+    "timing.electionMax",
+    "timing.heartbeat",
+];
+
+/// The programming language of the learner's code, which determines the names in messages.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum SourceLanguage {
+    /// JavaScript, or any language that uses the names of the protocol.
+    #[default]
+    JavaScript,
+    /// Python: `on_request_vote`, `voted_for`, `None`.
+    Python,
+    /// Go: `OnRequestVote`, `VotedFor`.
+    Go,
+}
+
+impl SourceLanguage {
+    /// Translates the JavaScript name of a handler, variable or function of our API. Any other text
+    /// is returned unchanged.
+    pub fn name(self, name: &str) -> String {
+        let event = name.strip_prefix("on");
+        let is_handler = event.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_uppercase()));
+        let is_ours = is_handler || NAMES.contains(&name);
+        match (self, name) {
+            (SourceLanguage::Python, "null") => "None".to_owned(),
+            (SourceLanguage::Python, "true") => "True".to_owned(),
+            (SourceLanguage::Python, "false") => "False".to_owned(),
+            (SourceLanguage::Python, _) if is_ours => snake_case(name),
+            (SourceLanguage::Go, "null") => "0".to_owned(),
+            (SourceLanguage::Go, _) if is_ours => {
+                let parts = name.split('.').map(raftworks_view::describe::capitalize);
+                parts.collect::<Vec<_>>().join(".")
+            }
+            _ => name.to_owned(),
+        }
+    }
+}
+
+fn snake_case(name: &str) -> String {
+    let mut snake = String::new();
+    for c in name.chars() {
+        snake.extend(c.is_ascii_uppercase().then_some('_'));
+        snake.push(c.to_ascii_lowercase());
+    }
+    snake
+}
+
+/// Returns the first and last line of the function `handler` in JavaScript, Python or Go, counting
+/// from 1. `handler` is the name in that language.
+///
+/// This is a scan and not a parser, so that it also works while the file has a syntax error.
+pub fn handler_lines(source: &str, handler: &str) -> Option<RangeInclusive<u32>> {
+    let is_python = handler.contains('_');
+    let code = blank_out_text(source, is_python);
+    let lines: Vec<&str> = code.split('\n').collect();
+    // A later definition replaces an earlier one, but a nested one does not.
+    let definitions = (0..lines.len()).filter(|&it| defines(lines[it], handler));
+    let first = definitions.rev().min_by_key(|&it| indentation(lines[it]))?;
+    let length = if is_python {
+        indented_block(&lines[first..])
+    } else {
+        bracketed_block(&lines[first..])
+    };
+    Some(first as u32 + 1..=(first + length) as u32)
+}
+
+fn defines(line: &str, name: &str) -> bool {
+    let is_word = |c: char| c.is_alphanumeric() || c == '_' || c == '$';
+    line.match_indices(name).any(|(at, _)| {
+        let (before, after) = (&line[..at], &line[at + name.len()..]);
+        let keyword = before.trim_end().rsplit(|c| !is_word(c)).next();
+        let is_method = before.starts_with("func") && before.trim_end().ends_with(')');
+        let is_declared = match keyword {
+            Some("function" | "def" | "func") => true,
+            Some("const" | "let" | "var") => after.trim_start().starts_with('='),
+            _ => is_method,
+        };
+        is_declared && !before.ends_with(is_word) && !after.starts_with(is_word)
+    })
+}
+
+fn indentation(line: &str) -> usize {
+    line.len() - line.trim_start().len()
+}
+
+/// Returns the change in the number of open brackets.
+fn nesting(line: &str) -> i32 {
+    let change = |c| match c {
+        '(' | '[' | '{' => 1,
+        ')' | ']' | '}' => -1,
+        _ => 0,
+    };
+    line.chars().map(change).sum()
+}
+
+/// Returns the number of lines up to the one that closes all brackets, or 1 if none does.
+fn bracketed_block(lines: &[&str]) -> usize {
+    let mut depth = 0;
+    let last = (0..lines.len()).find(|&index| {
+        depth += nesting(lines[index]);
+        let mut rest = lines[index + 1..].iter().map(|it| it.trim_start());
+        depth <= 0
+            && !lines[index].trim_end().ends_with(['=', '>'])
+            && !rest.next().is_some_and(|it| it.starts_with('{'))
+    });
+    last.map_or(1, |index| index + 1)
+}
+
+/// Returns the number of lines up to the last one that is indented more than the first.
+fn indented_block(lines: &[&str]) -> usize {
+    let (mut depth, mut length) = (nesting(lines[0]), 1);
+    for (index, line) in lines.iter().enumerate().skip(1) {
+        if line.trim().is_empty() {
+            continue;
+        } else if depth <= 0 && indentation(line) <= indentation(lines[0]) {
+            break;
+        }
+        depth += nesting(line);
+        length = index + 1;
+    }
+    length
+}
+
+/// Replaces comments and strings with spaces, and keeps the line breaks.
+fn blank_out_text(source: &str, is_python: bool) -> String {
+    let delimiters: &[(&str, &str)] = if is_python {
+        &[("#", "\n"), ("\"\"\"", "\"\"\""), ("'''", "'''")]
+    } else {
+        &[("//", "\n"), ("/*", "*/"), ("`", "`")]
+    };
+    let delimiters = [delimiters, &[("\"", "\""), ("'", "'")]].concat();
+    let (mut code, mut rest) = (String::new(), source);
+    while let Some(next) = rest.chars().next() {
+        let opening = delimiters.iter().find(|(open, _)| rest.starts_with(open));
+        let length = opening.map_or(next.len_utf8(), |(open, close)| {
+            open.len() + text_length(&rest[open.len()..], close)
+        });
+        let blank = |c| {
+            if c == '\n' || opening.is_none() {
+                c
+            } else {
+                ' '
+            }
+        };
+        code.extend(rest[..length].chars().map(blank));
+        rest = &rest[length..];
+    }
+    code
+}
+
+/// Returns the length of a comment or string up to and including `close`.
+fn text_length(text: &str, close: &str) -> usize {
+    let (is_comment, is_one_line) = (matches!(close, "\n" | "*/"), matches!(close, "\"" | "'"));
+    let mut chars = text.char_indices();
+    while let Some((at, c)) = chars.next() {
+        if text[at..].starts_with(close) {
+            return at + close.len();
+        } else if c == '\n' && is_one_line {
+            return at;
+        } else if c == '\\' && !is_comment {
+            chars.next();
+        }
+    }
+    text.len()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn finds_javascript_functions_in_every_style() {
+        for (source, expected) in [
+            (
+                "\nfunction onStart({ a,\n b }) {\n f();\n}\nf();",
+                Some(2..=5),
+            ),
+            ("function onStart()\n{\n}\n", Some(1..=3)),
+            ("const onStart = () =>\n f();\ng();", Some(1..=2)),
+            ("let onStart = function () {\r\n};\r\n", Some(1..=2)),
+            ("function onStart() {\n '}'; // }\n `\n}`;\n}", Some(1..=5)),
+            (
+                "/* function onStart() {} */\nfunction onStart() {}",
+                Some(2..=2),
+            ),
+            ("function onStart() {}\nfunction onStart() {}", Some(2..=2)),
+            ("function onStart() {\n if (ä) {\n", Some(1..=1)),
+            ("function onStartUp() {}\nonStart();", None),
+        ] {
+            assert_eq!(handler_lines(source, "onStart"), expected, "{source}");
+        }
+    }
+
+    #[test]
+    fn finds_python_and_go_methods() {
+        let python =
+            "class R:\n  def on_start(\n    s\n  ):\n    a // 2\n\n    b\n\n  # c\n  def f():";
+        assert_eq!(handler_lines(python, "on_start"), Some(2..=7));
+        let go = "// OnStart starts.\nfunc (r *Raft) OnStart(s *Saved) {\n\tr.OnStart(s)\n}\n";
+        assert_eq!(handler_lines(go, "OnStart"), Some(2..=4));
+    }
+
+    #[test]
+    fn only_names_of_the_api_are_translated() {
+        let names = |language: SourceLanguage| {
+            ["onRequestVote", "votedFor", "online", "\"votedFor\""].map(|it| language.name(it))
+        };
+        let python = ["on_request_vote", "voted_for", "online", "\"votedFor\""];
+        assert_eq!(names(SourceLanguage::Python), python);
+        let go = ["OnRequestVote", "VotedFor", "online", "\"votedFor\""];
+        assert_eq!(names(SourceLanguage::Go), go);
+    }
+}

@@ -1,0 +1,386 @@
+//! Collects the text and steps of a diagnosis, and turns them into an [`Explanation`].
+//!
+//! A diagnosis names the *key* steps. Elections and faults are added as *context*, but never so many
+//! that a key step is folded away.
+
+use std::fmt::Display;
+
+use raftworks_sim::{Property, ServerId, Time};
+use raftworks_view::describe::{capitalize, servers};
+
+use super::history::{History, Record};
+use super::{
+    Explanation, Highlights, Hint, MAX_VISIBLE_STEPS, Mark, RunLabel, Step, Text, handler_lines,
+    narrate,
+};
+use crate::api::Entry;
+use crate::i18n::CATALOG;
+use crate::t;
+
+/// The number of steps including the folded ones.
+const MAX_STEPS: usize = 10;
+
+/// Starts a [`Story`] about the failing `$call`, from the message `$id` and the hint's `$rule`.
+///
+/// The message's value is the headline. It has the attributes `details`, `step`, `mark` and
+/// `question`, which all get the given arguments as well as the call's `server` and `handler`.
+macro_rules! story {
+    ($call:expr, $id:literal, $rule:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
+        const NAMES: &[&str] = &["server", "handler" $(, stringify!($name))*];
+        const fn resolve(key: &str) -> usize {
+            raftworks_view::i18n::Signature::resolve($crate::i18n::SIGNATURES, key, NAMES)
+        }
+        const PARTS: [usize; 5] = [
+            resolve($id),
+            resolve(concat!($id, ".details")),
+            resolve(concat!($id, ".step")),
+            resolve(concat!($id, ".mark")),
+            resolve(concat!($id, ".question")),
+        ];
+        $crate::explain::story::Story::new(
+            $call,
+            PARTS,
+            $crate::t!($rule),
+            NAMES,
+            &[$(&raftworks_view::translate!(@value $name $($value)?)),*],
+        )
+    }};
+}
+
+/// Looks up a [`Cause`]: the message `$id` and its attribute `question`.
+macro_rules! cause {
+    ($id:literal $(, $($arguments:tt)+)?) => {
+        $crate::explain::story::Cause {
+            sentence: $crate::t!($id $(, $($arguments)+)?).into(),
+            question: $crate::t!(concat!($id, ".question")),
+        }
+    };
+}
+
+pub(super) use {cause, story};
+
+/// A diagnosis. Its texts are messages whose code is still enclosed in backticks.
+#[derive(Default)]
+pub(super) struct Story {
+    /// The position of the failing call, if there is one.
+    pub(super) call: Option<usize>,
+    pub(super) headline: String,
+    pub(super) details: String,
+    /// The failing step's text after the trigger of its call.
+    pub(super) step: String,
+    /// The server's label in the cluster view.
+    pub(super) mark: String,
+    pub(super) question: String,
+    pub(super) rule: &'static str,
+    pub(super) quote: Option<String>,
+    pub(super) property: Option<Property>,
+    pub(super) variable: Option<&'static str>,
+    pub(super) key_steps: Vec<KeyStep>,
+    pub(super) has_context: bool,
+}
+
+/// Evidence that narrows a diagnosis down.
+pub(super) struct Cause {
+    pub(super) sentence: String,
+    pub(super) question: &'static str,
+}
+
+/// A step that the diagnosis depends on. Each has the position of its call.
+pub(super) enum KeyStep {
+    /// The call, described as usual.
+    Call(usize),
+    /// The call's trigger, followed by this text.
+    Outcome(usize, String),
+    /// The call, described by this text alone.
+    Text(usize, String),
+}
+
+/// A step before it is numbered.
+struct Draft {
+    moment: u64,
+    time: Time,
+    call: Option<usize>,
+    text: String,
+}
+
+impl Story {
+    /// Use [`story!`] instead of calling this.
+    pub(super) fn new(
+        call: &Record,
+        parts: [usize; 5],
+        rule: &'static str,
+        names: &[&str],
+        values: &[&dyn Display],
+    ) -> Story {
+        let implicit: [&dyn Display; 2] = [&call.server, &call.handler()];
+        let values = [&implicit[..], values].concat();
+        let [headline, details, step, mark, question] =
+            parts.map(|index| CATALOG.format(index, names, &values));
+        Story {
+            call: Some(call.position),
+            headline,
+            details,
+            step,
+            mark,
+            question,
+            rule,
+            ..Story::default()
+        }
+    }
+
+    /// Adds a cause to the details, and asks its question instead.
+    pub(super) fn because(mut self, cause: Cause) -> Story {
+        self.details = format!("{} {}", self.details, cause.sentence);
+        cause.question.clone_into(&mut self.question);
+        self
+    }
+
+    /// Puts the diagnosis into the details, below a headline that reports its symptom.
+    pub(super) fn under(mut self, symptom: String) -> Story {
+        let diagnosis = std::mem::replace(&mut self.headline, symptom);
+        self.details = format!("{diagnosis} {}", self.details);
+        self
+    }
+
+    pub(super) fn with_rule(self, rule: &'static str) -> Story {
+        Story { rule, ..self }
+    }
+
+    /// Flags `variable` in the call panel.
+    pub(super) fn flagging(self, variable: &'static str) -> Story {
+        let variable = Some(variable);
+        Story { variable, ..self }
+    }
+
+    /// Adds the elections and faults, and the delay of the failing call's message.
+    pub(super) fn with_context(mut self) -> Story {
+        self.has_context = true;
+        self
+    }
+
+    /// Adds a step for each of `calls`.
+    pub(super) fn after<'r>(mut self, calls: impl IntoIterator<Item = &'r Record>) -> Story {
+        let steps = calls.into_iter().map(|it| KeyStep::Call(it.position));
+        self.key_steps.extend(steps);
+        self
+    }
+
+    /// Adds a step with the trigger of `call`, followed by `outcome`.
+    pub(super) fn after_outcome(mut self, call: &Record, outcome: impl Into<String>) -> Story {
+        let step = KeyStep::Outcome(call.position, outcome.into());
+        self.key_steps.insert(0, step);
+        self
+    }
+
+    /// Adds the steps in which `entry` was created at `index` and last replicated.
+    pub(super) fn after_entry(
+        mut self,
+        history: &History<'_>,
+        index: u64,
+        entry: Option<Entry>,
+    ) -> Story {
+        let Some(entry) = entry else { return self };
+        let earlier = history.calls.iter().take(self.call.unwrap_or(usize::MAX));
+        let mut stores = earlier.filter(|it| it.stores(index, entry));
+        self = self.after(stores.next());
+        if let Some(last) = stores.last() {
+            let holders = history.holders(last, index, entry);
+            let (servers, count) = (capitalize(&servers(&holders)), holders.len());
+            let text = t!("step-replicated", servers, count, index, term = entry.term);
+            self.key_steps.push(KeyStep::Text(last.position, text));
+        }
+        self
+    }
+
+    pub(super) fn finish(self, history: &History<'_>, source: Option<&str>) -> Explanation {
+        let (language, replay) = (history.language, history.replay);
+        let text = |message: &str| Text::new(message, language);
+        let call = self.call.and_then(|it| history.calls.get(it));
+        let steps = self.steps(history, call);
+        let mut label = RunLabel::new(replay);
+        if replay.trial.shrunk.is_some() {
+            label.status = t!("label-shrunk", count = steps.len());
+        }
+        let details = match self.property {
+            Some(property) => {
+                let verdict = t!("violates", property = property.name());
+                text(&format!("{} {verdict}", self.details)).with_property(property)
+            }
+            None => text(&self.details),
+        };
+        Explanation {
+            headline: text(&self.headline),
+            details,
+            quote: self.quote,
+            property: self.property,
+            steps,
+            hint: Hint {
+                question: text(&self.question),
+                rule: text(self.rule),
+            },
+            label,
+            mark: call.map(|it| mark(history, it, source)),
+            variable: self.variable,
+            language,
+        }
+    }
+
+    fn steps(&self, history: &History<'_>, call: Option<&Record>) -> Vec<Step> {
+        let delayed = call.filter(|_| self.has_context);
+        let delayed = delayed.and_then(|it| delayed_message(history, it));
+        let is_old = delayed.is_some_and(|it| Some(it.position) == self.call);
+        let failing = match call {
+            Some(call) => {
+                let trigger = narrate::trigger(history, call, is_old);
+                Draft::new(call, format!("{trigger} {}", self.step))
+            }
+            None => Draft {
+                moment: history.failure.moment,
+                time: history.failure.time,
+                call: None,
+                text: self.step.clone(),
+            },
+        };
+        let mut drafts = self.key_drafts(history);
+        if let Some(delay) = delayed.and_then(|it| Draft::delay(history, it)) {
+            drafts.push(delay);
+        }
+        drafts.push(failing);
+        if self.has_context {
+            add_context(history, &mut drafts);
+        }
+        let mut steps = merge(history, drafts);
+        if let Some((step, call)) = steps.last_mut().zip(call) {
+            step.highlights = highlights(call, &self.mark, is_old);
+        }
+        steps
+    }
+
+    /// Describes the key steps that precede the failing call, at most one for each call.
+    fn key_drafts(&self, history: &History<'_>) -> Vec<Draft> {
+        let mut drafts: Vec<Draft> = Vec::new();
+        for step in &self.key_steps {
+            let (KeyStep::Call(position)
+            | KeyStep::Outcome(position, _)
+            | KeyStep::Text(position, _)) = *step;
+            let is_new = drafts.iter().all(|it| it.call != Some(position));
+            if !is_new || self.call.is_some_and(|last| position >= last) {
+                continue;
+            }
+            let call = &history.calls[position];
+            let text = match step {
+                KeyStep::Call(_) => narrate::call(history, call),
+                KeyStep::Outcome(_, outcome) => {
+                    format!("{} {outcome}", narrate::trigger(history, call, false))
+                }
+                KeyStep::Text(_, text) => text.clone(),
+            };
+            drafts.push(Draft::new(call, text));
+        }
+        drafts
+    }
+}
+
+impl Draft {
+    fn new(call: &Record, text: String) -> Draft {
+        Draft {
+            moment: call.moment,
+            time: call.time,
+            call: Some(call.position),
+            text,
+        }
+    }
+
+    /// Returns the step in which the message that `call` handles is sent.
+    fn delay(history: &History<'_>, call: &Record) -> Option<Draft> {
+        let (sender, message) = (history.sender(call)?, narrate::message(call)?.any);
+        let text = t!(
+            "step-delays",
+            message,
+            from = sender.server,
+            to = call.server
+        );
+        Some(Draft::new(sender, text))
+    }
+}
+
+/// Returns `call` if its message was delayed, or else the call that answered a delayed request.
+fn delayed_message<'h>(history: &'h History<'_>, call: &'h Record) -> Option<&'h Record> {
+    let is_reply = matches!(call.trigger, crate::api::Trigger::Reply { .. });
+    let request = history.sender(call).filter(|_| is_reply);
+    let mut legs = std::iter::once(call).chain(request);
+    legs.find(|it| history.is_delayed(it))
+        .filter(|_| !history.is_duplicate(call))
+}
+
+/// Adds faults and elections to `drafts`, whose last is the failing step.
+fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
+    let moments = || drafts.iter().map(|it| it.moment);
+    let (first, last) = (moments().min().unwrap_or(0), moments().max().unwrap_or(0));
+    let faults = history.faults(last);
+    let faults = faults.iter().rev().map(|fault| Draft {
+        moment: fault.moment,
+        time: fault.time,
+        call: None,
+        text: narrate::fault(fault),
+    });
+    let elections = history.calls.iter().rev();
+    let elections = elections.filter(|it| it.moment < last && it.is_elected());
+    let elections = elections.map(|it| Draft::new(it, narrate::call(history, it)));
+    let is_told = |it: &Draft| drafts.iter().any(|other| other.text.contains(&it.text));
+    let all = faults.chain(elections).filter(|it| !is_told(it));
+    let (mut earlier, mut between): (Vec<_>, Vec<_>) = all.partition(|it| it.moment <= first);
+    between.truncate(MAX_VISIBLE_STEPS.saturating_sub(drafts.len()));
+    earlier.sort_by_key(|it| std::cmp::Reverse(it.moment));
+    earlier.truncate(MAX_STEPS.saturating_sub(drafts.len() + between.len()));
+    drafts.splice(0..0, earlier.into_iter().chain(between));
+}
+
+/// Sorts the drafts, and joins those of one event.
+fn merge(history: &History<'_>, mut drafts: Vec<Draft>) -> Vec<Step> {
+    drafts.sort_by_key(|it| it.moment);
+    drafts.dedup_by(|later, first| {
+        let is_same_event = later.moment == first.moment;
+        if is_same_event {
+            first.text = format!("{} {}", first.text, later.text);
+            first.call = later.call.or(first.call);
+        }
+        is_same_event
+    });
+    let steps = drafts.into_iter().map(|draft| Step {
+        moment: draft.moment,
+        time: draft.time,
+        call: draft.call,
+        text: Text::new(&draft.text, history.language),
+        highlights: Highlights::default(),
+    });
+    steps.collect()
+}
+
+fn highlights(call: &Record, label: &str, is_old: bool) -> Highlights {
+    let arrow = |(from, name): (ServerId, narrate::MessageName)| {
+        let label = if is_old {
+            t!("label-old", message = name.label)
+        } else {
+            name.label.to_owned()
+        };
+        (from, call.server, label, true)
+    };
+    Highlights {
+        servers: vec![(call.server, label.to_owned())],
+        arrows: Vec::from_iter(call.peer().zip(narrate::message(call)).map(arrow)),
+    }
+}
+
+fn mark(history: &History<'_>, call: &Record, source: Option<&str>) -> Mark {
+    let handler = history.language.name(&call.handler());
+    let is_failing = history.failure.call == Some(call.position);
+    // The line comes from the program, so it may be anything.
+    let lines = source.map_or(u32::MAX, |it| it.lines().count() as u32);
+    let line = history.failure.line;
+    Mark {
+        line: line.filter(|it| is_failing && (1..=lines).contains(it)),
+        handler_lines: source.and_then(|it| handler_lines(it, &handler)),
+        handler,
+    }
+}

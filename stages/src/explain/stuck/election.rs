@@ -1,0 +1,293 @@
+//! Finds out why no server wins an election.
+
+use raftworks_sim::Role;
+use raftworks_view::describe::servers;
+use raftworks_view::i18n::duration;
+
+use super::Recovery;
+use crate::api::{Rpc, Timer, Trigger};
+use crate::check::RECOVERY_LIMIT_US;
+use crate::explain::history::{History, Record};
+use crate::explain::panel::{role_value, vote_value};
+use crate::explain::story::{Story, cause, story};
+use crate::explain::violations::log_end;
+use crate::t;
+
+/// The round-trip time in the recovery phase.
+const ROUND_TRIP_US: u64 = 20_000;
+
+pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
+    let patterns: [fn(&Recovery<'_>) -> Option<Story>; 9] = [
+        idle_timeout,
+        votes_ignored,
+        wrong_refusal,
+        dead_timer,
+        long_timeout,
+        restarted_timer,
+        short_timeouts,
+        equal_timeouts,
+        lost_election,
+    ];
+    patterns.iter().find_map(|pattern| pattern(recovery))
+}
+
+/// Finds a server whose latest timeouts have all failed to start a proper election.
+fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    recovery.non_leaders().find_map(|last| {
+        let calls = history.since_start(last).into_iter().rev();
+        let timeouts = calls.filter(|it| it.is_timeout());
+        let idle = timeouts.map_while(|it| Some((it, bad_campaign(history, it)?)));
+        let (first, story) = idle.last()?;
+        Some(story.after(history.up_to(first).find(|it| it.is_campaign())))
+    })
+}
+
+fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
+    let (before, after) = (&call.before, &call.after);
+    let mut asked: Vec<_> = call.sent().map(|(to, ..)| to).collect();
+    asked.sort_unstable();
+    asked.dedup();
+    // With an RPC such as PreVote, the election starts in a later call.
+    if before.role == Role::Leader || call.sent().any(|(_, it, _)| it.rpc == Rpc::Custom) {
+        return None;
+    }
+    let (term, role) = (after.term, role_value(after.role));
+    Some(if term == before.term && before.role == Role::Candidate {
+        story!(call, "no-new-election", "rule-retry", term).flagging("currentTerm")
+    } else if term == before.term {
+        story!(call, "no-new-term", "rule-campaign", term).flagging("currentTerm")
+    } else if after.role != Role::Candidate {
+        story!(call, "no-candidate", "rule-campaign", role).flagging("role")
+    } else if asked.len() + 1 < history.size() {
+        story!(
+            call,
+            "votes-not-requested",
+            "rule-campaign",
+            term,
+            count = asked.len(),
+            asked = servers(&asked)
+        )
+    } else {
+        return None;
+    })
+}
+
+/// Finds a candidate that has received the votes of a majority, and has not become the leader.
+fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    let mut campaigns = recovery.calls().filter(|it| it.is_campaign());
+    campaigns.find_map(|campaign| {
+        let term = campaign.after.term;
+        let calls = || {
+            history
+                .of(campaign.server)
+                .filter(|it| it.after.term == term)
+        };
+        let votes = history.quorum(calls().filter(|it| it.receives_vote(term)))?;
+        let call = *votes.last().filter(|_| !calls().any(Record::is_elected))?;
+        let (count, size, role) = (votes.len() + 1, history.size(), role_value(call.after.role));
+        let story = story!(
+            call,
+            "votes-ignored",
+            "rule-majority",
+            term,
+            count,
+            size,
+            role
+        );
+        let quit =
+            calls().find(|it| it.before.role == Role::Candidate && it.after.role == Role::Follower);
+        let story = match quit.filter(|it| it.position <= call.position) {
+            // Another server has won this term, so the candidate was right to give up.
+            Some(quit) if quit.append_request().is_some() => return None,
+            Some(quit) => story
+                .because(cause!("cause-candidate-quit", handler = quit.handler()))
+                .after_outcome(quit, t!("outcome-steps-down")),
+            None => story,
+        };
+        Some(story.after([campaign]).after(votes).flagging("role"))
+    })
+}
+
+/// Finds a refusal for which Figure 2 has no reason.
+fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    recovery.calls().find_map(|call| {
+        let (candidate, request) = call.vote_request().filter(|_| !call.agrees())?;
+        let (before, term) = (&call.before, request.term);
+        let (own, theirs) = (
+            (before.log.last_term(), before.log.last_index()),
+            (request.last_log_term, request.last_log_index),
+        );
+        let is_free = term > before.term || (term == before.term && before.voted_for.is_none());
+        // A server that knows of a working leader may refuse (dissertation §4.2.3).
+        let mut recent = history
+            .up_to(call)
+            .take_while(|it| it.time.after_us(history.min_timeout_us()) > call.time);
+        let has_leader =
+            before.role == Role::Leader || recent.any(|it| it.append_request().is_some());
+        if !is_free || theirs < own || (has_leader && call.after.term < term) {
+            return None;
+        }
+        let story = story!(call, "vote-refused", "rule-vote", candidate, term);
+        let story = match call.after.voted_for {
+            Some(vote) if term > before.term && before.voted_for == Some(vote) => story
+                .because(cause!(
+                    "cause-old-vote",
+                    vote = vote_value(Some(vote)),
+                    term = before.term
+                ))
+                .with_rule(t!("rule-terms"))
+                .flagging("votedFor"),
+            _ if own.1 > 0 => {
+                let (own, theirs) = (log_end(own.1, own.0), log_end(theirs.1, theirs.0));
+                story
+                    .because(cause!("cause-logs", own, theirs))
+                    .with_rule(t!("rule-up-to-date"))
+            }
+            _ => story,
+        };
+        Some(story.after(history.sender(call)))
+    })
+}
+
+/// Finds a follower or candidate whose election timer is not running at the end.
+pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    recovery.non_leaders().find_map(|last| {
+        let calls = history.since_start(last);
+        let latest = calls
+            .iter()
+            .rfind(|it| it.sets(Timer::Election) || it.is_timeout());
+        match latest {
+            None => Some(story!(
+                calls.first()?,
+                "timer-never-set",
+                "rule-first-timer"
+            )),
+            Some(call) if call.sets(Timer::Election) => None,
+            Some(call) if call.before.role == Role::Leader => {
+                Some(story!(call, "leader-timer-not-reset", "rule-timers").with_context())
+            }
+            Some(call) => Some(story!(call, "timer-not-reset", "rule-retry").with_context()),
+        }
+    })
+}
+
+fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
+    recovery.non_leaders().find_map(|last| {
+        let call = recovery
+            .history
+            .up_to(last)
+            .find(|it| it.sets(Timer::Election))?;
+        let delay_us = call.timer_delay_us(Timer::Election)?;
+        let delay = duration(delay_us);
+        (delay_us > RECOVERY_LIMIT_US / 3)
+            .then(|| story!(call, "timeout-too-long", "rule-random-timeout", delay))
+    })
+}
+
+/// Finds a server whose timer is restarted in time, again and again, for half of the phase.
+fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    recovery.non_leaders().find_map(|last| {
+        let calls = history
+            .up_to(last)
+            .take_while(|it| !it.is_timeout() && it.time >= recovery.start);
+        let mut restarts: Vec<_> = calls.filter(|it| it.sets(Timer::Election)).collect();
+        restarts.reverse();
+        // The tests hold back the timers of some servers. Such a timer expires without a call.
+        let is_in_time = |pair: &[&Record]| {
+            let delay_us = pair[0].timer_delay_us(Timer::Election);
+            delay_us.is_some_and(|it| pair[1].time <= pair[0].time.after_us(it))
+        };
+        let latest = *restarts.last()?;
+        let span_us = latest.time.0 - restarts.first()?.time.0;
+        if span_us < RECOVERY_LIMIT_US / 2 || !restarts.windows(2).all(is_in_time) {
+            return None;
+        }
+        restarts.retain(|it| it.handler() == latest.handler() && it.agrees() == latest.agrees());
+        let call = *restarts.first()?;
+        let story = story!(
+            call,
+            "timer-restarted",
+            "rule-restart-timer",
+            count = restarts.len()
+        );
+        let story = match (call.append_request(), call.vote_request()) {
+            (Some((peer, request)), _) if request.term < call.before.term => story.because(cause!(
+                "cause-old-leader",
+                peer,
+                old = request.term,
+                term = call.before.term
+            )),
+            (_, Some(_)) if !call.agrees() => story.because(cause!("cause-refused-candidate")),
+            _ => story,
+        };
+        Some(story.with_context())
+    })
+}
+
+/// Returns the shortest and longest election timeout in the phase, and a campaign that set one.
+fn timeouts<'a>(recovery: &Recovery<'a>) -> Option<(u64, u64, &'a Record)> {
+    let delays = || {
+        recovery
+            .calls()
+            .filter_map(|it| it.timer_delay_us(Timer::Election))
+    };
+    let call = recovery
+        .calls()
+        .find(|it| it.is_campaign() && it.sets(Timer::Election))?;
+    Some((delays().min()?, delays().max()?, call))
+}
+
+fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
+    let (_, longest_us, call) = timeouts(recovery)?;
+    let delay = duration(call.timer_delay_us(Timer::Election)?);
+    (longest_us <= 2 * ROUND_TRIP_US)
+        .then(|| story!(call, "timeout-too-short", "rule-random-timeout", delay))
+}
+
+/// Finds split votes among servers whose timeouts hardly differ.
+fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
+    let (shortest_us, longest_us, first) = timeouts(recovery)?;
+    let term = first.after.term + 1;
+    let rivals: Vec<_> = recovery
+        .calls()
+        .filter(|it| it.is_campaign() && it.after.term == term)
+        .collect();
+    let call = *rivals
+        .last()
+        .filter(|_| rivals.len() > 1 && longest_us - shortest_us < ROUND_TRIP_US)?;
+    let (shortest, longest) = (duration(shortest_us), duration(longest_us));
+    let (is_equal, delay) = (
+        shortest == longest,
+        duration(call.timer_delay_us(Timer::Election)?),
+    );
+    let story = story!(
+        call,
+        "equal-timeouts",
+        "rule-random-timeout",
+        shortest,
+        longest,
+        is_equal,
+        delay,
+        term
+    );
+    Some(story.after(rivals))
+}
+
+/// Reports the result of the last election that has ended.
+fn lost_election(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    let count = recovery.calls().filter(|it| it.is_campaign()).count();
+    let is_refusal = |it: &&Record| matches!(it.vote_reply(), Some((_, _, false)));
+    let reply = recovery.calls().rfind(is_refusal)?;
+    let call = history.sender(reply)?;
+    let Trigger::Request { from, .. } = call.trigger else {
+        return None;
+    };
+    let story = story!(call, "elections-lost", "rule-vote", count, candidate = from);
+    Some(story.after(history.sender(call)).with_context())
+}

@@ -1,0 +1,165 @@
+//! Finds out why a leader loses its followers although the network works.
+
+use raftworks_sim::{Role, ServerId, Time};
+use raftworks_view::i18n::duration;
+
+use crate::api::{Timer, Trigger};
+use crate::explain::history::{History, Record};
+use crate::explain::panel::role_value;
+use crate::explain::story::{Story, cause, story};
+
+/// Explains the first call of `servers` that ends the leadership won in `election`. Returns `None`
+/// if that call was merely unlucky.
+pub(super) fn challenge(
+    history: &History<'_>,
+    servers: &[ServerId],
+    election: &Record,
+) -> Option<Story> {
+    let (leader, term) = (election.server, election.after.term);
+    let ends_term = |it: &&Record| {
+        let has_quit = it.server == leader && it.after.role != Role::Leader;
+        servers.contains(&it.server) && (it.after.term > term || has_quit)
+    };
+    let call = history.calls[election.position..].iter().find(ends_term)?;
+    let story = if call.server == leader {
+        resignation(call)?
+    } else if call.is_timeout() {
+        timer_ignored(history, call, leader, term)
+            .or_else(|| silence(history, election, call.server, call.time))?
+    } else {
+        return None;
+    };
+    Some(story.after([election]))
+}
+
+/// Explains why `follower` does not follow `leader` at the end.
+pub(super) fn not_following(
+    history: &History<'_>,
+    leader: ServerId,
+    follower: ServerId,
+) -> Option<Story> {
+    let election = history.of(leader).rfind(|it| it.is_elected())?;
+    let term = election.after.term;
+    let story = match history.of(follower).rfind(|it| is_from(it, leader, term)) {
+        Some(call) if call.after.role != Role::Follower => stays_candidate(call, leader),
+        _ => silence(history, election, follower, history.failure.time)?,
+    };
+    Some(story.after([election]))
+}
+
+/// Returns whether `call` handles AppendEntries from `leader` in `term`.
+pub(super) fn is_from(call: &Record, leader: ServerId, term: u64) -> bool {
+    matches!(call.append_request(), Some((from, it)) if (from, it.term) == (leader, term))
+}
+
+fn stays_candidate(call: &Record, leader: ServerId) -> Story {
+    let (role, term) = (role_value(call.after.role), call.after.term);
+    story!(call, "stays-candidate", "rule-follow", leader, role, term).flagging("role")
+}
+
+/// Explains a leader that gives up its role without having seen a higher term.
+fn resignation(call: &Record) -> Option<Story> {
+    let term = call.before.term;
+    match call.message_term() {
+        _ if call.is_timeout() => Some(story!(
+            call,
+            "leader-times-out",
+            "rule-leader-timeout",
+            term
+        )),
+        Some(seen) if seen > term => None,
+        _ => Some(story!(call, "leader-resigns", "rule-terms", term)),
+    }
+    .map(|story| story.flagging("role"))
+}
+
+/// Explains a `timeout` soon after a request from the leader.
+fn timer_ignored(
+    history: &History<'_>,
+    timeout: &Record,
+    leader: ServerId,
+    term: u64,
+) -> Option<Story> {
+    let call = history
+        .up_to(timeout)
+        .find(|it| is_from(it, leader, term))?;
+    let gap_us = timeout.time.0 - call.time.0;
+    if gap_us >= history.min_timeout_us() {
+        return None;
+    }
+    let gap = duration(gap_us);
+    match call.timer_delay_us(Timer::Election) {
+        None => {
+            let story = story!(call, "heartbeat-ignored", "rule-follow", leader, gap);
+            Some(match call.agrees() {
+                true => story,
+                false => story.because(cause!("cause-leader-refused")),
+            })
+        }
+        Some(delay_us) if delay_us < history.min_timeout_us() => Some(story!(
+            call,
+            "timeout-too-short",
+            "rule-random-timeout",
+            delay = duration(delay_us)
+        )),
+        Some(_) => None,
+    }
+}
+
+/// Explains why the leader from `election` has sent `follower` nothing for a while before `end`.
+pub(super) fn silence(
+    history: &History<'_>,
+    election: &Record,
+    follower: ServerId,
+    end: Time,
+) -> Option<Story> {
+    let calls = history
+        .of(election.server)
+        .skip_while(|it| it.position < election.position);
+    let calls: Vec<_> = calls
+        .take_while(|it| it.time <= end && it.after.role == Role::Leader)
+        .collect();
+    let sent = calls.iter().rfind(|it| it.append_to(follower).is_some());
+    let since = sent.map_or(election.time, |it| it.time);
+    if end < since.after_us(history.min_timeout_us() * 2 / 3) {
+        return None;
+    }
+    let is_tick = |it: &Record| it.trigger == Trigger::HeartbeatTimeout;
+    let idle_tick = calls.iter().find(|it| is_tick(it) && it.time > since);
+    let timer = calls
+        .iter()
+        .rfind(|it| is_tick(it) || it.sets(Timer::Heartbeat));
+    let gap = duration(end.0 - since.0);
+    Some(match (idle_tick, timer) {
+        (Some(call), _) => story!(call, "heartbeat-not-sent", "rule-heartbeats", follower, gap),
+        (None, None) if sent.is_none() => {
+            story!(election, "no-heartbeats", "rule-heartbeats", follower, gap)
+        }
+        (None, None) => story!(
+            election,
+            "heartbeat-timer-not-set",
+            "rule-heartbeats",
+            follower,
+            gap
+        ),
+        (None, Some(call)) => match call.timer_delay_us(Timer::Heartbeat) {
+            None => story!(
+                call,
+                "heartbeat-timer-not-reset",
+                "rule-heartbeats",
+                follower,
+                gap
+            ),
+            Some(delay_us) => {
+                story!(
+                    call,
+                    "heartbeat-too-late",
+                    "rule-heartbeats",
+                    follower,
+                    gap,
+                    delay = duration(delay_us)
+                )
+            }
+        },
+    })
+}

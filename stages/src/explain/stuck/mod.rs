@@ -1,0 +1,125 @@
+//! Explains a cluster that makes no progress, or that does not keep its leader.
+//!
+//! No single call has failed here. Each diagnosis is a pattern in the calls, and it blames the call
+//! that shows the pattern best. The headline reports the symptom.
+//!
+//! - `election`: no server wins an election.
+//! - `heartbeats`: a leader loses its followers.
+//! - `progress`: a command or read is not completed.
+
+mod election;
+mod heartbeats;
+mod progress;
+
+pub(super) use progress::endless_refusals;
+use raftworks_sim::{Role, ServerId, Time};
+
+use super::history::{History, Record};
+use super::panel::role_value;
+use super::story::{Story, story};
+use crate::check::{RECOVERY_LIMIT_US, Unmet};
+use crate::t;
+
+/// The number of elections in the recovery phase from which the leaders count as unstable.
+const MANY_ELECTIONS: usize = 3;
+
+/// The recovery phase of a run.
+struct Recovery<'a> {
+    history: &'a History<'a>,
+    /// The connected majority.
+    servers: &'a [ServerId],
+    start: Time,
+}
+
+impl<'a> Recovery<'a> {
+    /// Returns the calls of the connected majority in this phase, in order.
+    fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Record> + use<'a> {
+        let (servers, start) = (self.servers, self.start);
+        let all = self.history.calls.iter();
+        all.filter(move |it| it.time >= start && servers.contains(&it.server))
+    }
+
+    /// Returns the last call of each connected server that is not a leader at the end.
+    fn non_leaders(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
+        let history = self.history;
+        let last = self
+            .servers
+            .iter()
+            .filter_map(move |&it| history.of(it).next_back());
+        last.filter(|it| it.after.role != Role::Leader)
+    }
+}
+
+pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet) -> Story {
+    let start = history.replay.plan.recovery_at().unwrap_or(Time(0));
+    let recovery = Recovery {
+        history,
+        servers,
+        start,
+    };
+    let seconds = RECOVERY_LIMIT_US / 1_000_000;
+    let elections: Vec<_> = recovery.calls().filter(|it| it.is_elected()).collect();
+    if elections.len() >= MANY_ELECTIONS
+        && let Some(story) = elections
+            .iter()
+            .find_map(|it| heartbeats::challenge(history, servers, it))
+    {
+        return story.under(t!("stuck-unstable", count = elections.len(), seconds));
+    }
+    let story = match unmet {
+        Unmet::Leader => election::diagnose(&recovery),
+        Unmet::Follower { leader, server } => heartbeats::not_following(history, leader, server),
+        Unmet::Read { leader } => progress::read(&recovery, leader),
+        Unmet::Append { leader } => progress::append(&recovery, leader),
+        Unmet::Replicate {
+            leader,
+            server,
+            index,
+        } => progress::replicate(history, leader, server, index),
+        Unmet::Commit { leader, server, .. } if server == leader => {
+            progress::leader_commit(history, leader)
+        }
+        Unmet::Commit {
+            leader,
+            server,
+            index,
+        } => progress::follower_commit(history, leader, server, index),
+        Unmet::Apply { server, .. } => progress::apply(history, server),
+    };
+    let story = story.or_else(|| election::dead_timer(&recovery));
+    let story = story.unwrap_or_else(|| observation(history, servers));
+    story.under(match unmet {
+        Unmet::Leader if elections.is_empty() => t!("stuck-no-election", seconds),
+        Unmet::Leader => t!("stuck-no-leader", seconds),
+        Unmet::Follower { leader, server } => t!("stuck-follower", server, leader, seconds),
+        Unmet::Read { .. } => t!("stuck-read", seconds),
+        Unmet::Append { leader } => t!("stuck-append", leader, seconds),
+        Unmet::Replicate { server, .. } => t!("stuck-replicate", server, seconds),
+        Unmet::Commit { server, .. } => t!("stuck-commit", server, seconds),
+        Unmet::Apply { server, .. } => t!("stuck-apply", server, seconds),
+    })
+}
+
+/// Explains why `leader` was challenged in `call`, although there was no fault.
+pub(super) fn unstable(history: &History<'_>, call: &Record, leader: ServerId, term: u64) -> Story {
+    let servers: Vec<_> = (1..=history.size() as u64).map(ServerId).collect();
+    let election = history
+        .of(leader)
+        .rfind(|it| it.is_elected() && it.after.term == term);
+    let story = election.and_then(|it| heartbeats::challenge(history, &servers, it));
+    let story = story.unwrap_or_else(|| observation(history, &[call.server]));
+    story.under(t!("stuck-challenged", leader))
+}
+
+/// Reports the last call of `servers`, for a run that fits no pattern.
+fn observation(history: &History<'_>, servers: &[ServerId]) -> Story {
+    let Some(call) = history
+        .calls
+        .iter()
+        .rfind(|it| servers.contains(&it.server))
+    else {
+        return Story::default();
+    };
+    let (role, term) = (role_value(call.after.role), call.after.term);
+    story!(call, "no-pattern", "rule-liveness", role, term).with_context()
+}

@@ -1,0 +1,324 @@
+//! Finds out why a cluster with a leader does not complete a command or a read.
+
+use raftworks_sim::{Role, ServerId};
+
+use super::Recovery;
+use super::heartbeats::{is_from, silence};
+use crate::api::{AppendEntries, Trigger};
+use crate::explain::history::{History, Record};
+use crate::explain::mistakes::result;
+use crate::explain::story::{Story, cause, story};
+use crate::t;
+
+/// The requests that one follower has received from the last leader, in that leader's term.
+struct Exchange<'a> {
+    history: &'a History<'a>,
+    election: &'a Record,
+    follower: ServerId,
+    requests: Vec<(&'a Record, &'a AppendEntries)>,
+}
+
+impl<'a> Exchange<'a> {
+    fn new(history: &'a History<'a>, leader: ServerId, follower: ServerId) -> Option<Self> {
+        let election = history.of(leader).rfind(|it| it.is_elected())?;
+        let calls = history
+            .of(follower)
+            .filter(|it| is_from(it, leader, election.after.term));
+        let requests = calls.filter_map(|it| Some((it, it.append_request()?.1)));
+        Some(Exchange {
+            history,
+            election,
+            follower,
+            requests: requests.collect(),
+        })
+    }
+
+    /// Returns the longest run of requests at the end that all satisfy `is_included`.
+    fn tail(
+        &self,
+        is_included: impl Fn(&Record, &AppendEntries) -> bool,
+    ) -> &[(&'a Record, &'a AppendEntries)] {
+        let other = self
+            .requests
+            .iter()
+            .rposition(|(call, it)| !is_included(call, it));
+        &self.requests[other.map_or(0, |it| it + 1)..]
+    }
+
+    /// Returns the leader's call that handles the reply of `call`.
+    fn reply_to(&self, call: &Record) -> Option<&'a Record> {
+        let history = self.history;
+        let mut calls = history.calls[call.position..].iter();
+        calls.find(|it| {
+            it.append_reply().is_some()
+                && history
+                    .sender(it)
+                    .is_some_and(|it| it.position == call.position)
+        })
+    }
+
+    /// Explains a leader that has stopped sending, or whose requests are all refused.
+    fn breakdown(&self) -> Option<Story> {
+        let end = self.history.failure.time;
+        silence(self.history, self.election, self.follower, end).or_else(|| self.refusals())
+    }
+
+    fn refusals(&self) -> Option<Story> {
+        let refused = self.tail(|call, _| !call.agrees());
+        let matches = |(call, it): &&(&Record, &AppendEntries)| {
+            call.before.log.term_at(it.prev_log_index) == Some(it.prev_log_term)
+        };
+        let (leader, follower, count) = (self.election.server, self.follower, refused.len());
+        if let Some((call, request)) = refused.iter().find(matches) {
+            let (index, term) = (request.prev_log_index, request.prev_log_term);
+            let story = story!(
+                call,
+                "append-refused",
+                "rule-consistency",
+                leader,
+                index,
+                term
+            );
+            return Some(story.after([self.election]));
+        }
+        let index = refused.iter().map(|(_, it)| it.prev_log_index).min()?;
+        let mut lowest = refused.iter().filter(|(_, it)| it.prev_log_index == index);
+        let (refusal, call) = lowest.find_map(|(it, _)| Some((*it, self.reply_to(it)?)))?;
+        let story = story!(call, "no-back-off", "rule-back-off", follower, count, index);
+        let outcome = match refusal.before.log.term_at(index) {
+            Some(term) => t!("outcome-refuses-conflict", index, term),
+            None => t!("outcome-refuses-gap", index),
+        };
+        Some(story.after_outcome(refusal, outcome).with_context())
+    }
+}
+
+/// Explains why `follower` keeps refusing the requests of `leader`, if it does.
+pub(in crate::explain) fn endless_refusals(
+    history: &History<'_>,
+    leader: ServerId,
+    follower: ServerId,
+) -> Option<Story> {
+    Exchange::new(history, leader, follower)?.refusals()
+}
+
+pub(super) fn append(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
+    let call = recovery.calls().find(|it| {
+        let is_command = matches!(it.trigger, Trigger::ClientRequest(_));
+        is_command && it.server == leader && it.before.role == Role::Leader && it.result != true
+    })?;
+    let election = recovery.history.up_to(call).find(|it| it.is_elected());
+    Some(
+        story!(
+            call,
+            "command-refused",
+            "rule-command",
+            result = result(call)
+        )
+        .after(election),
+    )
+}
+
+pub(super) fn replicate(
+    history: &History<'_>,
+    leader: ServerId,
+    follower: ServerId,
+    last: u64,
+) -> Option<Story> {
+    let exchange = Exchange::new(history, leader, follower)?;
+    if let Some(story) = exchange.breakdown() {
+        return Some(story);
+    }
+    let log = &history.of(leader).next_back()?.after.log;
+    let own = &history.of(follower).next_back()?.after.log;
+    let index = log.first_difference(own).filter(|&it| it <= last)?;
+    let is_without = |call: &Record, request: &AppendEntries| {
+        let had_entry = history
+            .sender(call)
+            .is_some_and(|it| it.after.log.last_index() >= index);
+        had_entry && request.last_index() < index
+    };
+    let requests = exchange.tail(is_without);
+    let (&(first, request), count) = (requests.first()?, requests.len());
+    let story = if request.entries.is_empty() {
+        story!(
+            history.sender(first)?,
+            "entry-not-sent",
+            "rule-send-entries",
+            follower,
+            index,
+            count
+        )
+    } else {
+        let (call, acknowledged) = (exchange.reply_to(first)?, request.last_index());
+        story!(
+            call,
+            "no-advance",
+            "rule-progress",
+            follower,
+            index,
+            acknowledged,
+            count
+        )
+    };
+    Some(
+        story
+            .after_entry(history, index, log.get(index))
+            .with_context(),
+    )
+}
+
+pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<Story> {
+    let last = history.of(leader).next_back()?;
+    let (state, size) = (&last.after, history.size());
+    let mut pending = state.commit_index + 1..=state.log.last_index();
+    let index = pending.find(|&it| state.log.term_at(it) == Some(state.term))?;
+    let calls = history.in_term(last).into_iter();
+    let acks = history.quorum(calls.filter(|it| it.receives_ack(index)))?;
+    let (call, count) = (*acks.last()?, acks.len() + 1);
+    let commit = call.after.commit_index;
+    let story = story!(
+        call,
+        "not-committed",
+        "rule-leader-commit",
+        index,
+        count,
+        size,
+        commit
+    );
+    let mut matches = call.after.match_index.iter();
+    let story = match matches.find(|(id, found)| Some(*id) == call.peer() && *found < index) {
+        Some((follower, found)) => story
+            .because(cause!("cause-match-behind", follower, found))
+            .with_rule(t!("rule-progress"))
+            .flagging("matchIndex"),
+        None => story.flagging("commitIndex"),
+    };
+    let election = history.up_to(call).find(|it| it.is_elected());
+    Some(
+        story
+            .after(election)
+            .after_entry(history, index, state.log.get(index))
+            .after(acks),
+    )
+}
+
+pub(super) fn follower_commit(
+    history: &History<'_>,
+    leader: ServerId,
+    follower: ServerId,
+    last: u64,
+) -> Option<Story> {
+    let exchange = Exchange::new(history, leader, follower)?;
+    if let Some(story) = exchange.breakdown() {
+        return Some(story);
+    }
+    let index = last.min(history.of(follower).next_back()?.after.commit_index + 1);
+    let commit = history
+        .of(leader)
+        .find(|it| it.after.commit_index >= index)?;
+    let is_informed = |call: &Record| {
+        history
+            .sender(call)
+            .is_some_and(|it| it.position > commit.position)
+    };
+    let requests = exchange.tail(|call, _| call.agrees() && is_informed(call));
+    let is_sufficient = |it: &AppendEntries| it.leader_commit.min(it.last_index()) >= index;
+    let story = if let Some((call, request)) = requests.iter().find(|(_, it)| is_sufficient(it)) {
+        let (sent, own) = (request.leader_commit, call.after.commit_index);
+        let is_heartbeat = request.entries.is_empty();
+        story!(
+            call,
+            "commit-ignored",
+            "rule-follower-commit",
+            sent,
+            own,
+            is_heartbeat
+        )
+        .flagging("commitIndex")
+    } else {
+        let (call, request) = requests.first()?;
+        let (call, sent) = (history.sender(call)?, request.leader_commit);
+        if sent < index {
+            story!(
+                call,
+                "commit-not-sent",
+                "rule-append-fields",
+                follower,
+                index,
+                sent
+            )
+        } else {
+            let covered = request.last_index();
+            story!(
+                call,
+                "commit-not-covered",
+                "rule-send-entries",
+                follower,
+                index,
+                covered
+            )
+        }
+    };
+    Some(story.after([commit]))
+}
+
+pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
+    let last = history.of(server).next_back()?;
+    let calls = history.since_start(last);
+    let applied = calls.iter().flat_map(|it| it.applied()).max().unwrap_or(0);
+    let has_command = |index| {
+        last.after
+            .log
+            .get(index)
+            .is_some_and(|it| it.command.is_some())
+    };
+    let index = (applied + 1..=last.after.commit_index).find(|&it| has_command(it))?;
+    let call = calls.iter().find(|it| it.after.commit_index >= index)?;
+    let story = story!(
+        call,
+        "not-applied",
+        "rule-apply",
+        index,
+        commit = call.after.commit_index
+    );
+    Some(story.after_entry(history, index, call.after.log.get(index)))
+}
+
+pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
+    let history = recovery.history;
+    let election = history.of(leader).rfind(|it| it.is_elected())?;
+    let calls = || {
+        recovery
+            .calls()
+            .filter(|it| it.server == leader && it.position > election.position)
+    };
+    let reads = || calls().filter(|it| matches!(it.trigger, Trigger::ClientRead(_)));
+    let state = &calls().next_back()?.after;
+    let lacks_entry = state.log.last_term() != state.term;
+    let Some(read) = reads().find(|it| it.result == true) else {
+        let call = reads().next()?;
+        let story = story!(
+            call,
+            "read-refused",
+            "rule-read",
+            result = result(call),
+            lacks_entry
+        );
+        return Some(story.after([election]));
+    };
+    let confirms = |reply: &&Record| {
+        let request = history.sender(reply).and_then(|it| history.sender(it));
+        reply.receives_ack(0) && request.is_some_and(|it| it.position >= read.position)
+    };
+    let acks = history.quorum(calls().filter(confirms))?;
+    let story = story!(acks.last()?, "read-not-answered", "rule-read");
+    let story = if lacks_entry {
+        story
+            .because(cause!("cause-no-own-entry", term = state.term))
+            .with_rule(t!("rule-no-op"))
+    } else {
+        story
+    };
+    Some(story.after([election, read]).after(acks))
+}

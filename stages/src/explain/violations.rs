@@ -1,0 +1,334 @@
+//! Explains violations of the simulator's safety properties.
+
+use raftworks_sim::{Property, Role, ServerId, Violation, ViolationDetail};
+use raftworks_view::describe::{self, capitalize, servers};
+
+use super::history::{History, Record};
+use super::mistakes::{old_term_commit, removal};
+use super::panel::{role_value, vote_value};
+use super::story::{Story, cause, story};
+use crate::api::Trigger;
+use crate::t;
+
+pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
+    let call = history.failing_call();
+    let story = call.and_then(|call| diagnose(history, call, violation.detail));
+    Story {
+        property: Some(violation.property),
+        ..story
+            .unwrap_or_else(|| observation(call, violation))
+            .with_context()
+    }
+}
+
+/// Reports what the checker saw. The rules of Figure 2 catch nearly all of these cases earlier.
+fn observation(call: Option<&Record>, violation: &Violation) -> Story {
+    let details = capitalize(&describe::detail(&violation.detail)) + ".";
+    let story = match call {
+        Some(call) => story!(call, "violation", "rule-save", details),
+        None => Story {
+            headline: t!("violation-without-call").to_owned(),
+            question: t!("violation-without-call.question").to_owned(),
+            step: details.clone(),
+            details,
+            ..Story::default()
+        },
+    };
+    story.with_rule(match violation.property {
+        Property::VoteDurable | Property::TermMonotonicity => t!("rule-save"),
+        property => describe::property_text(property).meaning,
+    })
+}
+
+fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Option<Story> {
+    let of = |server: ServerId| (server == call.server).then_some(());
+    Some(match detail {
+        ViolationDetail::TwoLeaders {
+            term,
+            first,
+            second,
+        } => {
+            of(second)?;
+            story!(call, "two-leaders", "rule-majority", term, first).flagging("role")
+        }
+        ViolationDetail::TwoVotes {
+            voter,
+            term,
+            first,
+            second,
+        } => {
+            of(voter)?;
+            two_votes(history, call, term.0, first, second)
+        }
+        ViolationDetail::VoteForOutdated {
+            voter,
+            candidate,
+            theirs,
+            own,
+        } => {
+            of(voter)?;
+            let (index, is_same_term) = (own.index.0, own.term == theirs.term);
+            let (own, theirs) = (
+                log_end(index, own.term.0),
+                log_end(theirs.index.0, theirs.term.0),
+            );
+            story!(
+                call,
+                "outdated-vote",
+                "rule-up-to-date",
+                candidate,
+                own,
+                theirs,
+                is_same_term
+            )
+            .after_entry(history, index, call.before.log.get(index))
+            .after(history.sender(call))
+            .flagging("votedFor")
+        }
+        ViolationDetail::LeadsWithoutQuorum { term, .. }
+            if (call.before.role, call.after.role) == (Role::Leader, Role::Leader) =>
+        {
+            story!(call, "leader-of-other-term", "rule-terms", term).flagging("role")
+        }
+        ViolationDetail::LeadsWithoutQuorum { leader, .. } => {
+            of(leader)?;
+            no_quorum(history, call)
+        }
+        ViolationDetail::TermWrong {
+            server,
+            term,
+            before,
+        } if call.trigger != Trigger::Start => {
+            of(server)?;
+            story!(call, "term-decreased", "rule-terms", term, before).flagging("currentTerm")
+        }
+        ViolationDetail::LeaderRemoved { leader, index, .. } => {
+            of(leader)?;
+            let story = story!(call, "leader-removed", "rule-append-only", index);
+            removal(history, call, index.0, story)
+        }
+        ViolationDetail::CommittedRemoved { server, index, .. } => {
+            of(server)?;
+            let story = story!(call, "removed-committed", "rule-truncate", index);
+            removal(history, call, index.0, story)
+        }
+        ViolationDetail::LogsDiffer {
+            server,
+            index,
+            term,
+        } => {
+            of(server)?;
+            story!(call, "logs-differ", "rule-truncate", index, term).flagging("log")
+        }
+        ViolationDetail::LeaderLacks {
+            leader,
+            term,
+            index,
+            ..
+        } => {
+            of(leader)?;
+            let commit = history
+                .calls
+                .iter()
+                .find(|it| it.after.commit_index >= index.0)?;
+            story!(call, "leader-lacks", "rule-up-to-date", term, index)
+                .after_entry(history, index.0, commit.after.log.get(index.0))
+                .after([commit])
+        }
+        ViolationDetail::CommitUnjustified { server, commit, .. } => {
+            of(server)?;
+            early_commit(history, call, commit.0)?.flagging("commitIndex")
+        }
+        ViolationDetail::IndicesOutOfOrder {
+            server,
+            commit,
+            last,
+            ..
+        } if commit > last => {
+            of(server)?;
+            let story = story!(
+                call,
+                "commit-beyond-log",
+                "rule-leader-commit",
+                commit,
+                last
+            );
+            follower_commit(call, story).flagging("commitIndex")
+        }
+        ViolationDetail::MatchNotStored {
+            leader,
+            follower,
+            match_index,
+        } => {
+            of(leader)?;
+            wrong_match(history, call, follower, match_index.0)
+        }
+        ViolationDetail::AppendFromNonLeader { server, term } => {
+            of(server)?;
+            let steps_down =
+                |it: &&Record| it.before.role == Role::Leader && it.after.role != Role::Leader;
+            let role = role_value(call.after.role);
+            story!(
+                call,
+                "append-from-non-leader",
+                "rule-only-leader",
+                term,
+                role
+            )
+            .after(history.up_to(call).find(steps_down))
+        }
+        _ => return None,
+    })
+}
+
+/// Describes a log by its last entry, as the end of a sentence about it.
+pub(super) fn log_end(index: u64, term: u64) -> String {
+    t!("phrase-log-end", count = index, term)
+}
+
+fn two_votes(
+    history: &History<'_>,
+    call: &Record,
+    term: u64,
+    first: ServerId,
+    second: ServerId,
+) -> Story {
+    let has_vote = |state: &crate::api::State| (state.term, state.voted_for) == (term, Some(first));
+    let vote = history
+        .up_to(call)
+        .find(|it| has_vote(&it.after) && !has_vote(&it.before));
+    let forgets = |it: &&Record| has_vote(&it.before) && !has_vote(&it.after);
+    let story = story!(call, "two-votes", "rule-one-vote", term, first, second).after(vote);
+    let story = match history.up_to(call).skip(1).find(forgets) {
+        _ if call.is_timeout() => story
+            .because(cause!("cause-same-term"))
+            .with_rule(t!("rule-campaign")),
+        Some(earlier) => {
+            let vote = vote_value(earlier.after.voted_for);
+            story
+                .because(cause!(
+                    "cause-vote-cleared",
+                    handler = earlier.handler(),
+                    vote
+                ))
+                .after_outcome(earlier, t!("outcome-clears-vote", vote))
+        }
+        None if has_vote(&call.before) => story.because(cause!("cause-vote-overwritten", first)),
+        None => story,
+    };
+    story.flagging("votedFor")
+}
+
+fn no_quorum(history: &History<'_>, call: &Record) -> Story {
+    let (term, majority) = (call.after.term, history.majority());
+    let calls = history.in_term(call);
+    let select = |is_selected: &dyn Fn(&Record) -> bool| -> Vec<&Record> {
+        calls.iter().copied().filter(|it| is_selected(it)).collect()
+    };
+    let is_old = |it: &Record| matches!(it.vote_reply(), Some((_, old, true)) if old.term < term);
+    let (votes, late) = (select(&|it| it.receives_vote(term)), select(&is_old));
+    let mut voters: Vec<_> = votes
+        .iter()
+        .filter_map(|it| it.peer())
+        .chain([call.server])
+        .collect();
+    voters.sort_unstable();
+    voters.dedup();
+    let (count, size) = (voters.len(), history.size());
+    let story = story!(
+        call,
+        "no-quorum",
+        "rule-majority",
+        term,
+        count,
+        voters = servers(&voters),
+        majority,
+        size
+    )
+    .after(calls.first().copied())
+    .after(votes.iter().copied())
+    .flagging("role");
+    let earlier = history.since_start(call).into_iter().rfind(|it| {
+        it.after.term < term
+            && it.receives_vote(it.before.term)
+            && it.peer().is_some_and(|it| !voters.contains(&it))
+    });
+    match (call.vote_reply(), late.last(), earlier) {
+        _ if votes.len() + 1 > count => story.because(cause!("cause-duplicate-vote")),
+        (_, Some(&vote), _) => story.because(cause!("cause-late-vote")).after([vote]),
+        (Some((_, _, false)), ..) => story.because(cause!("cause-refusal-counted")),
+        (_, _, Some(vote)) => story.because(cause!("cause-earlier-votes")).after([vote]),
+        _ => story,
+    }
+}
+
+fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
+    let entry = call.after.log.get(index)?;
+    let (holders, majority) = (history.holders(call, index, entry), history.majority());
+    if call.after.role != Role::Leader {
+        let story = story!(call, "follower-commit", "rule-follower-commit", index);
+        return Some(follower_commit(call, story).after_entry(history, index, Some(entry)));
+    } else if holders.len() >= majority {
+        return (entry.term < call.after.term).then(|| old_term_commit(history, call, index));
+    }
+    let (count, holders, size) = (holders.len(), servers(&holders), history.size());
+    let story = story!(
+        call,
+        "minority-commit",
+        "rule-leader-commit",
+        index,
+        holders,
+        count,
+        majority,
+        size
+    );
+    Some(story.after_entry(history, index, Some(entry)))
+}
+
+/// Adds the part of the request that does not justify the new `commitIndex`.
+fn follower_commit(call: &Record, story: Story) -> Story {
+    let Some((_, request)) = call.append_request() else {
+        return story;
+    };
+    let (story, commit) = (
+        story.with_rule(t!("rule-follower-commit")),
+        call.after.commit_index,
+    );
+    if !call.agrees() {
+        story.because(cause!("cause-commit-on-refusal"))
+    } else if commit > request.leader_commit {
+        story.because(cause!(
+            "cause-beyond-leader-commit",
+            commit = request.leader_commit
+        ))
+    } else if commit > request.last_index() {
+        story.because(cause!("cause-unverified", index = request.last_index()))
+    } else {
+        story
+    }
+}
+
+fn wrong_match(history: &History<'_>, call: &Record, follower: ServerId, index: u64) -> Story {
+    let story =
+        story!(call, "wrong-match", "rule-progress", follower, index).flagging("matchIndex");
+    let request = history.sender(call).and_then(|it| history.sender(it));
+    let story = match call.append_reply() {
+        _ if call.is_elected() => story
+            .because(cause!("cause-match-at-election"))
+            .with_rule(t!("rule-leader-state")),
+        Some((_, old, _)) if old.term != call.after.term => {
+            story.because(cause!("cause-match-old-term", term = old.term))
+        }
+        Some((_, _, false)) => story.because(cause!("cause-match-on-refusal")),
+        Some((peer, sent, true)) if peer == follower && sent.last_index() < index => {
+            let index = sent.last_index();
+            let story = story.because(cause!("cause-match-beyond-request", index));
+            match request {
+                Some(request) => story.after_outcome(request, t!("outcome-sends", follower, index)),
+                None => story,
+            }
+        }
+        _ => story,
+    };
+    story.after_entry(history, index, call.after.log.get(index))
+}
