@@ -65,6 +65,8 @@ impl Player {
         };
         if self.with(|run, _| run.actions().last() != Some(last)) {
             self.fork_if_in_past(t!("branch-without", action = last.action));
+            // The undone actions follow the later ones, so they stay with the old branch.
+            self.0.redo_stack.borrow_mut().clear();
         }
         for _ in &actions {
             let undone = self.0.run.borrow_mut().undo_action();
@@ -343,8 +345,13 @@ mod tests {
         player.seek_time(1_000_000);
         player.undo();
         assert_eq!(names(&player), [""], "there should be no earlier action");
+        player.seek_time(2_800_000);
+        player.act(parse_action("restart 2").unwrap());
+        player.undo();
         player.seek_time(2_200_000);
         player.undo();
         assert_eq!(names(&player), ["", "without crash 1"]);
+        player.redo();
+        assert_eq!(player.redo_step(), None, "this branch never crashed 2");
     }
 }
