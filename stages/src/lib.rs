@@ -17,6 +17,7 @@
 //! - [`task`]: the task and rules of each stage.
 //! - [`reference`](mod@reference): the documentation of the API, for the editor.
 //! - [`explain`]: turns a result into text for the learner.
+//! - [`play`]: streams an interactive run from a worker to the player.
 //! - `run`: runs and shrinks one trial.
 //! - `session`: schedules the trials of a stage.
 
@@ -26,6 +27,7 @@ pub mod explain;
 #[doc(hidden)]
 pub mod i18n;
 pub mod javascript;
+pub mod play;
 pub mod program;
 mod random;
 pub mod reference;

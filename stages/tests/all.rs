@@ -3,6 +3,7 @@
 mod common;
 mod fairness;
 mod javascript;
+mod play;
 mod scenarios;
 mod session;
 mod stages;

@@ -314,7 +314,7 @@ cause-outdated-refusal = Die Ablehnung von `prevLogIndex` { $index } durch Serve
     .question = Mehrere Anfragen können aus demselben Grund abgelehnt werden. Senkt jede Ablehnung `nextIndex`? Wie klein kann er werden?
 
 missing-handler = Server { $server } hatte keinen Handler `{ $handler }`.
-    .details = Die Tests mussten `{ $handler }` aufrufen, aber dein Code definiert diesen Handler nicht.
+    .details = Der Simulator musste `{ $handler }` aufrufen, aber dein Code definiert diesen Handler nicht.
     .step = Er hat dafür keinen Handler.
     .mark = kein Handler
     .question = Ist `{ $handler }` genau so geschrieben und neben den anderen Handlern definiert?
@@ -375,7 +375,7 @@ expected =
         }
 
 invalid-variable = Server { $server } hatte einen ungültigen Wert in `{ $path }`.
-    .details = { $problem } Die Tests haben den Wert nach `{ $handler }` gelesen.
+    .details = { $problem } Der Simulator hat den Wert nach `{ $handler }` gelesen.
     .step = Er endet mit einem ungültigen Wert in `{ $path }`.
     .mark = ungültiger Zustand
     .question = Ist die Variable unter genau diesem Namen deklariert, und was weist dieser Aufruf ihr zu?

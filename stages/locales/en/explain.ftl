@@ -327,7 +327,7 @@ cause-outdated-refusal = Server { $peer }'s refusal of `prevLogIndex` { $index }
 
 # Optional: $handler $server
 missing-handler = Server { $server } had no handler `{ $handler }`.
-    .details = The tests needed to call `{ $handler }`, but your code does not define it.
+    .details = The simulator needed to call `{ $handler }`, but your code does not define it.
     .step = It has no handler for that.
     .mark = no handler
     .question = Is `{ $handler }` spelled exactly like this, and defined beside the other handlers?
@@ -394,7 +394,7 @@ expected =
 
 # Optional: $handler $path $problem $server
 invalid-variable = Server { $server } was left with an invalid `{ $path }`.
-    .details = { $problem } The tests read it after `{ $handler }`.
+    .details = { $problem } The simulator read it after `{ $handler }`.
     .step = It ends with an invalid `{ $path }`.
     .mark = invalid state
     .question = Is the variable declared under exactly this name, and what does this call assign to it?

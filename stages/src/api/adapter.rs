@@ -255,12 +255,10 @@ impl HandlerNode {
         })?;
         let result = match &call.after {
             Ok(after) => Ok(self.accept(now_us, &call, after, incarnation)),
-            Err(error) => {
-                let line = error.line().map(|line| format!(" on line {line}"));
-                let (handler, line) = (call.trigger.handler(), line.unwrap_or_default());
-                let message = format!("{handler}: {error}{line}");
-                Err(NodeError::new(NodeErrorKind::Panic, message))
-            }
+            Err(error) => Err(NodeError::new(
+                NodeErrorKind::Panic,
+                call.error_message(error),
+            )),
         };
         self.shared.calls.borrow_mut().push(call);
         result

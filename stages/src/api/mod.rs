@@ -280,6 +280,13 @@ impl Call {
         })
     }
 
+    /// Returns the message with which the call's `error` aborts a run, in English.
+    pub(crate) fn error_message(&self, error: &CallError) -> String {
+        let line = error.line().map(|line| format!(" on line {line}"));
+        let (handler, line) = (self.trigger.handler(), line.unwrap_or_default());
+        format!("{handler}: {error}{line}")
+    }
+
     /// Returns the delay in microseconds that the call last set `timer` to.
     pub fn timer_delay_us(&self, timer: Timer) -> Option<u64> {
         self.effects.iter().rev().find_map(|it| match it.kind {

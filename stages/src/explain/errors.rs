@@ -15,13 +15,27 @@ use crate::javascript::{MAX_MEMORY_BYTES, MAX_STEPS};
 use crate::t;
 
 pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -> Story {
+    let story = describe(call, error);
+    let CallError::Crash(Crash::Exception { name, message, .. }) = error else {
+        return story;
+    };
+    let symptoms = ["undefined", "null", "None", "nil ", "out of range"];
+    if name.as_deref() == Some("KeyError") || symptoms.iter().any(|it| message.contains(it)) {
+        missing_value(history, call, story)
+    } else {
+        story
+    }
+}
+
+/// Describes `error` without looking for its cause in earlier calls.
+pub(super) fn describe(call: &Record, error: &CallError) -> Story {
     match error {
         CallError::Invalid(it) => invalid(call, it),
         CallError::Crash(Crash::Exception {
             name,
             message,
             line,
-        }) => exception(history, call, name.as_deref(), message, *line),
+        }) => exception(call, name.as_deref(), message, *line),
         CallError::Crash(Crash::MissingHandler) => story!(call, "missing-handler", "rule-handlers"),
         CallError::Crash(Crash::Unavailable { name, .. }) => {
             story!(
@@ -50,13 +64,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
     }
 }
 
-fn exception(
-    history: &History<'_>,
-    call: &Record,
-    name: Option<&str>,
-    message: &str,
-    line: Option<u32>,
-) -> Story {
+fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>) -> Story {
     // Only a plausible type name may become part of the headline.
     let is_type = |it: &&str| {
         it.len() <= 40
@@ -80,12 +88,7 @@ fn exception(
         line
     );
     story.quote = Some(message.to_owned()).filter(|it| !it.is_empty());
-    let symptoms = ["undefined", "null", "None", "nil ", "out of range"];
-    if name == Some("KeyError") || symptoms.iter().any(|it| message.contains(it)) {
-        missing_value(history, call, story)
-    } else {
-        story
-    }
+    story
 }
 
 /// Adds the unusual circumstance of a call that has accessed a missing value, if there is one.

@@ -272,6 +272,16 @@ impl Deref for Record {
 }
 
 impl Record {
+    /// Returns the record of a call whose run is unknown.
+    pub(super) fn alone(call: &Call) -> Record {
+        Record {
+            call: call.clone(),
+            position: 0,
+            after: Arc::clone(call.after.as_ref().unwrap_or(&call.before)),
+            sender: None,
+        }
+    }
+
     pub(super) fn handler(&self) -> Cow<'static, str> {
         self.trigger.handler()
     }

@@ -1,6 +1,8 @@
 //! The text for everything but a failure: a pass, the progress, and code that cannot be tested.
 
-use super::{SourceLanguage, Text};
+use super::history::Record;
+use super::{SourceLanguage, Text, errors};
+use crate::api::{Call, CallError};
 use crate::javascript::{LoadError, MAX_SOURCE_BYTES};
 use crate::trial::Origin;
 use crate::{Pass, ProgramError, Progress, Replay, Stage, Trial, Verdict, t};
@@ -107,7 +109,13 @@ impl Notice {
         Notice::new(t!("notice-error"), "", Some(&error.0))
     }
 
-    fn new(headline: &str, details: &str, quote: Option<&String>) -> Notice {
+    /// Describes the `error` of a JavaScript handler that has failed outside the tests.
+    pub(crate) fn failed_call(call: &Call, error: &CallError) -> Notice {
+        let story = errors::describe(&Record::alone(call), error);
+        Notice::new(&story.headline, &story.details, story.quote.as_ref())
+    }
+
+    pub(crate) fn new(headline: &str, details: &str, quote: Option<&String>) -> Notice {
         Notice {
             headline: Text::new(headline, SourceLanguage::JavaScript),
             details: Text::new(details, SourceLanguage::JavaScript),

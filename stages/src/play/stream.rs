@@ -1,0 +1,291 @@
+//! The page's side of a stream: keeps the worker's replies, and decides what to request next.
+
+use std::cell::RefCell;
+use std::collections::{HashMap, VecDeque};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use raftworks_sim::external::NodeErrorKind;
+use raftworks_sim::{AbortReason, Action, Run, RunAction, Scenario, Time, World};
+
+use super::{Batch, CallKeys, MAX_EVENTS, ReadyStates, Request, StreamError, scenario};
+use crate::api::{Call, CallError, Cluster};
+use crate::program::{Invocation, Program, ProgramError};
+use crate::stage::Stage;
+
+/// The number of events that a request reaches beyond the simulated part of the run.
+const BATCH_EVENTS: u64 = 256;
+/// The number of events in reserve below which more are requested.
+const RESERVE_EVENTS: u64 = 128;
+
+/// The source of the runs that play the learner's servers without their code.
+///
+/// It performs no I/O. Call [`Stream::poll`] until it returns `None`, after every change to the run
+/// and after every other call.
+pub struct Stream {
+    stage: Stage,
+    replies: Rc<Replies>,
+    ready: ReadyStates,
+    cluster: Cluster,
+    scenario: Arc<Scenario>,
+    /// The commands that have not been carried out yet, oldest first.
+    commands: VecDeque<Command>,
+    /// The run that the worker is simulating, until it responds.
+    requested: Option<RunId>,
+    /// The run of the latest batch, and the number of events that it reached.
+    confirmed: Option<(RunId, u64)>,
+    /// The calls that have aborted a run, by the message of its [`World::node_error`].
+    failed_calls: HashMap<String, (Call, CallError)>,
+    error: Option<StreamError>,
+}
+
+/// A change to the run, which may have to wait for the worker.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Command {
+    /// Starts a new run with this seed.
+    Start(u64),
+    /// Performs these actions at the playhead.
+    Act(Vec<Action>),
+}
+
+/// The next thing that the owner of a [`Stream`] must do.
+#[derive(Debug)]
+pub enum Output {
+    /// Pass this request to the worker, and its response to [`Stream::receive`].
+    Send(Request),
+    /// Show this new run.
+    Open(Box<Run>),
+    /// Perform these actions at the playhead, which has not moved since the poll.
+    Act(Vec<Action>),
+    /// Tell the user that a command was dropped, for this reason.
+    Refuse(Ending),
+}
+
+/// The reason why a run does not continue.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Ending {
+    /// This call has no valid result, for this reason.
+    FailedCall(Box<Call>, CallError),
+    /// The simulator has aborted the run, with this message from a server, if there is one.
+    Aborted(AbortReason, Option<String>),
+    /// The run has [`MAX_EVENTS`] events.
+    TooLong,
+    /// The stream has ended.
+    Error(StreamError),
+}
+
+/// The seed and the actions, which determine a run.
+#[derive(PartialEq)]
+struct RunId(u64, Vec<RunAction>);
+
+impl Stream {
+    /// Creates a stream with the features of `stage`. Images show its runs as `name`.
+    pub fn new(stage: Stage, name: &str) -> Stream {
+        let (replies, ready) = (Rc::new(Replies::default()), ReadyStates::default());
+        let cluster = Cluster::new(Rc::clone(&replies) as _, name, stage, false);
+        Stream {
+            stage,
+            scenario: scenario(&cluster, stage, Rc::clone(&ready)),
+            replies,
+            ready,
+            cluster,
+            commands: VecDeque::new(),
+            requested: None,
+            confirmed: None,
+            failed_calls: HashMap::new(),
+            error: None,
+        }
+    }
+
+    /// Returns the stage.
+    pub fn stage(&self) -> Stage {
+        self.stage
+    }
+
+    /// Queues `command`.
+    pub fn submit(&mut self, command: Command) {
+        self.commands.push_back(command);
+    }
+
+    /// Returns whether a command is waiting for the worker. Playback should hold until it is done.
+    pub fn is_busy(&self) -> bool {
+        !self.commands.is_empty()
+    }
+
+    /// Takes over the response to the latest request.
+    pub fn receive(&mut self, batch: Batch) {
+        self.replies.by_key.borrow_mut().extend(batch.replies);
+        self.ready.borrow_mut().extend(batch.ready);
+        self.confirmed = self.requested.take().map(|id| (id, batch.reached));
+        self.error = self.error.take().or(batch.error);
+    }
+
+    /// Returns the next thing to do, if any.
+    ///
+    /// `shown` is the current run and the time of its playhead, once there is a run. Events are
+    /// requested ahead of its frontier, or of the moment `wanted` if that is later.
+    pub fn poll(&mut self, shown: Option<(&Run, Time)>, wanted: u64) -> Option<Output> {
+        self.keep_failed_calls();
+        match (self.commands.front().cloned(), shown) {
+            (Some(Command::Start(seed)), _) => self.start(seed),
+            (Some(Command::Act(actions)), Some((run, at))) => self.act(run, at, actions),
+            (None, Some((run, _))) => self.look_ahead(run, wanted.max(run.frontier())),
+            (_, None) => None,
+        }
+    }
+
+    /// Returns whether the event that follows the first `moment` events of `run` has arrived.
+    pub fn has_event(&self, run: &Run, moment: u64) -> bool {
+        self.has_reached(run.seed(), run.actions(), moment + 1)
+    }
+
+    /// Returns whether further events can arrive for a run that waits at `moment`.
+    pub fn may_pass(&self, moment: u64) -> bool {
+        self.error.is_none() && moment < MAX_EVENTS
+    }
+
+    /// Returns the reason why `run` cannot continue from its playhead, if it never will.
+    pub fn ending(&mut self, run: &Run) -> Option<Ending> {
+        self.keep_failed_calls();
+        match run.world().abort_reason() {
+            Some(&reason) => Some(self.abort(run.world(), reason)),
+            None if run.moment() >= MAX_EVENTS => Some(Ending::TooLong),
+            None if run.is_waiting() => self.error.clone().map(Ending::Error),
+            None => None,
+        }
+    }
+
+    fn abort(&self, world: &World, reason: AbortReason) -> Ending {
+        let Some(error) = world.node_error() else {
+            return Ending::Aborted(reason, None);
+        };
+        match self.failed_calls.get(&error.message) {
+            Some((call, error)) => Ending::FailedCall(Box::new(call.clone()), error.clone()),
+            None if error.kind == NodeErrorKind::Process => {
+                Ending::Error(StreamError::NotRepeatable)
+            }
+            None => Ending::Aborted(reason, Some(error.message.clone())),
+        }
+    }
+
+    /// Discards the records of the calls so far, except those that explain a failure.
+    fn keep_failed_calls(&mut self) {
+        for call in self.cluster.take_calls() {
+            if let Err(error) = call.after.clone() {
+                let message = format!("server {}: {}", call.server, call.error_message(&error));
+                self.failed_calls.insert(message, (call, error));
+            }
+        }
+    }
+
+    fn start(&mut self, seed: u64) -> Option<Output> {
+        if !self.has_reached(seed, &[], 1) {
+            return self.request_for_command(RunId(seed, Vec::new()), BATCH_EVENTS);
+        }
+        self.commands.pop_front();
+        let run = Run::new(Arc::clone(&self.scenario), seed).with_event_index();
+        Some(Output::Open(Box::new(run)))
+    }
+
+    fn act(&mut self, run: &Run, time: Time, mut actions: Vec<Action>) -> Option<Output> {
+        if let Some(ending) = self.ending(run) {
+            self.commands.pop_front();
+            return Some(Output::Refuse(ending));
+        }
+        // Without commits, no write is ever answered, and the client would not get to the next one.
+        let is_waiting = run.world().clients()[0].current().is_some();
+        let is_write = matches!(
+            actions[..],
+            [Action::Write { .. } | Action::CompareAndSet { .. }]
+        );
+        if self.stage == Stage::Replication && is_waiting && is_write {
+            actions.insert(0, Action::Abandon);
+        }
+        if actions.iter().any(calls_handler) {
+            let earlier = run.actions().iter().filter(|it| it.number < run.moment());
+            let added = (run.moment()..).zip(actions.iter().cloned());
+            let added = added.map(|(number, action)| RunAction {
+                number,
+                time,
+                action,
+            });
+            let all: Vec<RunAction> = earlier.cloned().chain(added).collect();
+            let until = run.moment() + actions.len() as u64;
+            if !self.has_reached(run.seed(), &all, until) {
+                return self.request_for_command(RunId(run.seed(), all), until);
+            }
+        }
+        self.commands.pop_front();
+        Some(Output::Act(actions))
+    }
+
+    fn look_ahead(&mut self, run: &Run, moment: u64) -> Option<Output> {
+        let (seed, actions, latest) = (run.seed(), run.actions(), run.latest());
+        let is_ready = self.ready.borrow().contains(&latest.digest().value());
+        if !is_ready && latest.next_time().is_some() && self.has_event(run, run.frontier()) {
+            // The worker has passed this moment, but in another state.
+            self.error.get_or_insert(StreamError::NotRepeatable);
+        }
+        if self.has_reached(seed, actions, MAX_EVENTS.min(moment + RESERVE_EVENTS)) {
+            return None;
+        }
+        let until = MAX_EVENTS.min(moment + BATCH_EVENTS);
+        self.request(RunId(seed, actions.to_vec()), until)
+    }
+
+    fn has_reached(&self, seed: u64, actions: &[RunAction], events: u64) -> bool {
+        let confirmed = self.confirmed.as_ref();
+        confirmed.is_some_and(|(id, reached)| id.0 == seed && id.1 == actions && *reached >= events)
+    }
+
+    /// Requests what the first command needs, or drops that command if the stream has ended.
+    fn request_for_command(&mut self, id: RunId, until: u64) -> Option<Output> {
+        let Some(error) = self.error.clone() else {
+            return self.request(id, until);
+        };
+        self.commands.pop_front();
+        Some(Output::Refuse(Ending::Error(error)))
+    }
+
+    fn request(&mut self, id: RunId, until: u64) -> Option<Output> {
+        if self.requested.is_some() || self.error.is_some() {
+            return None;
+        }
+        let encode = |it: &RunAction| (it.number, it.time.0, it.action.to_string());
+        let (seed, actions) = (id.0, id.1.iter().map(encode).collect());
+        self.requested = Some(id);
+        Some(Output::Send(Request {
+            seed,
+            actions,
+            until,
+        }))
+    }
+}
+
+/// Returns whether `action` runs the learner's code in its own event. Other actions take effect
+/// without waiting for the worker.
+fn calls_handler(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Restart(_) | Action::TimeOut(_) | Action::Campaign(_)
+    )
+}
+
+/// A program that looks up the replies that the worker has sent.
+#[derive(Default)]
+struct Replies {
+    keys: CallKeys,
+    by_key: RefCell<HashMap<u64, String>>,
+}
+
+impl Program for Replies {
+    fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
+        let key = self.keys.advance(invocation);
+        let reply = self.by_key.borrow().get(&key).cloned();
+        reply.ok_or_else(|| ProgramError("the worker has not made this call".to_owned()))
+    }
+
+    fn drop_node(&self, node: u64) {
+        self.keys.remove(node);
+    }
+}
