@@ -25,7 +25,10 @@ pub(super) fn execute_command(
     dispatcher: &UseReducerDispatcher<StateStore>,
     command: UiCommand,
 ) {
-    if !command.is_available(player.shows_recording()) || !command.is_available_in(player.tab()) {
+    let is_offered = command.is_available(player.shows_recording())
+        && command.is_available_in(player.tab())
+        && player.with(|run, _| command.is_supported(run.world()));
+    if !is_offered {
         return;
     }
     if state.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {

@@ -5,7 +5,7 @@
 use js_sys::{Array, Error, Object, Reflect};
 use raftworks_sim::analysis::report::{ServerReport, ViolationReport};
 use raftworks_sim::scenario::{ParseError, parse_action};
-use raftworks_sim::{AbortReason, Action, EventKind, Time};
+use raftworks_sim::{AbortReason, Action, EventKind, FailedPrecondition, SkipReason, Time};
 use raftworks_view::markup::emphasis;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
@@ -193,6 +193,11 @@ fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
         });
     }
     let skipped = player.with(|run, playhead| {
+        // The servers of a live cluster cannot be tried on a copy.
+        if player.live().is_some() {
+            let unsupported = SkipReason::NotPossible(FailedPrecondition::Unsupported);
+            return (!run.world().supports(&action)).then_some(unsupported);
+        }
         let mut world = run.world().clone();
         match &world.act(Time(playhead.time_us), action.clone()).kind {
             EventKind::Acted { skipped, .. } => skipped.clone(),

@@ -30,9 +30,9 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, UiChange};
 use yew::prelude::*;
 
-use crate::components::UiContext;
 use crate::components::status_bar::StatusBar;
-use crate::player::Player;
+use crate::components::{UiContext, use_view_model};
+use crate::player::{Player, UpdateRate};
 
 /// Mode in which the application runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -68,13 +68,20 @@ impl Reducible for StateStore {
 #[component]
 pub fn App(props: &AppProps) -> Html {
     let store = use_reducer_eq(|| StateStore(Rc::new(props.state.clone())));
+    // A live cluster offers other commands. A new callback makes every component render again.
+    let is_live = use_view_model(
+        &props.player,
+        UpdateRate::EveryFrame,
+        props.player.clone(),
+        |player, _, _| player.live().is_some(),
+    );
     let run = {
         let (player, dispatcher, state) = (
             props.player.clone(),
             store.dispatcher(),
             Rc::clone(&store.0),
         );
-        use_callback(state, move |command: UiCommand, state| {
+        use_callback((state, *is_live), move |command: UiCommand, (state, _)| {
             execute_command(&player, state, &dispatcher, command);
         })
     };

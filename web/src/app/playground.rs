@@ -19,7 +19,7 @@ use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
 use crate::components::toolbar::{PartitionBar, SelectionBar, Toolbar};
 use crate::components::{UiContext, use_view_model};
-use crate::player::UpdateRate;
+use crate::player::{LivePart, UpdateRate};
 use crate::recording::Part;
 use crate::tabs::counterexample::use_failure;
 use crate::tabs::explore::Explore;
@@ -102,6 +102,9 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                         } else if is_recording {
                             { recording(Part::Caption) }
                             { recording(Part::Panels) }
+                        } else if player.live().is_some() {
+                            { ui.live_part(LivePart::Caption(failure.caption_override(player, lazy))) }
+                            <Explore ..ui.clone() />
                         } else if state.tab == Tab::Learn && !shows_panels {
                             <Learn ui={ui.clone()} />
                         } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {

@@ -90,9 +90,10 @@ fn open_recording(player: &Player, name: String) {
 }
 
 /// Saves what a reload would lose: Explore's branches and redo stack, and its run while the URL
-/// describes another tab or a recording.
+/// describes another tab, a recording or a live cluster.
 fn save_session(player: &Player) {
-    let is_hidden = player.tab() != Tab::Explore || player.shows_recording();
+    let is_hidden =
+        player.tab() != Tab::Explore || player.shows_recording() || player.live().is_some();
     player.in_explore(|player| {
         let link = player.link();
         let run = link
@@ -219,7 +220,7 @@ fn write_url(
     let link = player.link();
     let run_fragment = link
         .split_once('#')
-        .filter(|_| state.tab != Tab::Build)
+        .filter(|_| state.tab != Tab::Build && player.live().is_none())
         .map_or("", |(_, run_fragment)| run_fragment);
     let mut fragment = share_link::with_tab(state.tab, lab_query, run_fragment);
     if state.is_presenting {

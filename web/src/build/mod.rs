@@ -8,6 +8,7 @@
 //! - `editor`: the code editor.
 //! - `file`: the user's file and progress, in local storage.
 //! - `share`: links with code.
+//! - `play`: runs the code in Explore.
 //! - `runner`: runs the tests of a stage on a pool of workers.
 //! - `worker`: the Web Workers, their protocol and their watchdog.
 //! - `sandbox`: the JavaScript engine inside a worker.
@@ -17,6 +18,7 @@ mod bundles;
 mod commands;
 mod editor;
 mod file;
+mod play;
 mod runner;
 mod sandbox;
 mod share;

@@ -11,7 +11,8 @@ use std::rc::Rc;
 use gloo_timers::callback::Interval;
 use js_sys::{Date, Function, Reflect};
 use raftworks_stages::javascript::LoadError;
-use raftworks_stages::{Job, JobResult, Program};
+use raftworks_stages::play::{self, Batch, Simulator};
+use raftworks_stages::{Job, JobResult, Program, Stage};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
@@ -29,6 +30,9 @@ const TICK_MS: u32 = 500;
 /// The ticks without a heartbeat after which a worker is terminated. Ten seconds leave a slow phone
 /// enough time to reach the limit on steps, which has the better explanation.
 const MAX_SILENT_TICKS: u32 = 20;
+/// The time after which a live cluster's worker responds with what it has, so that it never works
+/// long on a run that the user has left.
+const PLAY_SLICE_MS: f64 = 50.0;
 
 /// Work for a worker.
 #[derive(Serialize, Deserialize)]
@@ -38,6 +42,12 @@ pub(super) enum Request {
         /// The code to load into a fresh engine. `None` continues with that of the last job.
         source: Option<String>,
         job: Job,
+    },
+    /// Simulates a part of a live cluster's run, and responds with a [`Batch`].
+    Play {
+        /// The code and its stage, in the first request only.
+        code: Option<(String, Stage)>,
+        request: play::Request,
     },
 }
 
@@ -160,6 +170,8 @@ thread_local! {
     static HEARTBEAT_AT_MS: Cell<Option<f64>> = const { Cell::new(None) };
     /// The code under test.
     static PROGRAM: RefCell<Option<Rc<dyn Program>>> = const { RefCell::new(None) };
+    /// The simulator of a live cluster.
+    static SIMULATOR: RefCell<Option<Simulator>> = const { RefCell::new(None) };
 }
 
 /// Performs a request inside a worker, and passes each message for the page to `post_message`.
@@ -168,6 +180,7 @@ pub(crate) fn serve_request(request: String, post_message: Function) {
     wasm_bindgen_futures::spawn_local(async move {
         match serde_json::from_str(&request) {
             Ok(Request::Test { source, job }) => respond(&test(source, job).await),
+            Ok(Request::Play { code, request }) => respond(&simulate(code, &request).await),
             Err(_) => respond::<()>(&Err(WorkerError::Crashed)),
         }
     });
@@ -180,6 +193,20 @@ async fn test(source: Option<String>, job: Job) -> Result<JobResult, WorkerError
     }
     let program = PROGRAM.with_borrow(Clone::clone);
     Ok(job.perform(&program.ok_or(WorkerError::Crashed)?))
+}
+
+async fn simulate(
+    code: Option<(String, Stage)>,
+    request: &play::Request,
+) -> Result<Batch, WorkerError> {
+    if let Some((source, stage)) = code {
+        SIMULATOR.set(Some(Simulator::new(sandbox::load(&source).await?, stage)));
+    }
+    let deadline_ms = Date::now() + PLAY_SLICE_MS;
+    SIMULATOR.with_borrow_mut(|simulator| {
+        let simulator = simulator.as_mut().ok_or(WorkerError::Crashed)?;
+        Ok(simulator.serve(request, || Date::now() < deadline_ms))
+    })
 }
 
 /// Sends a response to the page, which stops the watchdog. Always follow a call of the learner's

@@ -41,7 +41,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
-        has_user_client: is_sandbox && !state.is_recording,
+        has_user_client: is_sandbox && ui.offers(&UiCommand::OpenWriteForm),
         shows_commands: state.shows_commands(),
         is_presentation: state.is_presenting,
         has_corner_buttons: is_sandbox || state.is_recording,
@@ -62,7 +62,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             if state.is_recording {
                 { view_switcher(ui) }
             } else if is_sandbox {
-                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &cluster_commands()) }
+                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &cluster_commands(ui)) }
                 { view_switcher(ui) }
             }
             if let Some(warning) = &state.confirmation {
@@ -94,14 +94,16 @@ fn choose_or_select(ui: &UiContext) -> Callback<Selection> {
 }
 
 /// Returns the commands of the Cluster menu.
-pub(super) fn cluster_commands() -> Vec<CommandItem> {
-    select_global_commands(&[
+pub(super) fn cluster_commands(ui: &UiContext) -> Vec<CommandItem> {
+    let mut items = select_global_commands(&[
         command_name!("command-partition"),
         command_name!("command-reconnect"),
         command_name!("command-links"),
         command_name!("command-members"),
         command_name!("command-options"),
-    ])
+    ]);
+    items.retain(|item| ui.offers(&item.command));
+    items
 }
 
 /// Properties of [`PreflightPrompt`].

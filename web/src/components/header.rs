@@ -35,8 +35,7 @@ pub fn header(ui: &UiContext) -> Html {
         command_name!("command-help"),
         command_name!("command-docs"),
     ]);
-    more.retain(|item| item.command.is_available(ui.state.is_recording));
-    more.retain(|item| item.command.is_available_in(ui.state.tab));
+    more.retain(|item| ui.offers(&item.command));
     let more = html! {
         <><NarrowScreenItems ..ui.clone() />{ for more.iter().map(|entry| item(ui, entry)) }</>
     };
@@ -80,7 +79,7 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         command_name!("command-properties"),
     );
     let items = |mut entries: Vec<CommandItem>| {
-        entries.retain(|it| it.command.is_available_in(ui.state.tab));
+        entries.retain(|it| ui.offers(&it.command));
         entries.iter().map(|it| item(ui, it)).collect::<Html>()
     };
     let is_explore = ui.state.tab == Tab::Explore && !ui.state.is_recording;
@@ -88,7 +87,9 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         <div class="narrow-items">
             { items(select_global_commands(&[share, other_view, properties])) }
             if is_explore {
-                { group(t!("player-cluster"), items(cluster_commands())) }
+                { group(t!("player-cluster"), items(cluster_commands(ui))) }
+            }
+            if is_explore && player.live().is_none() {
                 { group(t!("command-new-cluster"), cluster_sizes(ui)) }
             }
             { group(t!("player-pace"), PRESET_SPEEDS.map(PlaybackRate::Fixed).into_iter().map(speed).collect()) }

@@ -33,7 +33,7 @@ use raftworks_view::app::state::{AppState, UiChange};
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
-use crate::player::Player;
+use crate::player::{LivePart, Player};
 
 /// Context passed to components: the player, the UI state and the command dispatcher.
 #[derive(Clone, PartialEq, Properties)]
@@ -47,6 +47,19 @@ pub struct UiContext {
 }
 
 impl UiContext {
+    /// Returns whether the current tab and its run offer `command`.
+    pub fn offers(&self, command: &UiCommand) -> bool {
+        command.is_available(self.state.is_recording)
+            && command.is_available_in(self.state.tab)
+            && self.player.with(|run, _| command.is_supported(run.world()))
+    }
+
+    /// Renders a part of the live cluster, if the player shows one.
+    pub fn live_part(&self, part: LivePart) -> Option<Html> {
+        let (state, run) = (Rc::clone(&self.state), self.run.clone());
+        Some(self.player.live()?.render(part, state, run))
+    }
+
     /// Returns a click handler that runs `command`.
     pub fn run_on_click(&self, command: UiCommand) -> Callback<MouseEvent> {
         self.run.reform(move |_: MouseEvent| command.clone())

@@ -74,15 +74,22 @@ pub fn Toolbar(ui: &UiContext) -> Html {
         tool(ui, name, label, step.map(HistoryStep::label), command)
     };
     let show_panels = UiCommand::Ui(UiChange::ShowPanel(Panel::Logs));
+    let is_live = ui.player.live().is_some();
     html! {
         <div class="toolbar" role="group" aria-label={t!("player-toolbar")}>
-            { tool(ui, "write", t!("page-ask-write"), Some(assignment), Some(write)) }
+            if ui.offers(&write) {
+                { tool(ui, "write", t!("page-ask-write"), Some(assignment), Some(write)) }
+            }
             { tool(ui, name, label, None, partition) }
-            { tool(ui, "add-server", t!("command-add-server"), None, add_server) }
+            if !is_live {
+                { tool(ui, "add-server", t!("command-add-server"), None, add_server) }
+            }
             { history("undo", t!("command-undo"), view.undo.as_ref(), PlaybackCommand::Undo) }
             { history("redo", t!("command-redo"), view.redo.as_ref(), PlaybackCommand::Redo) }
             { tool(ui, "panels", t!("player-logs"), None, Some(show_panels)) }
-            { new_cluster_menu(ui) }
+            if !is_live {
+                { new_cluster_menu(ui) }
+            }
         </div>
     }
 }

@@ -6,10 +6,13 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::build;
+use crate::components::UiContext;
 
 /// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
-pub(super) fn help() -> Html {
-    let commands = global_commands();
+pub(super) fn help(ui: &UiContext) -> Html {
+    let mut commands = global_commands();
+    ui.player
+        .with(|run, _| commands.retain(|item| item.command.is_supported(run.world())));
     let keys = commands.iter().filter(|item| !item.shortcut.is_empty());
     html! {
         <div class="help">

@@ -24,7 +24,7 @@ use yew::prelude::*;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_language};
 use crate::platform;
-use crate::player::Player;
+use crate::player::{LivePart, Player};
 use crate::recording::open::{Source, is_recording};
 use crate::trace::dialog::TraceDialog;
 use crate::trace::import_export::{TraceIo, TraceTask};
@@ -133,11 +133,14 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
         }
         Some(Dialog::Share) if player.shows_recording() => share::recording(player),
+        Some(Dialog::Share) if player.live().is_some() => {
+            ui.live_part(LivePart::Share).unwrap_or_default()
+        }
         Some(Dialog::Recordings) => {
             crate::recording::dialog::dialog(&open_recording, recording_error.as_deref())
         }
         Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
-        Some(Dialog::Help) => help(),
+        Some(Dialog::Help) => help(ui),
         Some(Dialog::Traces) => {
             html! { <TraceDialog player={player.clone()} trace_io={(*trace_io).clone()} close={close.clone()} /> }
         }

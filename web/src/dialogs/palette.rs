@@ -28,8 +28,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     });
     let mut matches = matching_commands(&commands, &query);
     // The query itself may be an action.
-    matches.retain(|item| item.command.is_available(ui.state.is_recording));
-    matches.retain(|item| item.command.is_available_in(ui.state.tab));
+    matches.retain(|item| ui.offers(&item.command));
     let last = matches.len().saturating_sub(1);
     {
         let (field, query) = (field.clone(), (*query).clone());

@@ -37,7 +37,9 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
                 <h2>{ t!("branch-title") }</h2>
                 <ul>{ for list.iter().map(|branch| branch_row(player, branch, list.len())) }</ul>
                 <p class="quiet">{ t!("branch-hint") }</p>
-                <button type="button" class="plain" data-command="compare" onclick={ui.change_on_click(UiChange::SetMainView(MainView::Compare))}>{ t!("branch-compare") }</button>
+                if player.live().is_none() {
+                    <button type="button" class="plain" data-command="compare" onclick={ui.change_on_click(UiChange::SetMainView(MainView::Compare))}>{ t!("branch-compare") }</button>
+                }
             </div>
         </details>
     }

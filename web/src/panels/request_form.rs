@@ -1,7 +1,7 @@
 //! Form for sending a read, write or compare-and-set with the user's own key and value to any
 //! server.
 
-use raftworks_sim::{Action, ReadMode, Selector, ServerId};
+use raftworks_sim::{Action, ReadMode, Selector, ServerId, World};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
@@ -28,6 +28,18 @@ const REQUEST_KINDS: [RequestKind; 6] = [
     RequestKind::CompareAndSet,
 ];
 
+/// Returns the kinds of request that the servers of `world` support.
+fn supported_kinds(world: &World) -> Vec<RequestKind> {
+    let is_supported = |kind: &RequestKind| match *kind {
+        RequestKind::Read(mode) => {
+            let (key, to) = (String::new(), None);
+            world.supports(&Action::Read { key, mode, to })
+        }
+        _ => UiCommand::OpenWriteForm.is_supported(world),
+    };
+    REQUEST_KINDS.into_iter().filter(is_supported).collect()
+}
+
 fn label(kind: RequestKind) -> &'static str {
     match kind {
         RequestKind::Write => t!("page-ask-write"),
@@ -51,17 +63,16 @@ pub(crate) fn RequestForm(ui: &UiContext) -> Html {
         Selection::Client(0) => None,
         _ => return Html::default(),
     };
+    let kinds = ui.player.with(|run, _| supported_kinds(run.world()));
+    if kinds.is_empty() {
+        return Html::default();
+    }
     let onchange = {
-        let kind = kind.setter();
+        let (kind, kinds) = (kind.setter(), kinds.clone());
         Callback::from(move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
             let index = select.map_or(0, |select| select.selected_index() as usize);
-            kind.set(
-                REQUEST_KINDS
-                    .get(index)
-                    .copied()
-                    .unwrap_or(RequestKind::Write),
-            );
+            kind.set(kinds.get(index).copied().unwrap_or(RequestKind::Write));
         })
     };
     let onsubmit = {
@@ -84,7 +95,7 @@ pub(crate) fn RequestForm(ui: &UiContext) -> Html {
         <form class="write" data-part="write" {onsubmit}>
             <label><span class="hidden">{ t!("page-operation") }</span>
                 <select name="ask" {onchange}>
-                    { for REQUEST_KINDS.into_iter().enumerate().map(|(index, kind)| html! { <option key={index} selected={index == 0}>{ label(kind) }</option> }) }
+                    { for kinds.into_iter().enumerate().map(|(index, kind)| html! { <option key={index} selected={index == 0}>{ label(kind) }</option> }) }
                 </select></label>
             <label><span class="hidden">{ t!("page-key") }</span>
                 <input ref={key.clone()} name="key" size="4" maxlength="32" autocomplete="off" spellcheck="false" placeholder="x" /></label>

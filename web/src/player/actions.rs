@@ -26,6 +26,14 @@ impl Player {
     ///
     /// An uninvited action that disturbs the cluster stops the scenario's script.
     pub fn act_all(&self, actions: Vec<Action>) {
+        match self.live() {
+            Some(live) => live.act(actions),
+            None => self.perform(actions),
+        }
+    }
+
+    /// Like [`Player::act_all`], but never waits for a live cluster.
+    pub fn perform(&self, actions: Vec<Action>) {
         let Some(first) = actions.first().filter(|_| !self.is_read_only()) else {
             return;
         };

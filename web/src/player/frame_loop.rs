@@ -74,12 +74,16 @@ impl Player {
     pub(super) fn frame(&self, time_ms: f64) {
         let started = platform::now_ms();
         let last = self.0.last_frame_ms.replace(Some(time_ms));
-        if self.0.playing.get() {
+        let live = self.live();
+        if self.0.playing.get() && !live.as_ref().is_some_and(|live| live.is_busy()) {
             let wall_ms = last.map_or(0.0, |last| time_ms - last);
             if self.holds_at_captions() {
                 self.begin_step();
             }
-            self.0.pacer.look_ahead(&self.0.run.borrow());
+            // Running external nodes ahead would make the next action replay them.
+            if live.is_none() {
+                self.0.pacer.look_ahead(&self.0.run.borrow());
+            }
             let speed = self.speed();
             self.0.pacer.tick(wall_ms);
             let now_us = self.0.time_us.get();
@@ -110,7 +114,7 @@ impl Player {
     ///
     /// The events of the run do not depend on where the frame boundaries fall.
     pub(super) fn advance(&self, by_us: f64, started: f64) {
-        let target = self.0.time_us.get() + by_us;
+        let mut target = self.0.time_us.get() + by_us;
         if by_us > 0.0 {
             // The clock keeps running between events.
             self.0.throttled_due.set(true);
@@ -135,6 +139,10 @@ impl Player {
             }
             let previous_caption = run.world().caption().map(|caption| caption.number);
             if run.step_forward().is_none() {
+                // The clock must not pass an event that the run is waiting for.
+                target = run
+                    .next_time()
+                    .map_or(target, |next| target.min(next.0 as f64));
                 break;
             }
             self.0.changed.set(true);

@@ -13,6 +13,7 @@ mod caption_pacing;
 mod clip;
 mod event_search;
 mod frame_loop;
+mod live;
 mod module_downloads;
 mod notable_events;
 mod open_run;
@@ -31,6 +32,7 @@ use std::ops::Deref;
 use std::rc::{Rc, Weak};
 
 pub use event_search::SearchStatus;
+pub use live::{LiveCluster, LivePart};
 pub use module_downloads::Downloads;
 use raftworks_sim::Run;
 pub use raftworks_view::timeline::Playhead;

@@ -29,6 +29,7 @@ impl Player {
     /// within the lookahead limit.
     pub fn next_notable(&self) {
         self.0.playing.set(false);
+        let mut waits_at = None;
         let found = self.with(|run, playhead| {
             let mut ahead = run
                 .event_index()?
@@ -44,6 +45,7 @@ impl Player {
                 let mut ahead = run.fork();
                 ahead.seek(run.frontier());
                 while ahead.next_time().is_some_and(|time| time <= last) {
+                    waits_at = ahead.is_waiting().then(|| ahead.moment());
                     let number = ahead.step_forward()?.number;
                     let summary = ahead.event_index()?.summaries().last();
                     if summary.is_some_and(is_notable) {
@@ -53,6 +55,10 @@ impl Player {
                 None
             })
         });
+        if let Some((live, moment)) = self.live().zip(waits_at) {
+            self.mark_changed();
+            return live.retry_after(moment, Box::new(Player::next_notable));
+        }
         match found {
             Some(number) => self.seek(number + 1),
             None if self.is_read_only() => self.seek_latest(),

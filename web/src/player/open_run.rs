@@ -65,10 +65,16 @@ impl Player {
         let copy = self.with(|run, _| sandbox::without_script(run));
         let time_us = self.0.time_us.get();
         self.switch_tab(Tab::Explore);
-        self.close_recording();
+        self.show_own_run();
         self.mark_visited();
         self.open(copy, HistoryStep::OpenInExplore);
         self.0.time_us.set(time_us);
+    }
+
+    /// Closes whatever is shown in place of the current tab's own run.
+    fn show_own_run(&self) {
+        self.close_recording();
+        self.close_live();
     }
 
     /// Switches to `tab`, unless only a lab can show `scenario`.
@@ -77,7 +83,7 @@ impl Player {
         if !self.0.is_embed.get() {
             self.switch_tab(if has_application { Tab::Labs } else { tab });
         }
-        self.close_recording();
+        self.show_own_run();
     }
 
     /// Opens a share link in the tab that it names, or else in Explore, paused at the linked
@@ -213,8 +219,11 @@ impl Player {
         if self.is_read_only() {
             return self.seek_first();
         }
+        let seed = seed.unwrap_or(self.with(|run, _| run.seed()));
+        if let Some(live) = self.live() {
+            return live.restart(seed);
+        }
         let run = self.0.run.borrow();
-        let seed = seed.unwrap_or(run.seed());
         let fresh = Run::new(Arc::clone(run.scenario()), seed).with_event_index();
         drop(run);
         let source = self.0.source.borrow().clone();
@@ -223,7 +232,7 @@ impl Player {
 
     /// Replaces the current tab's run. In Explore, this is a step that the user can undo.
     fn open(&self, saved: SavedRun, step: HistoryStep) {
-        self.close_recording();
+        self.show_own_run();
         self.record_replacement(step, saved.run.actions());
         self.load(saved);
     }
@@ -264,9 +273,9 @@ impl Player {
     }
 
     /// Returns a share link that reproduces the current run and position. For a recording or for
-    /// Build, the link only names it.
+    /// Build, the link only names it. A live cluster links to Build.
     pub fn link(&self) -> String {
-        if self.tab() == Tab::Build {
+        if self.tab() == Tab::Build || self.live().is_some() {
             return platform::playground_url(&share_link::with_tab(Tab::Build, "", ""));
         }
         if let Some(recorded) = self.recording() {

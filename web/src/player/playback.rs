@@ -76,7 +76,9 @@ impl Player {
     /// Pauses and steps forward by one event.
     pub fn step_forward(&self) {
         self.0.playing.set(false);
-        self.0.run.borrow_mut().step_forward();
+        if self.0.run.borrow_mut().step_forward().is_none() {
+            self.retry_if_waiting(Player::step_forward);
+        }
         self.restart_reading_time();
         self.sync_playhead();
     }
@@ -91,6 +93,9 @@ impl Player {
     /// Seeks to the state after `moment` events.
     pub fn seek(&self, moment: u64) {
         self.0.run.borrow_mut().seek(moment.min(MAX_EVENTS));
+        if self.0.run.borrow().moment() < moment {
+            self.retry_if_waiting(move |player| player.seek(moment));
+        }
         self.restart_reading_time();
         self.sync_playhead();
     }
@@ -110,7 +115,13 @@ impl Player {
         let time_us = time_us.min(clip.end_us.unwrap_or(u64::MAX));
         self.0.run.borrow_mut().seek_time(Time(time_us));
         self.restart_reading_time();
-        self.0.time_us.set(time_us as f64);
+        let awaited = self.with(|run, _| run.next_time().filter(|next| next.0 <= time_us));
+        if awaited.is_some() {
+            self.retry_if_waiting(move |player| player.seek_time(time_us));
+        }
+        self.0
+            .time_us
+            .set(awaited.map_or(time_us, |next| next.0) as f64);
         self.mark_changed();
     }
 
@@ -133,6 +144,9 @@ impl Player {
         let has_arrived = run.next_time().is_none_or(|next| next.0 > time_us);
         let reached = run.world().now().0;
         drop(run);
+        if !has_arrived {
+            self.retry_if_waiting(move |player| player.scrub_to(time_us));
+        }
         self.0
             .time_us
             .set(if has_arrived { time_us } else { reached } as f64);

@@ -1,7 +1,7 @@
 //! Keeps a separate run for each tab of the playground.
 //!
 //! The player always works on the current tab's run. The others stand still until the user returns
-//! to them. A recording takes the place of Explore's run until it is closed.
+//! to them. A recording or a live cluster takes the place of Explore's run until it is closed.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -14,7 +14,7 @@ use raftworks_view::app::state::{HEADER_TABS, Tab};
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 
-use super::{Notice, Player, Playhead, caption_pacing, clip, prompts, undo};
+use super::{LiveCluster, Notice, Player, Playhead, caption_pacing, clip, prompts, undo};
 
 /// A tab's run, with its playhead, playback settings and undo history.
 pub(super) struct TabRun {
@@ -68,6 +68,9 @@ pub(super) struct Tabs {
     recording_run: OnceCell<TabRun>,
     /// The tab to return to when the recording is closed.
     pub(super) before_recording: Cell<Tab>,
+    /// The live cluster that Explore shows instead of its own run, and the run that plays it.
+    pub(super) live: RefCell<Option<Rc<dyn LiveCluster>>>,
+    live_run: OnceCell<TabRun>,
 }
 
 impl Default for Tabs {
@@ -78,6 +81,8 @@ impl Default for Tabs {
             recording: RefCell::default(),
             recording_run: OnceCell::new(),
             before_recording: Cell::new(Tab::Explore),
+            live: RefCell::default(),
+            live_run: OnceCell::new(),
         }
     }
 }
@@ -87,7 +92,15 @@ impl Tabs {
         if self.shows_recording() {
             return self.recording_run.get_or_init(TabRun::new);
         }
+        if self.shows_live() {
+            return self.live_run.get_or_init(TabRun::new);
+        }
         self.get(self.current.get())
+    }
+
+    pub(super) fn shows_live(&self) -> bool {
+        let is_open = self.current.get() == Tab::Explore && self.live.borrow().is_some();
+        is_open && !self.shows_recording()
     }
 
     pub(super) fn shows_recording(&self) -> bool {
@@ -151,7 +164,9 @@ impl Player {
     pub fn in_explore<R>(&self, f: impl FnOnce(&Player) -> R) -> R {
         let current = self.0.tabs.current.replace(Tab::Explore);
         let recording = self.0.tabs.recording.take();
+        let live = self.0.tabs.live.take();
         let result = f(self);
+        self.0.tabs.live.replace(live);
         self.0.tabs.recording.replace(recording);
         self.0.tabs.current.set(current);
         result

@@ -13,6 +13,7 @@ pub(crate) mod open;
 mod panels;
 mod trace_panels;
 
+pub(crate) use panels::properties;
 use raftworks_view::trace::playback::TraceView;
 use yew::prelude::*;
 

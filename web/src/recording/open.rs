@@ -12,7 +12,7 @@ use crate::platform;
 use crate::player::{Player, SLICE_MS};
 
 /// The style sheet of everything in this module except the dialog.
-const STYLE_SHEET: &str = "recording.css";
+pub(crate) const STYLE_SHEET: &str = "recording.css";
 /// Number of events between checks of the time budget.
 const BATCH_EVENTS: u64 = 16;
 

@@ -115,7 +115,7 @@ fn selection_card(ui: &UiContext) -> Html {
 }
 
 /// Renders the three counts, even if they are zero, and the warnings if there are any.
-pub(super) fn properties(player: &Player, view: &PropertiesView) -> Html {
+pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
     let findings = |all: &[Finding]| all.iter().map(|it| finding(player, it)).collect::<Html>();
     let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
     let is_violated = !view.violated.is_empty();

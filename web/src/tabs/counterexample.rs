@@ -166,8 +166,9 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
 
 /// Builds the counterexample of the player's `run`, if it has failed.
 pub(crate) fn analyze(player: &Player, run: &Run) -> Option<Counterexample> {
-    match player.recording() {
-        Some(recorded) => recorded.counterexample().cloned(),
-        None => find_counterexample(run),
+    match (player.recording(), player.live()) {
+        (Some(recorded), _) => recorded.counterexample().cloned(),
+        (None, Some(live)) => live.counterexample(run),
+        (None, None) => find_counterexample(run),
     }
 }

@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use raftworks_sim::analysis::causes::CausalQuery;
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, TABBED_PANELS, UiChange};
 use raftworks_view::explain::action_report::ActionReporter;
 use raftworks_view::explain::why;
@@ -17,7 +18,7 @@ use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_language, use_view_model};
-use crate::player::UpdateRate;
+use crate::player::{LivePart, UpdateRate};
 use crate::tabs::lazy::use_lazy;
 
 /// Maximum number of questions suggested for the selection.
@@ -40,6 +41,9 @@ pub fn Explore(ui: &UiContext) -> Html {
         });
     }
     let body = match lazy {
+        _ if state.panel == Panel::Properties && ui.player.live().is_some() => {
+            ui.live_part(LivePart::Properties).unwrap_or_default()
+        }
         Some(lazy) => (lazy.panel)(ui),
         None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
     };
@@ -64,9 +68,13 @@ pub fn Explore(ui: &UiContext) -> Html {
 
 fn panel_tabs(ui: &UiContext) -> Html {
     let chosen = ui.state.panel;
+    let is_offered = |panel: &Panel| {
+        let show = UiCommand::Ui(UiChange::ShowPanel(*panel));
+        ui.player.with(|run, _| show.is_supported(run.world()))
+    };
     html! {
         <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
-            { for TABBED_PANELS.into_iter().map(|panel| html! {
+            { for TABBED_PANELS.into_iter().filter(is_offered).map(|panel| html! {
                 <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
                     onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ app::labels::panel(panel, Selection::Nothing) }</button>
             }) }
@@ -115,7 +123,11 @@ fn SelectionSummary(ui: &UiContext) -> Html {
                     </section>
                 }
                 if card.is_none() && report.is_none() {
-                    <p class="quiet">{ t!("player-select-hint") }</p>
+                    if let Some(hint) = ui.live_part(LivePart::Hint) {
+                        { hint }
+                    } else {
+                        <p class="quiet">{ t!("player-select-hint") }</p>
+                    }
                 }
                 <div>{ for questions.iter().map(|question| question_item(ui, *question)) }</div>
             </>

@@ -115,7 +115,7 @@ fn form(props: &TraceDialogProps, state: &TraceIoState, field: &NodeRef) -> Html
                 <textarea ref={field.clone()} data-part="trace-text" rows="5" spellcheck="false" autocomplete="off" autocapitalize="off" wrap="off" /></label>
             <div class="actions">
                 { button_if(idle, t!("trace-read"), "read-trace", "", read) }
-                if !props.player.is_read_only() {
+                if !props.player.is_read_only() && props.player.live().is_none() {
                     { button_if(idle, t!("trace-save"), "save-trace", t!("trace-save-title"), save) }
                 }
             </div>

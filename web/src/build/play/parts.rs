@@ -1,0 +1,146 @@
+//! The parts of Explore that differ for a cluster of the learner's servers.
+
+use raftworks_stages::explain::{Notice, Span, Text};
+use raftworks_stages::play::{hint, properties, status};
+use raftworks_stages::{Stage, t};
+use raftworks_view::app::commands::{UiCommand, select_global_commands};
+use raftworks_view::app::state::{Tab, UiChange};
+use raftworks_view::command_name;
+use yew::prelude::*;
+
+use super::Play;
+use crate::components::caption::{headline, notices};
+use crate::components::icons::{Icon, icon};
+use crate::components::menu::menu;
+use crate::components::{UiContext, use_view_model};
+use crate::player::{LivePart, UpdateRate};
+use crate::{platform, recording};
+
+/// Renders a part of a cluster of `stage`.
+pub(super) fn render(ui: UiContext, part: LivePart, stage: Stage) -> Html {
+    match part {
+        LivePart::Caption(counterexample) => html! { <Caption {ui} {stage} {counterexample} /> },
+        LivePart::Hint => html! { <p class="quiet" data-part="play-hint">{ hint(stage) }</p> },
+        LivePart::Properties => html! { <Verdicts ..ui /> },
+        LivePart::Share => html! {
+            <><p data-part="no-link">{ t!("play-share") }</p>{ back_button(&ui) }</>
+        },
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CaptionProps {
+    ui: UiContext,
+    stage: Stage,
+    counterexample: Option<Html>,
+}
+
+/// The title, and a description of the state at the playhead.
+#[component]
+fn Caption(props: &CaptionProps) -> Html {
+    let (ui, player) = (&props.ui, &props.ui.player);
+    let view = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        (player.clone(), props.stage),
+        |(player, stage), run, playhead| {
+            let ending = Play::shown_by(player).and_then(|play| play.ending(run));
+            let ending = ending.map(|ending| ending.notice());
+            (
+                ending,
+                status(run.world(), playhead, *stage),
+                player.notice(),
+            )
+        },
+    );
+    let section = use_node_ref();
+    use_effect_with(section.clone(), |section| {
+        // The button that opened the cluster is gone, and has taken the focus with it.
+        let section = section.cast::<web_sys::Element>();
+        if let Some(section) = section.filter(|it| !platform::has_focus_elsewhere(it)) {
+            platform::focus(&section);
+        }
+    });
+    let (ending, (status, details), notice) = &*view;
+    html! {
+        <section ref={section} class="narration" tabindex="-1" data-part="play" aria-label={raftworks_view::t!("player-caption")}>
+            { title_bar(ui, props.stage) }
+            <div class="narration-text" tabindex="0">
+                if let Some(counterexample) = props.counterexample.clone().filter(|_| ending.is_none()) {
+                    { counterexample }
+                } else {
+                    <div class="sentence" data-part="sentence" aria-live="polite">
+                        if let Some(ending) = ending {
+                            { ending_text(ending) }
+                        } else {
+                            { headline(status) }
+                            <p class="more">{ details }</p>
+                        }
+                    </div>
+                }
+                { notices(player, notice.as_deref(), None) }
+            </div>
+        </section>
+    }
+}
+
+fn ending_text(notice: &Notice) -> Html {
+    html! {
+        <div data-part="ending">
+            { headline(&notice.headline.to_string()) }
+            if let Some(quote) = &notice.quote {
+                <p class="more"><samp lang="en">{ quote }</samp></p>
+            }
+            <p class="more">{ marked_up(&notice.details) }</p>
+        </div>
+    }
+}
+
+fn marked_up(text: &Text) -> Html {
+    let span = |span: &Span| match span {
+        Span::Code(code) => html! { <code>{ code }</code> },
+        _ => html! { { span.as_str() } },
+    };
+    text.spans().iter().map(span).collect()
+}
+
+fn title_bar(ui: &UiContext, stage: Stage) -> Html {
+    let title = t!("play-title", stage);
+    let summary = html! { <><b>{ &title }</b>{ icon(Icon::ChevronDown) }</> };
+    let restarts = [
+        command_name!("command-again"),
+        command_name!("command-other-timing"),
+    ];
+    let (player, run) = (ui.player.clone(), ui.run.clone());
+    let close = move |_: MouseEvent| {
+        player.close_live();
+        run.emit(UiCommand::Ui(UiChange::ShowRecording(false)));
+        run.emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
+    };
+    html! {
+        <div class="breadcrumb live-title" data-part="where">
+            { menu(ui, "title", &title, summary, &select_global_commands(&restarts)) }
+            { back_button(ui) }
+            <button type="button" class="close" data-command="close-play" title={t!("play-close")} aria-label={t!("play-close")} onclick={close}>{ icon(Icon::Cross) }</button>
+        </div>
+    }
+}
+
+fn back_button(ui: &UiContext) -> Html {
+    let onclick = ui.change_on_click(UiChange::SwitchTab(Tab::Build));
+    html! { <button type="button" class="plain" data-command="back-to-code" {onclick}>{ t!("play-back") }</button> }
+}
+
+/// The properties that are violated, checked and not checked at the playhead.
+#[component]
+fn Verdicts(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        properties(run.world())
+    });
+    html! {
+        <>
+            <p class="quiet">{ t!("play-properties-note") }</p>
+            { recording::properties(&ui.player, &view) }
+        </>
+    }
+}
