@@ -2,14 +2,14 @@
 
 mod link;
 
-pub(crate) use link::SharedCode;
+pub(crate) use link::{SharedCode, linked_stage};
 use raftworks_stages::t;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::file::{SavedFile, download_button, link_button};
+use crate::components::copied_link::CopiedLink;
 use crate::components::use_language;
-use crate::dialogs::share::CopiedLink;
 use crate::platform;
 use crate::player::Player;
 

@@ -9,6 +9,7 @@ mod button;
 pub mod caption;
 pub mod cluster_pane;
 pub mod cluster_svg;
+pub(crate) mod copied_link;
 pub mod file_drop;
 pub mod header;
 mod hooks;

@@ -1,0 +1,57 @@
+//! A link that the user can copy, for the Share dialogs.
+
+use raftworks_view::t;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::button;
+use crate::platform;
+
+/// Properties of [`CopiedLink`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct CopiedLinkProps {
+    pub(crate) link: String,
+    /// The status once the link is on the clipboard.
+    pub(crate) copied: &'static str,
+    /// The status if the browser refuses to copy it.
+    pub(crate) not_copied: &'static str,
+}
+
+/// A link with a Copy button. Copies the link on opening, if the browser allows it.
+#[component]
+pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
+    let copied = use_state(|| None::<bool>);
+    let copy = {
+        let (link, copied) = (props.link.clone(), copied.clone());
+        Callback::from(move |()| {
+            let copied = copied.clone();
+            platform::copy_to_clipboard(&link, move |ok| copied.set(Some(ok)));
+        })
+    };
+    {
+        let copy = copy.clone();
+        use_effect_with((), move |()| copy.emit(()));
+    }
+    let status = match *copied {
+        Some(true) => props.copied,
+        Some(false) => props.not_copied,
+        None => "",
+    };
+    html! {
+        <>
+            <p aria-live="polite" data-part="copied">{ status }</p>
+            { snippet(t!("page-link"), "link", props.link.clone()) }
+            <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
+        </>
+    }
+}
+
+/// Renders a read-only field that selects its text when it gets the focus.
+pub(crate) fn snippet(label: &'static str, part: &'static str, text: String) -> Html {
+    let onfocus = Callback::from(|event: FocusEvent| {
+        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
+            input.select();
+        }
+    });
+    html! { <label>{ label }<input type="text" readonly=true data-part={part} value={text} {onfocus} /></label> }
+}
