@@ -28,7 +28,7 @@ use std::ops::RangeInclusive;
 
 use history::History;
 pub use panel::{CallPanel, ConsoleLine, Field, PanelRow, StateRow, StateValue};
-pub use panel::{call_panel, event_caption};
+pub use panel::{call_panel, event_caption, server_panel};
 use raftworks_sim::{Property, Time};
 pub use raftworks_view::explain::counterexample::Highlights;
 pub use reports::{Notice, PassSummary, RunLabel, progress_text, trial_title};

@@ -112,6 +112,18 @@ pub fn call_panel(replay: &Replay, moment: u64, language: SourceLanguage) -> Opt
     CallPanel::new(replay, is_at_moment.then_some(position)?, None, language)
 }
 
+/// Returns the panel for the last call of `server` within the first `moment` events.
+pub fn server_panel(
+    replay: &Replay,
+    server: ServerId,
+    moment: u64,
+    language: SourceLanguage,
+) -> Option<CallPanel> {
+    let mut calls = replay.calls.iter();
+    let position = calls.rposition(|call| call.server == server && call.moment <= moment)?;
+    CallPanel::new(replay, position, None, language)
+}
+
 /// Describes an event of a replay that called no handler.
 pub fn event_caption(event: &Event) -> String {
     match &event.kind {

@@ -1,6 +1,7 @@
 //! The Build tab's entries in the command palette and the help dialog.
 
-use raftworks_stages::t;
+use raftworks_stages::task::Task;
+use raftworks_stages::{Stage, t};
 use raftworks_view::app::commands::{BuildCommand, CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::state::{Tab, UiChange};
 
@@ -18,11 +19,17 @@ pub(crate) fn commands() -> Vec<CommandItem> {
     };
     let open = UiCommand::Ui(UiChange::SwitchTab(Tab::Build));
     let [run, download] = [BuildCommand::RunTests, BuildCommand::Download].map(UiCommand::Build);
-    vec![
+    let stages = Stage::ALL.map(|stage| {
+        let name = t!("tab-open-stage", stage, title = Task::of(stage).title);
+        let command = UiCommand::Build(BuildCommand::OpenStage(stage.number()));
+        item(&name, "", "", command)
+    });
+    let commands = [
         item(t!("tab-open"), t!("tab-open.also"), "", open),
         item(t!("tab-run"), "", run_key(), run),
         item(t!("tab-download"), "", "", download),
-    ]
+    ];
+    commands.into_iter().chain(stages).collect()
 }
 
 /// Returns the keys that are specific to the tab, each with its effect.

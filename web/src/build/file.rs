@@ -19,7 +19,7 @@ use crate::components::menu::on_choice;
 use crate::platform::{self, Listener};
 
 /// The name of the downloaded file.
-const FILE_NAME: &str = "raft.js";
+pub(super) const FILE_NAME: &str = "raft.js";
 
 thread_local! {
     static STORE: RefCell<Store<LocalStorage>> = RefCell::new(open());

@@ -1,34 +1,44 @@
 //! The Build tab, in which the user writes a Raft server and tests it in eight stages. This module
 //! is loaded on demand.
 //!
-//! A link to the tab arrives in `AppState::pending_lab_query`. The tab parses it, and keeps its own
-//! parameters in the URL with `UiChange::SetLabState`, as the labs do.
+//! A failure plays in the ordinary player, without the user's code. The editor's marks, the call
+//! panel and the cluster view are all derived from the playhead, so they move together.
 //!
+//! - `view`: the layout, which contains `stage_menu`, `brief`, `editor` and `call_panel`.
+//! - `controller`: connects the `state` to the browser.
+//! - `tested_run`: the run of a result, and the call at each of its events.
+//! - `file`, `share`: the saved file, and links with code.
+//! - `runner`, `worker`, `sandbox`, `bundles`: run the tests in Web Workers.
+//! - `play`: opens Explore on the user's code.
 //! - `commands`: the tab's entries in the command palette and the help dialog.
-//! - `editor`: the code editor.
-//! - `file`: the user's file and progress, in local storage.
-//! - `share`: links with code.
-//! - `play`: runs the code in Explore.
-//! - `runner`: runs the tests of a stage on a pool of workers.
-//! - `worker`: the Web Workers, their protocol and their watchdog.
-//! - `sandbox`: the JavaScript engine inside a worker.
-//! - `bundles`: loads the editor and the engine.
 
+mod brief;
 mod bundles;
+mod call_panel;
 mod commands;
+mod controller;
 mod editor;
 mod file;
 mod play;
 mod runner;
 mod sandbox;
 mod share;
+mod stage_menu;
+mod state;
+mod tested_run;
+mod text;
+mod view;
 mod worker;
 
 use std::rc::Rc;
 
 pub(crate) use commands::{commands, keys};
+use raftworks_stages::Stage;
 use raftworks_view::app::commands::{BuildCommand, UiCommand};
 use raftworks_view::app::state::{LabState, Tab, UiChange};
+use share::SharedCode;
+use state::{ReadOnly, State};
+use view::Workspace;
 pub(crate) use worker::serve_request;
 use yew::prelude::*;
 
@@ -41,32 +51,66 @@ const STYLE_SHEET: &str = "build.css";
 
 /// Renders the contents of the tab.
 pub(crate) fn render(ui: &UiContext) -> Html {
-    html! { <Build ..ui.clone() /> }
+    html! { <Workspace ..ui.clone() /> }
+}
+
+/// Renders the contents of the Share dialog.
+pub(crate) fn share_dialog() -> Html {
+    let state = controller::state();
+    let (code, trial) = (controller::code(&state), controller::known_failure(&state));
+    share::dialog(&SharedCode::new(code.stage, code.source, trial))
 }
 
 /// Executes a command of the tab.
 pub(crate) fn execute(player: &Player, command: BuildCommand) {
     match command {
-        BuildCommand::NextStep => player.next_notable(),
-        BuildCommand::PreviousStep => player.previous_notable(),
-        _ => {}
+        BuildCommand::OpenStage(number) => {
+            if let Some(stage) = Stage::new(number) {
+                controller::open_stage(stage);
+            }
+        }
+        BuildCommand::RunTests => controller::run_tests(player),
+        BuildCommand::Download => file::download(&controller::code(&controller::state()).source),
+        BuildCommand::NextStep => controller::seek_step(player, true),
+        BuildCommand::PreviousStep => controller::seek_step(player, false),
     }
 }
 
-#[component]
-fn Build(ui: &UiContext) -> Html {
-    let run = ui.run.clone();
-    use_effect_with(ui.state.pending_lab_query.clone(), move |_| {
-        run.emit(UiCommand::Ui(UiChange::SetLabState(LabState {
-            tab: Tab::Build,
-            query: String::new(),
-            parameters: Rc::new(()),
-        })));
+/// Keeps the player on the run of the result, and the URL on the stage or the shared code. Like a
+/// lab, the tab receives a link as `pending_lab_query`, and publishes its parameters as a [`LabState`].
+#[hook]
+fn use_run_and_url(ui: &UiContext, state: &State) {
+    let shared = match state.read_only() {
+        Some(ReadOnly::Shared(shared)) => Some(shared.clone()),
+        _ => None,
+    };
+    let query = use_memo(
+        (shared, file::SavedFile::get().stage()),
+        |(shared, stage)| {
+            let own = || format!("stage={stage}");
+            shared.as_ref().map_or_else(own, SharedCode::query)
+        },
+    );
+    let ui = ui.clone();
+    use_effect(move || {
+        // The player changes tabs before the UI state does.
+        if ui.player.tab() != Tab::Build {
+            return;
+        }
+        let emit = |change| ui.run.emit(UiCommand::Ui(change));
+        // Opening a run clears the player's notice, which an invalid link sets.
+        controller::open_run(&ui.player);
+        if let Some(link) = &ui.state.pending_lab_query {
+            emit(UiChange::SetPendingLabQuery(None));
+            controller::open_link(&ui.player, link);
+        } else if ui.state.lab_query() != *query {
+            emit(UiChange::SetLabState(LabState {
+                tab: Tab::Build,
+                query: (*query).clone(),
+                parameters: Rc::new(()),
+            }));
+        }
     });
-    if !use_style_sheet(&ui.player) {
-        return Html::default();
-    }
-    html! { <div class="work"><section class="code"></section></div> }
 }
 
 /// Downloads the style sheet, and returns whether it applies.

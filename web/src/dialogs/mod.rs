@@ -7,14 +7,14 @@ mod editor;
 mod help;
 mod palette;
 mod recap;
-pub(crate) mod share;
+mod share;
 mod table_of_contents;
 
 use editor::{Draft, Editor};
 use help::help;
 use palette::CommandPalette;
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{Dialog, UiChange};
+use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::{app, t};
 use share::ShareDialog;
 use table_of_contents::Contents;
@@ -124,7 +124,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             }
         })
     };
-    let title = shown.map_or("", title);
+    let title = shown.map_or("", |dialog| title(dialog, ui.state.tab));
     let body = match shown {
         Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
@@ -132,6 +132,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Edit) => {
             html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
         }
+        Some(Dialog::Share) if ui.state.tab == Tab::Build => crate::build::share_dialog(),
         Some(Dialog::Share) if player.shows_recording() => share::recording(player),
         Some(Dialog::Share) if player.live().is_some() => {
             ui.live_part(LivePart::Share).unwrap_or_default()
@@ -197,12 +198,13 @@ fn use_recording_opener(
     (open, (*error).clone())
 }
 
-fn title(dialog: Dialog) -> &'static str {
+fn title(dialog: Dialog, tab: Tab) -> &'static str {
     match dialog {
         Dialog::Palette => t!("palette-title"),
         Dialog::Contents => app::labels::contents(),
         Dialog::Recap => t!("recap-title"),
         Dialog::Edit => t!("editor-title"),
+        Dialog::Share if tab == Tab::Build => raftworks_stages::t!("share-code-title"),
         Dialog::Share => t!("page-share-moment"),
         Dialog::Help => t!("help-title"),
         Dialog::Traces => t!("trace-title"),

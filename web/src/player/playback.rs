@@ -19,9 +19,12 @@ impl Player {
             self.start_over();
         }
         let stopped = self.with(|run, _| run.world().abort_reason().is_some());
-        self.0
-            .playing
-            .set(playing && (!stopped || self.is_read_only()));
+        let can_play = if self.is_read_only() {
+            self.with(|run, _| run.frontier() > 0)
+        } else {
+            !stopped
+        };
+        self.0.playing.set(playing && can_play);
         self.0.last_frame_ms.set(None);
         self.mark_changed();
     }

@@ -106,6 +106,13 @@ impl ShareError {
     }
 }
 
+/// Returns the stage that a URL fragment names, if any.
+pub(crate) fn linked_stage(fragment: &str) -> Result<Option<Stage>, ShareError> {
+    let pairs = share_link::pairs(fragment).map_err(ShareError::Link)?;
+    let linked = value(&pairs, "stage").map(|_| stage(&pairs));
+    linked.transpose().map_err(ShareError::Link)
+}
+
 fn stage(pairs: &Pairs) -> Result<Stage, LinkError> {
     let name = "stage";
     let text = value(pairs, name).ok_or(LinkError::Missing { name })?;

@@ -1,0 +1,209 @@
+//! Connects the tab's [`State`] to the saved file, the test runner, the player and the URL.
+//!
+//! The state lives as long as the page, so a test continues while another tab is open.
+
+use std::cell::{Cell, RefCell};
+
+use raftworks_stages::{Stage, Trial};
+use yew::prelude::*;
+
+use super::file::{SavedFile, use_saved_file};
+use super::runner::{TestEvent, TestRun};
+use super::share::{SharedCode, linked_stage};
+use super::state::{Code, Outcome, Pane, ReadOnly, State};
+use super::tested_run::open_idle_cluster;
+use crate::platform::Timeout;
+use crate::player::Player;
+
+/// The time after which a test shows its progress. Most failures are found sooner.
+const PROGRESS_DELAY_MS: u32 = 300;
+
+thread_local! {
+    static STATE: RefCell<State> = RefCell::new(State::new(SavedFile::get().stage()));
+    /// The work behind the state's running test, and the timer that shows its progress.
+    static TEST: RefCell<Option<(TestRun, Timeout)>> = const { RefCell::new(None) };
+    /// Renders the tab again.
+    static ON_CHANGE: RefCell<Callback<()>> = RefCell::default();
+    /// The [`run_id`] of the run in the player.
+    static OPEN_RUN: Cell<Option<u64>> = const { Cell::new(None) };
+}
+
+/// Returns the state, and re-renders the component when it or the file changes.
+#[hook]
+pub(super) fn use_build_state() -> State {
+    use_saved_file();
+    let update = use_force_update();
+    use_effect_with((), move |()| {
+        ON_CHANGE.set(Callback::from(move |()| update.force_update()));
+        || drop(ON_CHANGE.take())
+    });
+    state()
+}
+
+/// Returns a copy of the state.
+pub(super) fn state() -> State {
+    access(|state| state.clone())
+}
+
+/// Changes the state.
+pub(super) fn change<R>(act: impl FnOnce(&mut State) -> R) -> R {
+    let result = access(act);
+    ON_CHANGE.with_borrow(Clone::clone).emit(());
+    result
+}
+
+fn access<R>(act: impl FnOnce(&mut State) -> R) -> R {
+    let (result, is_testing) = STATE.with_borrow_mut(|state| {
+        // Another browser tab or a restored backup may have changed the stage.
+        state.set_own_stage(SavedFile::get().stage());
+        (act(state), state.test().is_some())
+    });
+    if !is_testing {
+        TEST.take();
+    }
+    result
+}
+
+/// Returns the code in the editor.
+pub(super) fn code(state: &State) -> Code {
+    let file = SavedFile::get();
+    let own = || Code {
+        stage: file.stage(),
+        source: file.source(),
+    };
+    state.read_only().map_or_else(own, ReadOnly::code)
+}
+
+/// Tests the code in the editor.
+pub(super) fn run_tests(player: &Player) {
+    player.pause();
+    let state = state();
+    let last_failure = match state.read_only() {
+        Some(_) => known_failure(&state),
+        None => SavedFile::get().last_failure(),
+    };
+    let code = code(&state);
+    // The old test's idle workers can serve the new one.
+    TEST.take();
+    let id = change(|state| state.start_test(code.clone()));
+    let on_event = Callback::from(move |event| on_event(id, event));
+    let run = TestRun::start(&code.source, code.stage, last_failure, on_event);
+    let show_progress = move || change(|state| state.show_progress(id));
+    TEST.set(Some((run, Timeout::new(PROGRESS_DELAY_MS, show_progress))));
+}
+
+fn on_event(id: u64, event: TestEvent) {
+    let own_result = change(|state| {
+        let result = state.on_event(id, event);
+        result.filter(|_| state.read_only().is_none())
+    });
+    let Some(result) = own_result else { return };
+    if let Some(trial) = result.outcome.failed_trial() {
+        SavedFile::get().record_failure(trial);
+    } else if let Outcome::Passed(..) = *result.outcome {
+        SavedFile::get().record_pass(result.code.stage);
+    }
+}
+
+/// Returns the trial that the code in the editor has failed, according to its result or its link.
+pub(super) fn known_failure(state: &State) -> Option<Trial> {
+    match (state.result(), state.read_only()) {
+        (Some(result), _) if result.code == code(state) => result.outcome.failed_trial(),
+        (_, Some(ReadOnly::Shared(shared))) => shared.trial.clone(),
+        _ => None,
+    }
+}
+
+/// Returns to the user's file, and switches it to `stage`.
+pub(super) fn open_stage(stage: Stage) {
+    if SavedFile::get().stage() != stage {
+        SavedFile::get().select_stage(stage);
+    }
+    change(|state| {
+        state.show(None);
+        state.pane = Pane::Cluster;
+    });
+}
+
+/// Shows the solution of the stage on display.
+pub(super) fn show_solution() {
+    let stage = code(&state()).stage;
+    let source = stage.solution().into();
+    change(|state| state.show(Some(ReadOnly::Solution(Code { stage, source }))));
+}
+
+/// Replaces the user's file with the stage's starting file.
+pub(super) fn reset_file() {
+    SavedFile::get().reset();
+    change(|state| {
+        state.discard_own_result();
+        state.pane = Pane::Code;
+    });
+}
+
+/// Opens the code or the stage that a link names, or explains why it is invalid.
+pub(super) fn open_link(player: &Player, fragment: &str) {
+    let stage = match SharedCode::decode(fragment) {
+        Ok(Some(shared)) => return change(|state| state.show(Some(ReadOnly::Shared(shared)))),
+        Ok(None) => linked_stage(fragment),
+        Err(error) => Err(error),
+    };
+    let stage = stage.unwrap_or_else(|error| {
+        player.notify(move || error.notice());
+        None
+    });
+    open_stage(stage.unwrap_or(SavedFile::get().stage()));
+}
+
+/// Identifies the run to show: the ID of its test, or 0 for the idle cluster.
+pub(super) fn run_id(state: &State) -> u64 {
+    let result = state.result().filter(|it| it.outcome.run().is_some());
+    result.map_or(0, |it| it.id)
+}
+
+/// Returns whether the player has the run of `state`.
+pub(super) fn is_run_open(state: &State) -> bool {
+    OPEN_RUN.get() == Some(run_id(state))
+}
+
+/// Puts the run of the current result into the player, unless it is there already.
+pub(super) fn open_run(player: &Player) {
+    let state = state();
+    if is_run_open(&state) {
+        return;
+    }
+    match state.result().and_then(|it| it.outcome.run()) {
+        Some(run) => run.open(player),
+        None => open_idle_cluster(player),
+    }
+    change(|_| OPEN_RUN.set(Some(run_id(&state))));
+}
+
+/// Seeks to the next or previous numbered step. A run without steps has notable events instead.
+pub(super) fn seek_step(player: &Player, is_forward: bool) {
+    let state = state();
+    let run = state.result().and_then(|it| it.outcome.run());
+    let Some(explanation) = run.and_then(|run| run.explanation()) else {
+        return if is_forward {
+            player.next_notable();
+        } else {
+            player.previous_notable();
+        };
+    };
+    let now = player.with(|run, _| run.moment());
+    let mut moments = explanation.steps.iter().map(|step| step.moment);
+    let target = if is_forward {
+        moments.find(|&moment| moment > now)
+    } else {
+        moments.rfind(|&moment| moment < now)
+    };
+    if let Some(moment) = target {
+        pause_at(player, moment);
+    }
+}
+
+/// Pauses after the first `moment` events.
+pub(super) fn pause_at(player: &Player, moment: u64) {
+    player.pause();
+    player.seek(moment);
+}

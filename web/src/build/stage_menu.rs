@@ -1,0 +1,60 @@
+//! The menu with the stages and the commands for the file.
+
+use raftworks_stages::task::Task;
+use raftworks_stages::{Stage, t};
+use yew::prelude::*;
+
+use super::controller;
+use super::file::{self, SavedFile};
+use super::state::ReadOnly;
+use super::view::Frame;
+use crate::components::icons::{Icon, icon};
+use crate::components::menu::{menu_with, on_choice};
+
+/// Renders the name of the stage, which opens the menu, and its number.
+pub(super) fn render(frame: &Frame<'_>) -> Html {
+    let (stage, read_only) = (frame.code.stage, frame.state.read_only());
+    let title = Task::of(stage).title;
+    let source = frame.code.source.clone();
+    let items = html! {
+        <>
+            { for Stage::ALL.map(|it| stage_item(it, it == stage)) }
+            <hr />
+            { item("play-with-cluster", t!("tab-play"), frame.play()) }
+            if read_only.is_none() {
+                { item("reset-file", t!("tab-reset"), controller::reset_file) }
+            }
+            if !matches!(read_only, Some(ReadOnly::Solution(_))) {
+                { item("show-solution", t!("tab-show-solution"), controller::show_solution) }
+            }
+            { item("download", t!("tab-download"), move || file::download(&source)) }
+            if read_only.is_none() {
+                { file::backup_items(SavedFile::get()) }
+            }
+        </>
+    };
+    let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
+    html! {
+        <div class="breadcrumb" data-part="where">
+            { menu_with("stages", &t!("tab-stage-menu", title), summary, items) }
+            <span>{ t!("tab-stage-of", stage, stages = Stage::ALL.len()) }</span>
+        </div>
+    }
+}
+
+fn stage_item(stage: Stage, is_current: bool) -> Html {
+    let onclick = on_choice(Callback::from(move |()| controller::open_stage(stage)));
+    html! {
+        <button type="button" data-stage={stage.to_string()} aria-current={is_current.then_some("step")} {onclick}>
+            <span><span class="muted">{ stage.number() }</span>{ " " }{ Task::of(stage).title }</span>
+            if SavedFile::get().has_passed(stage) {
+                { icon(Icon::Check) }<span class="hidden">{ t!("tab-stage-passed") }</span>
+            }
+        </button>
+    }
+}
+
+fn item(name: &'static str, label: &str, act: impl Fn() + 'static) -> Html {
+    let onclick = on_choice(Callback::from(move |()| act()));
+    html! { <button type="button" data-action={name} {onclick}>{ label }</button> }
+}

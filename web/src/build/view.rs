@@ -1,0 +1,348 @@
+//! The layout of the Build tab: the editor, the brief, the cluster view and the timeline.
+
+use std::rc::Rc;
+
+use raftworks_sim::Run;
+use raftworks_stages::explain::{RunLabel, event_caption};
+use raftworks_stages::{Stage, t};
+use raftworks_view::selection::Selection;
+use raftworks_view::timeline::Playhead;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::commands::run_key;
+use super::controller::{self, change, use_build_state};
+use super::editor::{CodeEditor, Jump};
+use super::file::link_button;
+use super::share::SharedNotice;
+use super::state::{Brief, Code, Outcome, Pane, ReadOnly, State};
+use super::tested_run::{ShownCall, TestedRun};
+use super::text::rich;
+use super::{brief, call_panel, play, stage_menu};
+use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
+use crate::components::playback_controls::PlaybackControls;
+use crate::components::timeline::Timeline;
+use crate::components::{UiContext, use_view_model};
+use crate::platform;
+use crate::player::{Player, UpdateRate};
+
+/// The inputs of one rendering, which all parts of the tab share.
+pub(super) struct Frame<'a> {
+    pub(super) ui: &'a UiContext,
+    pub(super) state: &'a State,
+    /// The code in the editor.
+    pub(super) code: Code,
+    /// Whether that differs from the code that was last tested.
+    pub(super) is_edited: bool,
+    /// The number of events before the playhead, once the player has the result's run.
+    pub(super) moment: Option<u64>,
+    /// The description of the last of those events.
+    pub(super) event: &'a str,
+    /// The player's notice.
+    pub(super) notice: Option<&'a str>,
+    position: &'a Position,
+}
+
+/// The state of the player.
+#[derive(PartialEq)]
+struct Position {
+    moment: u64,
+    events: u64,
+    event: String,
+    is_playing: bool,
+    has_ended: bool,
+    notice: Option<String>,
+}
+
+/// The contents of the tab.
+#[component]
+pub(super) fn Workspace(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let state = use_build_state();
+    super::use_run_and_url(ui, &state);
+    let position = use_view_model(player, UpdateRate::Throttled, player.clone(), Position::new);
+    let frame = Frame::new(ui, &state, &position);
+    use_selection_reset(ui, (controller::run_id(&state), position.moment));
+    let (jump, on_jump) = use_jump();
+    let on_run = use_callback(player.clone(), |(), player| controller::run_tests(player));
+    let work = use_focus_rescue();
+    let is_styled = super::use_style_sheet(player);
+    if !is_styled {
+        return Html::default();
+    }
+    let class = classes!(
+        "work",
+        (state.pane == Pane::Code).then_some("shows-code"),
+        frame.is_edited.then_some("is-edited")
+    );
+    html! {
+        <>
+            <div ref={work} {class} data-part="build">
+                { stage_menu::render(&frame) }
+                { brief::render(&frame, &on_jump) }
+                { code_pane(&frame, jump, &on_run) }
+                { pane_switch(state.pane) }
+                { run_button(&frame, &on_run) }
+                { cluster(&frame) }
+            </div>
+            { transport(&frame) }
+            <div class="hidden" role="status" data-part="announcement">
+                { for brief::announcement(&state).map(|(id, text)| html! { <p key={id}>{ text }</p> }) }
+            </div>
+        </>
+    }
+}
+
+impl Position {
+    fn new(player: &Player, run: &Run, playhead: Playhead) -> Position {
+        Position {
+            moment: run.moment(),
+            events: run.frontier(),
+            event: run
+                .world()
+                .last_event()
+                .map(event_caption)
+                .unwrap_or_default(),
+            is_playing: playhead.playing,
+            has_ended: player.has_ended(),
+            notice: player.notice(),
+        }
+    }
+}
+
+impl<'a> Frame<'a> {
+    fn new(ui: &'a UiContext, state: &'a State, position: &'a Position) -> Frame<'a> {
+        let code = controller::code(state);
+        Frame {
+            ui,
+            state,
+            is_edited: state.result().is_some_and(|it| it.code != code),
+            code,
+            moment: controller::is_run_open(state).then_some(position.moment),
+            event: &position.event,
+            notice: position.notice.as_deref(),
+            position,
+        }
+    }
+
+    /// Returns the stage to offer after the user's own file has passed.
+    pub(super) fn next_stage(&self) -> Option<Stage> {
+        let result = self.state.result()?;
+        let has_passed = matches!(*result.outcome, Outcome::Passed(..));
+        let next = result.code.stage.next();
+        next.filter(|_| has_passed && self.state.read_only().is_none())
+    }
+
+    /// Returns the action that opens Explore on the code in the editor.
+    pub(super) fn play(&self) -> impl Fn() + use<> {
+        let (ui, code) = (self.ui.clone(), self.code.clone());
+        move || play::open(&ui, &code.source, code.stage)
+    }
+
+    fn run(&self) -> Option<&'a TestedRun> {
+        self.state.result()?.outcome.run()
+    }
+
+    /// Returns the run if the call panel follows it. A passing run plays on its own, and leaves the
+    /// editor alone until the user pauses it.
+    fn inspected_run(&self) -> Option<&'a TestedRun> {
+        let is_covered = self.ui.state.dialog.is_some() || self.state.test().is_some();
+        let is_selected = self.ui.state.selection != Selection::Nothing;
+        let is_paused = !self.position.is_playing && (is_selected || !self.position.has_ended);
+        let is_examined = is_paused && !is_covered && self.moment.is_some();
+        self.run()
+            .filter(|run| is_examined || run.explanation().is_some())
+    }
+
+    fn call(&self) -> Option<ShownCall> {
+        let server = match self.ui.state.selection {
+            Selection::Server(id) => Some(id),
+            _ => None,
+        };
+        self.inspected_run()?.call(self.moment?, server)
+    }
+}
+
+fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Html {
+    let (state, run, call) = (frame.state, frame.inspected_run(), frame.call());
+    // During playback, the editor would scroll with every event.
+    let marked = run
+        .zip(call.as_ref())
+        .filter(|_| !frame.position.is_playing);
+    let mark = marked.and_then(|(run, call)| run.mark(call));
+    // Withdrawing the error during a test makes the cursor move to it again afterwards.
+    let outcome = state.result().filter(|_| state.test().is_none());
+    let outcome = outcome.map(|it| &*it.outcome);
+    html! {
+        <div class="code">
+            { read_only_notice(frame) }
+            <CodeEditor player={frame.ui.player.clone()} {mark} {jump} on_run={on_run.clone()}
+                read_only={state.read_only().map(|it| it.code().source)}
+                tested={state.result().map(|it| Rc::clone(&it.code.source))}
+                syntax_error={outcome.and_then(Outcome::error_position)} />
+            { outcome.filter(|_| !frame.is_edited).map(load_error) }
+            { run.map(|run| call_panel::render(frame, run, call.as_ref())) }
+        </div>
+    }
+}
+
+fn read_only_notice(frame: &Frame<'_>) -> Html {
+    let close = || change(|state| state.show(None));
+    match frame.state.read_only() {
+        None => Html::default(),
+        Some(ReadOnly::Shared(shared)) => html! {
+            <SharedNotice player={frame.ui.player.clone()} shared={shared.clone()} on_close={move |()| close()} />
+        },
+        Some(ReadOnly::Solution(code)) => html! {
+            <div class="code-notice is-top" data-part="solution">
+                <p><span class="tag">{ t!("tab-solution") }</span>{ " " }{ t!("tab-solution-note", stage = code.stage) }</p>
+                { link_button(t!("shared-back"), "back-to-my-code", close) }
+            </div>
+        },
+    }
+}
+
+/// Repeats a syntax error below the editor, for screens that cannot show the brief next to it.
+fn load_error(outcome: &Outcome) -> Html {
+    let notice = brief::notice(outcome).filter(|_| matches!(outcome, Outcome::NotLoaded(_)));
+    html! {
+        if let Some(notice) = notice {
+            <div class="code-notice load-error">
+                <p><b>{ rich(&notice.headline) }</b>{ " " }<code>{ notice.quote }</code>{ rich(&notice.details) }</p>
+            </div>
+        }
+    }
+}
+
+fn pane_switch(shown: Pane) -> Html {
+    let button = |pane: Pane, name: &'static str, label: &'static str| {
+        let onclick = move |_: MouseEvent| change(|state| state.pane = pane);
+        html! { <button type="button" data-pane={name} aria-pressed={(pane == shown).to_string()} {onclick}>{ label }</button> }
+    };
+    html! {
+        <div class="two pane-switch" role="group" aria-label={raftworks_view::t!("player-view")}>
+            { button(Pane::Cluster, "cluster", raftworks_view::t!("player-cluster")) }
+            { button(Pane::Code, "code", t!("tab-code")) }
+        </div>
+    }
+}
+
+/// Renders Run tests, which becomes Stop tests and keeps the focus.
+fn run_button(frame: &Frame<'_>, on_run: &Callback<()>) -> Html {
+    let is_testing = frame.state.test().is_some();
+    let (name, label, onclick) = if is_testing {
+        let stop = Callback::from(|_: MouseEvent| change(State::stop_test));
+        ("stop-tests", t!("tab-stop"), stop)
+    } else {
+        ("run-tests", t!("tab-run"), on_run.reform(|_| ()))
+    };
+    let shows_result = matches!(frame.state.brief(), Brief::Result(_));
+    let has_filled_button = shows_result && !frame.is_edited && frame.next_stage().is_some();
+    let class = classes!(
+        "pill",
+        (is_testing || has_filled_button).then_some("is-line")
+    );
+    html! {
+        <div class="run-tests">
+            <kbd aria-hidden="true" hidden={is_testing}>{ run_key() }</kbd>
+            <button type="button" {class} data-command={name} {onclick}
+                aria-keyshortcuts={(!is_testing).then_some("Control+Enter Meta+Enter")}>{ label }</button>
+        </div>
+    }
+}
+
+fn cluster(frame: &Frame<'_>) -> Html {
+    let explanation = frame.run().and_then(TestedRun::explanation);
+    let step = explanation.and_then(|it| it.steps.get(it.step_at(frame.moment?)?));
+    let step = step.filter(|_| !frame.position.is_playing);
+    let highlights = step.map(|it| it.highlights.clone()).unwrap_or_default();
+    let options = Rc::new(DisplayOptions {
+        selection: frame.ui.state.selection,
+        violation_labels: highlights.servers,
+        arrows: highlights.arrows,
+        ..DisplayOptions::default()
+    });
+    let idle = || RunLabel {
+        title: t!("tab-idle").to_owned(),
+        status: t!("tab-idle.status").to_owned(),
+    };
+    let label = frame.run().map_or_else(idle, TestedRun::label);
+    html! {
+        <ClusterSvg player={frame.ui.player.clone()} {options} select={frame.ui.select_callback()}>
+            <p class="on run-label" data-part="run-label">
+                <b>{ label.title }</b>{ " " }<span>{ label.status }</span>
+                if frame.is_edited && frame.run().is_some() {
+                    { " " }<span class="edit-note">{ t!("tab-before-edit") }</span>
+                }
+            </p>
+        </ClusterSvg>
+    }
+}
+
+fn transport(frame: &Frame<'_>) -> Html {
+    let Position { moment, events, .. } = *frame.position;
+    let paused_label = match (moment, events) {
+        (_, 0) => t!("tab-no-events").to_owned(),
+        (0, _) => t!("tab-at-start").to_owned(),
+        _ => t!("tab-at-event", moment, events),
+    };
+    let steps = frame.run().map(|run| Rc::new(run.step_markers()));
+    html! {
+        <>
+            <PlaybackControls ui={frame.ui.clone()} paused_label={Some(paused_label)} is_disabled={events == 0} />
+            if let Some(steps) = steps {
+                <Timeline ui={frame.ui.clone()} {steps} />
+            } else {
+                <div class="time"><div class="empty-timeline" /></div>
+            }
+        </>
+    }
+}
+
+/// Returns the latest request to jump to a function, and the callback that makes one.
+#[hook]
+fn use_jump() -> (Option<Jump>, Callback<&'static str>) {
+    let jump = use_state(|| None::<Jump>);
+    let (serial, set_jump) = (jump.as_ref().map_or(0, |it| it.serial + 1), jump.setter());
+    let on_jump = Callback::from(move |function: &'static str| {
+        let function = function.into();
+        set_jump.set(Some(Jump { function, serial }));
+        change(|state| state.pane = Pane::Code);
+    });
+    ((*jump).clone(), on_jump)
+}
+
+/// Clears the selection when the playhead moves, so that the call panel follows it again.
+#[hook]
+fn use_selection_reset(ui: &UiContext, position: (u64, u64)) {
+    let ui = ui.clone();
+    use_effect_with(position, move |_| {
+        if ui.state.selection != Selection::Nothing {
+            ui.select_callback().emit(Selection::Nothing);
+        }
+    });
+}
+
+/// Moves the focus to the brief or the editor if a rendering removes or hides the focused element.
+/// Returns the reference for the element that contains them.
+#[hook]
+fn use_focus_rescue() -> NodeRef {
+    let work = use_node_ref();
+    let container = work.cast::<Element>();
+    let focused = platform::document().and_then(|it| it.active_element());
+    let inside = container
+        .zip(focused)
+        .filter(|(it, focused)| it.contains(Some(focused)));
+    use_effect(move || {
+        let is_shown = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
+        let Some((container, _)) = inside.filter(|(_, focused)| !is_shown(focused)) else {
+            return;
+        };
+        let find = |selector| container.query_selector(selector).ok().flatten();
+        let places = [":focus", ".brief-text", ".code-text", "[data-pane=code]"];
+        if let Some(place) = places.into_iter().filter_map(find).find(is_shown) {
+            platform::focus(&place);
+        }
+    });
+    work
+}
