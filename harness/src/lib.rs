@@ -34,7 +34,7 @@ pub use harness::Harness;
 pub use io::Io;
 pub use node::RaftNode;
 pub use pool::{Hang, Pool};
-pub use process::{Program, ProgramCommand};
+pub use process::{HandlerProcess, Program, ProgramCommand, StartError};
 pub use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Membership, MembershipModel, MessageInfo,
     NodeRole, Progress, Setup, Status,

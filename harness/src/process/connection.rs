@@ -12,11 +12,12 @@ use std::thread;
 use std::time::Duration;
 
 use raftworks_sim::external::{NodeError, NodeErrorKind};
+use serde::Serialize;
 
-use super::ProgramCommand;
 use super::stderr::StderrTail;
 use super::tree::ProcessTree;
-use super::wire::{self, Hello, Object, Request};
+use super::wire::{self, Api, Hello, Object, Request};
+use super::{ProgramCommand, StartError};
 
 const MIB: usize = 1 << 20;
 /// The maximum length of a reply.
@@ -50,15 +51,28 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Starts a process and performs the handshake.
-    pub(super) fn open(command: &ProgramCommand) -> Result<(Connection, Hello), NodeError> {
+    /// Starts a process and performs the handshake, in which it must declare `api`.
+    pub(super) fn open(
+        command: &ProgramCommand,
+        api: Api,
+    ) -> Result<(Connection, Hello), StartError> {
         let mut connection = Connection::spawn(command).map_err(|error| {
-            let message = format!("cannot start {}: {error}", command.program.display());
-            NodeError::new(NodeErrorKind::Process, message)
+            StartError::Command(format!(
+                "cannot start {}: {error}",
+                command.program.display()
+            ))
         })?;
         let timeout = command.reply_timeout.saturating_mul(HANDSHAKE_FACTOR);
-        let hello = connection.exchange(&Request::hello(), timeout, wire::hello)?;
-        Ok((connection, hello))
+        let hello = connection.exchange(&Request::hello(), timeout, wire::hello);
+        let hello = hello.map_err(|error| StartError::Handshake(error.message))?;
+        let problem = match hello.api {
+            declared if declared == api => return Ok((connection, hello)),
+            Api::Node => {
+                "uses the node API, which `raftworks fuzz`, `run` and `shrink` test; the stages need the handler API"
+            }
+            Api::Handlers => "uses the handler API, which only `raftworks test` tests",
+        };
+        Err(StartError::Command(format!("{} {problem}", hello.name)))
     }
 
     fn spawn(command: &ProgramCommand) -> io::Result<Connection> {
@@ -105,7 +119,7 @@ impl Connection {
     /// Sends `request` and decodes its reply. Any error ends the process.
     pub(super) fn call<T>(
         &mut self,
-        request: &Request<'_>,
+        request: &impl Serialize,
         decode: impl FnOnce(Object<'_>) -> Result<T, String>,
     ) -> Result<T, NodeError> {
         let timeout = self.command.reply_timeout;
@@ -117,7 +131,7 @@ impl Connection {
 
     fn exchange<T>(
         &mut self,
-        request: &Request<'_>,
+        request: &impl Serialize,
         timeout: Duration,
         decode: impl FnOnce(Object<'_>) -> Result<T, String>,
     ) -> Result<T, NodeError> {
@@ -125,7 +139,7 @@ impl Connection {
             return Err(error.clone());
         }
         self.seq += 1;
-        let input: Arc<str> = request.to_line(self.seq).into();
+        let input: Arc<str> = wire::to_line(self.seq, request).into();
         self.stderr.reset_count();
         if let Some(inputs) = &self.inputs {
             // If the thread has ended, `receive` finds out why.

@@ -5,10 +5,12 @@
 //!
 //! - `wire`: encodes inputs and decodes replies.
 //! - `connection`: exchanges lines with one process, and explains its failures.
+//! - `handlers`: a process with the handler API of `raftworks test`.
 //! - `tree`: ends a process together with its descendants.
 //! - `stderr`: keeps the end of a process's standard error.
 
 mod connection;
+mod handlers;
 mod stderr;
 mod tree;
 mod wire;
@@ -25,7 +27,8 @@ use raftworks_sim::external::{
 };
 
 use self::connection::Connection;
-use self::wire::{Hello, Request};
+pub use self::handlers::HandlerProcess;
+use self::wire::{Api, Hello, Request};
 
 /// The command that starts a [`Program`], and the options for running it.
 #[derive(Clone, Debug)]
@@ -73,9 +76,10 @@ impl ProgramCommand {
     ///
     /// # Errors
     ///
-    /// Fails if the program cannot be started or does not complete the handshake.
+    /// Fails if the program cannot be started, does not complete the handshake, or declares the
+    /// handler API.
     pub fn start(self) -> Result<Program, NodeError> {
-        let (connection, hello) = Connection::open(&self)?;
+        let (connection, hello) = Connection::open(&self, Api::Node)?;
         let first = (thread::current().id(), Arc::new(Mutex::new(connection)));
         Ok(Program {
             command: self,
@@ -90,6 +94,30 @@ impl fmt::Display for ProgramCommand {
         write!(f, "{}", self.program.display())?;
         let mut arguments = self.arguments.iter();
         arguments.try_for_each(|argument| write!(f, " {}", argument.display()))
+    }
+}
+
+/// The reason why a program is not ready for its first input.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum StartError {
+    /// The command is wrong: it cannot be started, or its program has the other API.
+    Command(String),
+    /// The program did not complete the handshake, for example because of a syntax error.
+    Handshake(String),
+}
+
+impl fmt::Display for StartError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (StartError::Command(message) | StartError::Handshake(message)) = self;
+        f.write_str(message)
+    }
+}
+
+impl std::error::Error for StartError {}
+
+impl From<StartError> for NodeError {
+    fn from(error: StartError) -> NodeError {
+        NodeError::new(NodeErrorKind::Process, error.to_string())
     }
 }
 
@@ -128,7 +156,7 @@ impl Program {
     }
 
     fn open(&self) -> Result<SharedConnection, NodeError> {
-        let (connection, hello) = Connection::open(&self.command)?;
+        let (connection, hello) = Connection::open(&self.command, Api::Node)?;
         if hello != self.hello {
             let message = format!(
                 "the program changed its name, version or capabilities during the test: it was \

@@ -134,18 +134,26 @@ impl<'a> Request<'a> {
         let now_us = None;
         Request { body, node, now_us }
     }
+}
 
-    /// Returns the line to send, including its line break.
-    pub(super) fn to_line(&self, seq: u64) -> String {
-        #[derive(Serialize)]
-        struct Line<'a> {
-            seq: u64,
-            #[serde(flatten)]
-            request: &'a Request<'a>,
-        }
-        let line = serde_json::to_string(&Line { seq, request: self });
-        line.expect("an input is plain data") + "\n"
+/// The input of the handler API, without its sequence number.
+#[derive(Serialize)]
+#[serde(tag = "type", rename = "call")]
+pub(super) struct Call<T> {
+    #[serde(flatten)]
+    pub(super) fields: T,
+}
+
+/// Returns the line to send for `input`, including its line break.
+pub(super) fn to_line(seq: u64, input: &impl Serialize) -> String {
+    #[derive(Serialize)]
+    struct Line<T> {
+        seq: u64,
+        #[serde(flatten)]
+        input: T,
     }
+    let line = serde_json::to_string(&Line { seq, input });
+    line.expect("an input is plain data") + "\n"
 }
 
 /// The fields of a JSON object that have not been decoded yet.
@@ -182,6 +190,11 @@ impl<'a> Object<'a> {
             invalid(name.trim_end_matches('.'), "expected an object")
         })?;
         Ok(Object { fields, path })
+    }
+
+    /// Returns the fields that are left as a JSON object.
+    pub(super) fn to_json(&self) -> String {
+        serde_json::to_string(&self.fields).expect("the keys are strings")
     }
 
     /// Removes a field that may be absent or `null`.
@@ -265,7 +278,22 @@ pub(super) fn reply(line: &[u8], seq: u64) -> Result<Object<'_>, String> {
 pub(super) struct Hello {
     /// The name, followed by the version if there is one.
     pub(super) name: String,
+    pub(super) api: Api,
+    /// The features of a program with the node API.
     pub(super) capabilities: Capabilities,
+    /// The programming language of a program with the handler API.
+    pub(super) language: Option<String>,
+    /// The file that the line numbers of a program with the handler API refer to.
+    pub(super) source: Option<String>,
+}
+
+/// The inputs that a program handles after the handshake.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(rename_all = "snake_case", variant_identifier)]
+pub(super) enum Api {
+    #[default]
+    Node,
+    Handlers,
 }
 
 pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
@@ -281,7 +309,12 @@ pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
     }
     let name: String = reply.required("name")?;
     let version: String = reply.optional("version")?.unwrap_or_default();
-    let capabilities: Capabilities = reply.optional("capabilities")?.unwrap_or_default();
+    let api: Api = reply.optional("api")?.unwrap_or_default();
+    let (capabilities, language, source): (Option<Capabilities>, _, _) = match api {
+        Api::Node => (reply.optional("capabilities")?, None, None),
+        Api::Handlers => (None, reply.optional("language")?, reply.optional("source")?),
+    };
+    let capabilities = capabilities.unwrap_or_default();
     reply.finish()?;
     if name.trim().is_empty() {
         return Err(invalid("name", "it is empty"));
@@ -297,7 +330,13 @@ pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
         return Err(invalid("capabilities", reason));
     }
     let name = format!("{name} {version}").trim().to_owned();
-    Ok(Hello { name, capabilities })
+    Ok(Hello {
+        name,
+        api,
+        capabilities,
+        language,
+        source,
+    })
 }
 
 /// Decodes the reply to a start or a step. The inner error is an exception in the implementation.
