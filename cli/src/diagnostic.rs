@@ -3,6 +3,8 @@
 //! Like every error message in this crate, the results lack the `error: ` prefix, which
 //! [`crate::output::error`] adds.
 
+use std::ops::RangeInclusive;
+
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 use raftworks_sim::scenario::{Expected, ParseError, SyntaxElement};
 use raftworks_view::markup::escape;
@@ -47,6 +49,28 @@ impl Diagnostic<'_> {
         let text = Renderer::plain().render(&[report]);
         text.strip_prefix("error: ").unwrap_or(&text).to_owned()
     }
+}
+
+/// Formats `title` above the marked `lines` of `text`, which count from 1. Returns `None` if they
+/// are blank or do not exist.
+pub(crate) fn excerpt(
+    title: &str,
+    origin: &str,
+    text: &str,
+    lines: &RangeInclusive<u32>,
+) -> Option<String> {
+    let first = *lines.start() as usize;
+    let count = (*lines.end() as usize + 1).checked_sub(first)?;
+    let lines = text.lines().skip(first.checked_sub(1)?).take(count);
+    let lines = lines.map(|line| line.chars().map(printable).collect());
+    let source = lines.collect::<Vec<String>>().join("\n");
+    let span = source.find(|c: char| !c.is_whitespace())?..source.trim_end().len();
+    let snippet = Snippet::source(&source)
+        .path(origin)
+        .line_start(first)
+        .annotation(AnnotationKind::Primary.span(span));
+    let report = Level::ERROR.no_name().primary_title(title).element(snippet);
+    Some(Renderer::plain().render(&[report]))
 }
 
 /// Formats a syntax error in `text`, which came from the file or option `origin`.

@@ -42,11 +42,16 @@ pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
 
 /// Reads a UTF-8 file, or standard input for `-`, up to the size limit for scenarios.
 pub(crate) fn text(path: &Path) -> Result<String, String> {
+    text_up_to(path, MAX_TEXT_BYTES)
+}
+
+/// Reads a UTF-8 file, or standard input for `-`, of at most `max_bytes`.
+pub(crate) fn text_up_to(path: &Path, max_bytes: usize) -> Result<String, String> {
     if path == Path::new(STANDARD_INPUT) {
-        return read_limited(io::stdin().lock(), &name(path));
+        return read_limited(io::stdin().lock(), &name(path), max_bytes);
     }
     let file = File::open(path).map_err(|error| io_error("read", path, &error))?;
-    read_limited(file, &name(path))
+    read_limited(file, &name(path), max_bytes)
 }
 
 /// Returns the name of an input file as it appears in messages.
@@ -58,16 +63,14 @@ pub(crate) fn name(path: &Path) -> String {
     }
 }
 
-fn read_limited(source: impl Read, name: &str) -> Result<String, String> {
+fn read_limited(source: impl Read, name: &str, max_bytes: usize) -> Result<String, String> {
     // The source may be endless, like /dev/zero.
     let mut bytes = Vec::new();
-    let read = source
-        .take(MAX_TEXT_BYTES as u64 + 1)
-        .read_to_end(&mut bytes);
+    let read = source.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
     read.map_err(|error| format!("cannot read {name}: {error}"))?;
-    if bytes.len() > MAX_TEXT_BYTES {
+    if bytes.len() > max_bytes {
         return Err(format!(
-            "cannot read {name}: the file exceeds the limit of {MAX_TEXT_BYTES} bytes"
+            "cannot read {name}: the file exceeds the limit of {max_bytes} bytes"
         ));
     }
     String::from_utf8(bytes)

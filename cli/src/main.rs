@@ -23,6 +23,7 @@ mod run;
 mod scenario_or_link;
 mod shell;
 mod shrink;
+mod stages;
 #[cfg(test)]
 mod tests;
 mod time_argument;
@@ -44,6 +45,7 @@ Examples:
   raftworks run --explain scenarios/leader-crash.raft
   raftworks fuzz --seeds 0..1000
   raftworks fuzz -- ./my-raft
+  raftworks test --stage 1 raft.js
   raftworks check-trace cluster.jsonl
   raftworks plan quorum --voters 1..5
 
@@ -99,6 +101,16 @@ enum Command {
         "shrink failing.raft -- ./my-raft",
     ))]
     Shrink(shrink::ShrinkArguments),
+    /// Create a project for writing your own Raft
+    #[command(after_help = examples!("new --lang js", "new --lang python my-raft"))]
+    New(stages::new::NewArguments),
+    /// Test your own Raft against one of the eight stages
+    #[command(after_help = examples!(
+        "test --stage 3 raft.js",
+        "test --stage 3 -- python3 raft.py",
+        "test --stage 8 --json -- go run .",
+    ))]
+    Test(stages::TestArguments),
     /// Export a run as a trace (JSON Lines, etcd TLA+, ShiViz)
     #[command(after_help = examples!(
         "trace scenarios/leader-crash.raft -o run.jsonl",
@@ -207,6 +219,8 @@ fn main() -> ExitCode {
         Command::Fuzz(arguments) => fuzz::run(&arguments),
         Command::Merge(arguments) => merge::run(&arguments),
         Command::Shrink(arguments) => shrink::run(&arguments),
+        Command::New(arguments) => stages::new::run(&arguments),
+        Command::Test(arguments) => stages::run(&arguments),
         Command::Trace(arguments) => trace::run(&arguments),
         Command::CheckTrace(arguments) => check_trace::run(&arguments),
         Command::CheckHistory(arguments) => check_history::run(&arguments),

@@ -17,7 +17,7 @@ use crate::diagnostic::with_help;
 use crate::input;
 use crate::run::parse_duration;
 
-const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
+pub(crate) const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
 
 #[derive(Args)]
 #[command(next_help_heading = "Testing another implementation")]
@@ -39,7 +39,7 @@ pub(crate) struct ProgramArguments {
     command: Vec<OsString>,
 }
 
-fn parse_timeout(text: &str) -> Result<Duration, String> {
+pub(crate) fn parse_timeout(text: &str) -> Result<Duration, String> {
     let timeout = Duration::from_micros(parse_duration(text)?.0);
     if timeout.is_zero() {
         return Err("expected a time above zero".to_owned());
@@ -98,7 +98,7 @@ impl ProgramArguments {
     }
 }
 
-fn shell_quote(word: String) -> String {
+pub(crate) fn shell_quote(word: String) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,+@".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         return word;

@@ -1,8 +1,8 @@
-//! Reads and plays a recording of an external implementation.
+//! Reads, plays and writes a recording of an external implementation.
 
-use std::fs::File;
-use std::io::Read;
-use std::path::Path;
+use std::fs::{self, File};
+use std::io::{ErrorKind, Read, Write as _};
+use std::path::{Path, PathBuf};
 
 use raftworks_sim::external::{Recording, RecordingError};
 use raftworks_view::recording::RecordedRun;
@@ -25,6 +25,30 @@ pub(crate) fn play(path: &Path) -> Result<RecordedRun, String> {
     let text = read(path, Recording::MAX_BYTES + 1)?;
     let played = Recording::parse(&text).and_then(|recording| RecordedRun::play(&recording));
     played.map_err(|error| format_error(&input::name(path), &text, &error))
+}
+
+/// Writes `json` to the first of `stem.raftrec`, `stem_2.raftrec` and so on that is new or already
+/// has these contents. The harness numbers the files of `fuzz` and `shrink` in the same way.
+pub(crate) fn write_recording(directory: &Path, stem: &str, json: &str) -> Result<PathBuf, String> {
+    fs::create_dir_all(directory).map_err(|error| io_error("write", directory, &error))?;
+    let extension = Recording::EXTENSION;
+    let (mut path, mut number) = (directory.join(format!("{stem}.{extension}")), 1_u64);
+    loop {
+        match File::create_new(&path).and_then(|mut file| file.write_all(json.as_bytes())) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                return Err(io_error("write", &path, &error));
+            }
+            Err(_) if !fs::read(&path).is_ok_and(|old| old == json.as_bytes()) => number += 1,
+            _ => return Ok(path),
+        }
+        path = directory.join(format!("{stem}_{number}.{extension}"));
+    }
+}
+
+/// Returns the file's contents, unless the playground would refuse them.
+pub(crate) fn playable(recording: &Recording) -> Option<String> {
+    let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
+    json.filter(|json| json.len() <= Recording::MAX_BYTES)
 }
 
 fn read(path: &Path, max_bytes: usize) -> Result<String, String> {

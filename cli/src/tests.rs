@@ -32,10 +32,11 @@ fn split(line: &str) -> Vec<&str> {
 
 #[test]
 fn every_command_has_a_one_line_imperative_summary() {
-    const VERBS: [&str; 18] = [
+    const VERBS: [&str; 20] = [
         "Check",
         "Compare",
         "Compute",
+        "Create",
         "Export",
         "Find",
         "Format",
@@ -51,6 +52,7 @@ fn every_command_has_a_one_line_imperative_summary() {
         "Search",
         "Show",
         "Simulate",
+        "Test",
     ];
     for (name, command) in subcommands("raftworks", &Arguments::command()) {
         let about = command.get_about().expect(&name).to_string();

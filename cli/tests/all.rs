@@ -21,6 +21,7 @@ mod program_schema;
 mod real_clusters;
 mod render;
 mod run;
+mod stages;
 mod trace;
 mod trace_logs;
 mod trace_others;

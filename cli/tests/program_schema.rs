@@ -66,6 +66,25 @@ fn traffic(program: &str, scenario: &str, arguments: &str) -> [Vec<Value>; 2] {
     ["inputs", "replies"].map(|name| json_lines(&temp_path(name)))
 }
 
+/// Tests the Python solution with a bug in it, and returns the inputs and the replies of all
+/// processes.
+fn handler_traffic() -> [Vec<Value>; 2] {
+    let bug = "print(read)\n        self.log[99]\n        self.round += 1";
+    install(&include_str!("solutions/raft.py").replace("self.round += 1", bug));
+    file(
+        "raftworks_stages.py",
+        include_bytes!("../templates/python/raftworks_stages.py"),
+    );
+    let tapped = [
+        "sh",
+        "-c",
+        "tee -a inputs | python3 -S raft.py | tee -a replies",
+    ];
+    let output = command("test --stage 8 --threads 1", &tapped).output();
+    exits_with(1, &output.expect("the command runs"));
+    ["inputs", "replies"].map(|name| json_lines(&temp_path(name)))
+}
+
 /// Returns the values of `type` that a definition allows.
 fn declared_types(definition: &Value) -> BTreeSet<&str> {
     let variants = definition["oneOf"].as_array().expect("variants").iter();
@@ -89,9 +108,13 @@ fn real_traffic_matches_the_schema_and_covers_it() {
     let schema = schema();
     let [mut inputs, mut replies] = traffic(&example(&[]), EXAMPLE_SCENARIO, "");
     let known = " --ignore NotImplementedError";
-    let [more_inputs, more_replies] = traffic(OTHER_FEATURES, OTHER_SCENARIO, known);
-    inputs.extend(more_inputs);
-    replies.extend(more_replies);
+    for [more_inputs, more_replies] in [
+        traffic(OTHER_FEATURES, OTHER_SCENARIO, known),
+        handler_traffic(),
+    ] {
+        inputs.extend(more_inputs);
+        replies.extend(more_replies);
+    }
     assert_eq!(inputs.len(), replies.len());
     for (name, lines) in [("input", &inputs), ("reply", &replies)] {
         for line in lines {
@@ -112,6 +135,11 @@ fn real_traffic_matches_the_schema_and_covers_it() {
         declared_types(&schema["$defs"]["output"])
     );
     assert!(replies.iter().any(|reply| reply["error"].is_string()));
+    assert!(
+        replies
+            .iter()
+            .any(|reply| reply["failure"]["line"].is_u64())
+    );
 }
 
 #[test]
@@ -144,6 +172,7 @@ fn invalid_lines_are_rejected() {
         json!({ "seq": 1, "type": "message", "node": 1, "now_us": 0, "from": 2 }),
         json!({ "seq": 1, "status": { "commitIndex": 1 } }),
         json!({ "seq": 1, "status": { "voted_for": 0 } }),
+        json!({ "seq": 1, "state": {}, "effects": [{ "call": "sleep", "args": [] }] }),
         json!({ "seq": 1, "outputs": [{ "type": "wake_at", "time_us": 1.5 }] }),
     ] {
         assert!(validate(&schema, &schema, &invalid).is_err(), "{invalid}");

@@ -10,7 +10,7 @@ mod experiment_output;
 mod experiment_runner;
 pub(crate) mod load_test;
 pub(crate) mod plan;
-mod table;
+pub(crate) mod table;
 pub(crate) mod tune;
 
 use std::fmt::Display;

@@ -20,7 +20,7 @@ pub(super) fn cells<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String>
 }
 
 /// Lays out rows in left-aligned columns.
-pub(super) fn table(rows: &[Vec<String>]) -> String {
+pub(crate) fn table(rows: &[Vec<String>]) -> String {
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));
         cells.map(|cell| cell.chars().count()).max().unwrap_or(0)

@@ -2,8 +2,6 @@
 //! run that confirms a failure, and the recording.
 
 use std::fmt::Write as _;
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use raftworks_harness::{Harness, Report, Trial};
@@ -14,8 +12,8 @@ use raftworks_sim::scenario::ExpectationResult;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 
-use crate::input::io_error;
 use crate::program;
+use crate::recording_file::{playable, write_recording};
 
 /// Watches a program's run for its first failure that is not a known one.
 pub(super) struct ProgramMonitor<'a> {
@@ -133,28 +131,4 @@ impl ProgramResult {
         value["recording"] = json!(self.recording_path.as_ref().map(|it| it.to_string_lossy()));
         value
     }
-}
-
-/// Writes `json` to the first of `stem.raftrec`, `stem_2.raftrec` and so on that is new or already
-/// has these contents. The harness numbers the files of `fuzz` and `shrink` in the same way.
-fn write_recording(directory: &Path, stem: &str, json: &str) -> Result<PathBuf, String> {
-    fs::create_dir_all(directory).map_err(|error| io_error("write", directory, &error))?;
-    let extension = Recording::EXTENSION;
-    let (mut path, mut number) = (directory.join(format!("{stem}.{extension}")), 1_u64);
-    loop {
-        match File::create_new(&path).and_then(|mut file| file.write_all(json.as_bytes())) {
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-                return Err(io_error("write", &path, &error));
-            }
-            Err(_) if !fs::read(&path).is_ok_and(|old| old == json.as_bytes()) => number += 1,
-            _ => return Ok(path),
-        }
-        path = directory.join(format!("{stem}_{number}.{extension}"));
-    }
-}
-
-/// Returns the file's contents, unless the playground would refuse them.
-fn playable(recording: &Recording) -> Option<String> {
-    let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
-    json.filter(|json| json.len() <= Recording::MAX_BYTES)
 }

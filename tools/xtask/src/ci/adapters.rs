@@ -33,18 +33,34 @@ pub(crate) fn test_one() -> TaskResult {
     run(&mut adapter_command("test", Path::new(SMALLEST)))
 }
 
-/// Runs the quick tests of the adapters for all current releases, and of the Go client.
+/// Runs the quick tests of the adapters for all current releases, and of the Go clients.
 pub(crate) fn test_current() -> TaskResult {
     build_etcd()?;
     run(Command::new("go")
         .args(["test", "."])
         .current_dir("clients/go"))?;
+    run(Command::new("go")
+        .args(["vet", "./..."])
+        .current_dir("cli/templates/go"))?;
+    run_ignored_cli_tests("stages::go_")?;
     run(&mut go_in_etcd(&["vet", "."]))?;
     run(&mut go_in_etcd(&["test", "."]))?;
     for manifest in manifests(CURRENT)? {
         run(&mut adapter_command("test", &manifest))?;
     }
     Ok(())
+}
+
+/// Tests the solutions in Python and Go with all seeds of every stage.
+pub(crate) fn stage_solutions() -> TaskResult {
+    apt_install("Go", &[("go", "golang-go")])?;
+    run_ignored_cli_tests("stages::with_all_seeds_python_and_go")
+}
+
+fn run_ignored_cli_tests(filter: &str) -> TaskResult {
+    // `--workspace` selects the same features as the native tests, so their build is reused.
+    let mut test = cargo(&["test", "--workspace", "--quiet", "--test", "all"]);
+    run(test.args(["--", "--ignored", filter]))
 }
 
 /// Runs all tests of all Rust adapters: each known bug is found and shrunk, and each fixed release

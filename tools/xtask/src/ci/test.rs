@@ -116,7 +116,7 @@ const FULL_BUILDS: &[TaskStep] = &[
     ),
     step(
         "adapters",
-        "the adapters for all current releases, and the Go client",
+        "the adapters for all current releases, and the Go clients",
         adapters::test_current,
     ),
     step("benchmarks", "the benchmarks compile", bench::compile),

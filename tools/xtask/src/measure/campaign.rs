@@ -40,6 +40,11 @@ const STEPS: &[TaskStep] = &[
         run: adapters::etcd_campaign,
     },
     TaskStep {
+        name: "stage-languages",
+        description: "the solutions in Python and Go pass every stage with the digests of JavaScript",
+        run: adapters::stage_solutions,
+    },
+    TaskStep {
         name: "claims",
         description: "every statement about 100,000 random runs is true",
         run: claims,

@@ -1,0 +1,151 @@
+//! Runs the learner's code: a JavaScript file in QuickJS, or a program in child processes.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::path::Path;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use raftworks_harness::{HandlerProcess, ProgramCommand, StartError};
+use raftworks_stages::explain::SourceLanguage;
+use raftworks_stages::javascript::{MAX_SOURCE_BYTES, QuickJs, Script};
+use raftworks_stages::program::Invocation;
+use raftworks_stages::{Program, ProgramError, Stage};
+
+use super::Outcome;
+use crate::diagnostic::with_help;
+use crate::input;
+use crate::program::shell_quote;
+
+/// The size up to which a file is read. A file between the two limits fails its test.
+const MAX_FILE_BYTES: usize = 100 * MAX_SOURCE_BYTES;
+
+/// The learner's code, which any thread can launch.
+#[derive(Clone)]
+pub(super) enum Code {
+    Script(Arc<str>),
+    Process(ProgramCommand),
+}
+
+/// The description of the code for reports.
+pub(super) struct Subject {
+    /// The name of the file.
+    pub(super) name: String,
+    pub(super) language: SourceLanguage,
+    /// The text of the file, if it is known.
+    pub(super) source: Option<String>,
+}
+
+/// The description of the code, and either the code or the outcome if it cannot run.
+type Opened = (Subject, Result<Code, Outcome>);
+
+impl Code {
+    /// Reads and compiles a JavaScript file.
+    pub(super) fn script(path: &Path, stage: Stage) -> Result<Opened, String> {
+        reject_other_language(path, stage)?;
+        let source = input::text_up_to(path, MAX_FILE_BYTES)?;
+        let source = source.trim_start_matches('\u{feff}');
+        let engine = QuickJs::new().map_err(|error| error.0)?;
+        let code = Script::load(engine, source).map(|_| Code::Script(source.into()));
+        let subject = Subject {
+            name: input::name(path),
+            language: SourceLanguage::JavaScript,
+            source: Some(source.to_owned()),
+        };
+        Ok((subject, code.map_err(Outcome::NotLoaded)))
+    }
+
+    /// Starts a program once, so that a command such as `go run` compiles it only once too.
+    pub(super) fn process(command: ProgramCommand) -> Result<Opened, String> {
+        match HandlerProcess::start(&command) {
+            Ok(process) => Ok((Subject::of(&process), Ok(Code::Process(command)))),
+            Err(StartError::Command(message)) => Err(message),
+            Err(StartError::Handshake(message)) => {
+                let subject = Subject {
+                    name: command.to_string(),
+                    language: SourceLanguage::default(),
+                    source: None,
+                };
+                Ok((subject, Err(Outcome::Aborted(ProgramError(message)))))
+            }
+        }
+    }
+
+    /// Returns a program that has run nothing yet. See [`raftworks_stages::Job::needs_isolation`].
+    pub(super) fn launch(&self, is_isolated: bool) -> Result<Rc<dyn Program>, ProgramError> {
+        Ok(match self {
+            Code::Script(source) => {
+                let script = Script::load(QuickJs::new()?, source);
+                Rc::new(script.map_err(|_| ProgramError("the file no longer loads".to_owned()))?)
+            }
+            Code::Process(command) => Rc::new(Processes {
+                command: command.clone(),
+                is_isolated,
+                running: RefCell::default(),
+            }),
+        })
+    }
+}
+
+/// Catches the attempt to test a Python or Go file as JavaScript.
+fn reject_other_language(path: &Path, stage: Stage) -> Result<(), String> {
+    let name = input::name(path);
+    let command = match path.extension().and_then(|it| it.to_str()) {
+        Some("py") => format!("python3 {}", shell_quote(name.clone())),
+        Some("go") => "go run .".to_owned(),
+        _ => return Ok(()),
+    };
+    let help = format!("to test a program, run raftworks test --stage {stage} -- {command}");
+    Err(with_help(
+        &format!("{name} is not a JavaScript file"),
+        &help,
+    ))
+}
+
+impl Subject {
+    fn of(process: &HandlerProcess) -> Subject {
+        Subject {
+            name: process.name().to_owned(),
+            language: match process.language() {
+                Some("python") => SourceLanguage::Python,
+                Some("go") => SourceLanguage::Go,
+                _ => SourceLanguage::JavaScript,
+            },
+            source: process.source().map(str::to_owned),
+        }
+    }
+}
+
+/// A program in child processes, which start on first use.
+struct Processes {
+    command: ProgramCommand,
+    /// Whether each node has a process of its own, so that nodes cannot share variables.
+    is_isolated: bool,
+    /// The processes by their node. The key of a shared process is `None`.
+    running: RefCell<BTreeMap<Option<u64>, HandlerProcess>>,
+}
+
+impl Program for Processes {
+    fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
+        let mut running = self.running.borrow_mut();
+        let process = match running.entry(self.is_isolated.then_some(invocation.node)) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => {
+                let process = HandlerProcess::start(&self.command);
+                entry.insert(process.map_err(|error| ProgramError(error.to_string()))?)
+            }
+        };
+        let reply = process.call(invocation);
+        reply.map_err(|error| ProgramError(error.message))
+    }
+
+    fn drop_node(&self, node: u64) {
+        let mut running = self.running.borrow_mut();
+        if self.is_isolated {
+            running.remove(&Some(node));
+        } else if let Some(process) = running.get_mut(&None) {
+            process.drop_node(node);
+        }
+    }
+}

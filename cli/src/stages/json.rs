@@ -1,0 +1,130 @@
+//! The output of `raftworks test --json`, which `docs/json.md` describes. Graders depend on it, so
+//! every field is always present, and fields are only ever added.
+
+use raftworks_stages::explain::{CallPanel, Notice, PassSummary, StateValue};
+use raftworks_stages::javascript::LoadError;
+use raftworks_stages::trial::Origin;
+use raftworks_stages::{Pass, Stage, Trial};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::code::Subject;
+use super::{FailedRun, Outcome};
+
+#[derive(Default, Serialize)]
+pub(super) struct TestReport {
+    stage: u8,
+    name: String,
+    ok: bool,
+    status: &'static str,
+    headline: String,
+    details: String,
+    message: Option<String>,
+    line: Option<u32>,
+    digest: Option<String>,
+    run: Value,
+    pass: Value,
+    failure: Value,
+}
+
+pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> TestReport {
+    let report = match outcome {
+        Outcome::Passed(pass) => passed(pass, subject),
+        Outcome::Failed(run) => failed(run),
+        Outcome::NotLoaded(error) => TestReport {
+            line: match *error {
+                LoadError::Syntax { line, .. } | LoadError::Async { line } => Some(line),
+                LoadError::TooLarge => None,
+            },
+            ..notice("not_loaded", Notice::load_error(error))
+        },
+        Outcome::NotRepeatable(trial) => TestReport {
+            run: run_name(trial),
+            ..notice("not_repeatable", Notice::not_repeatable(trial))
+        },
+        Outcome::Aborted(error) => notice("aborted", Notice::program_error(error)),
+    };
+    TestReport {
+        stage: stage.number(),
+        name: subject.name.clone(),
+        ..report
+    }
+}
+
+fn passed(pass: &Pass, subject: &Subject) -> TestReport {
+    let summary = PassSummary::new(pass, subject.language);
+    TestReport {
+        ok: true,
+        status: "passed",
+        headline: summary.headline,
+        details: summary.details.to_string(),
+        digest: Some(format!("{:016x}", pass.digest)),
+        pass: json!({
+            "scenarios": pass.scenarios,
+            "seeds": pass.seeds,
+            "inconclusive": pass.inconclusive,
+            "calls": pass.calls,
+            "notes": summary.notes.iter().map(ToString::to_string).collect::<Value>(),
+        }),
+        ..TestReport::default()
+    }
+}
+
+fn failed(run: &FailedRun) -> TestReport {
+    let (explanation, hint) = (&run.explanation, &run.explanation.hint);
+    let steps = explanation.steps.iter();
+    let steps = steps.map(|it| json!({ "time_us": it.time.0, "text": it.text.to_string() }));
+    let mark = explanation.mark.as_ref();
+    let panel = explanation.call_panel(&run.replay, explanation.moment());
+    TestReport {
+        status: "failed",
+        headline: explanation.headline.to_string(),
+        details: explanation.details.to_string(),
+        message: explanation.quote.clone(),
+        line: mark.and_then(|it| it.line.or(it.handler_lines.as_ref().map(|it| *it.start()))),
+        digest: Some(format!("{:016x}", run.digest)),
+        run: run_name(&run.replay.trial),
+        failure: json!({
+            "property": explanation.property.map(raftworks_sim::Property::name),
+            "steps": steps.collect::<Value>(),
+            "call": panel.as_ref().map(call),
+            "hint": hint.question.to_string(),
+            "rule": hint.rule.to_string(),
+            "recording": run.recording.as_ref().map(|it| it.to_string_lossy()),
+        }),
+        ..TestReport::default()
+    }
+}
+
+fn call(panel: &CallPanel) -> Value {
+    let text = |value: Option<&StateValue>| value.map(ToString::to_string);
+    let state = panel.state.iter().map(|row| {
+        json!({ "name": row.name, "before": text(row.before.as_ref()), "after": text(row.after.as_ref()) })
+    });
+    let values = panel.rows.iter();
+    let values = values.map(|row| json!({ "label": row.label, "text": row.to_string() }));
+    json!({
+        "server": panel.server.0,
+        "handler": panel.handler,
+        "values": values.collect::<Value>(),
+        "state": state.collect::<Value>(),
+        "console": panel.console.iter().map(|it| it.text.as_str()).collect::<Value>(),
+    })
+}
+
+fn run_name(trial: &Trial) -> Value {
+    match &trial.origin {
+        Origin::Scenario(key) => json!({ "scenario": key, "seed": null }),
+        Origin::Seed(seed) => json!({ "scenario": null, "seed": seed }),
+    }
+}
+
+fn notice(status: &'static str, notice: Notice) -> TestReport {
+    TestReport {
+        status,
+        headline: notice.headline.to_string(),
+        details: notice.details.to_string(),
+        message: notice.quote,
+        ..TestReport::default()
+    }
+}

@@ -1,0 +1,196 @@
+//! `raftworks new`: writes a starting project, with the tasks of all stages in its README.
+
+use std::fmt::Write as _;
+use std::fs::{self, File};
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, ValueEnum};
+use raftworks_stages::Stage;
+use raftworks_stages::explain::SourceLanguage;
+use raftworks_stages::task::{Task, with_missing_stubs};
+use raftworks_view::describe::capitalize;
+
+use crate::diagnostic::with_help;
+use crate::input::io_error;
+use crate::output::{SUCCESS, print};
+use crate::program::shell_quote;
+
+/// Arguments of `raftworks new`.
+#[derive(Args)]
+pub(crate) struct NewArguments {
+    /// Directory to write the project to
+    #[arg(value_name = "DIR", default_value = "raft")]
+    directory: PathBuf,
+    /// Programming language
+    #[arg(long, value_enum)]
+    lang: Language,
+    /// Stage to start at, with the earlier ones solved; JavaScript only
+    #[arg(long, value_name = "N", default_value = "1", value_parser = super::parse_stage)]
+    stage: Stage,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Language {
+    Js,
+    Python,
+    Go,
+}
+
+/// Returns the name and the contents of a file in `templates/`.
+macro_rules! template {
+    ($language:literal, $name:literal) => {
+        (
+            $name,
+            include_str!(concat!("../../templates/", $language, "/", $name)),
+        )
+    };
+}
+
+impl Language {
+    /// Returns the files of a project, except its README.
+    fn files(self, stage: Stage) -> Vec<(&'static str, &'static str)> {
+        match self {
+            Language::Js => vec![("raft.js", stage.starting_file())],
+            Language::Python => vec![
+                template!("python", "raft.py"),
+                template!("python", "raftworks_stages.py"),
+            ],
+            Language::Go => vec![
+                template!("go", "raft.go"),
+                template!("go", "go.mod"),
+                template!("go", "stages/stages.go"),
+            ],
+        }
+    }
+
+    /// Returns the README's description of the API.
+    fn api(self) -> &'static str {
+        match self {
+            Language::Js => include_str!("../../templates/js/api.md"),
+            Language::Python => include_str!("../../templates/python/api.md"),
+            Language::Go => include_str!("../../templates/go/api.md"),
+        }
+    }
+
+    fn test_command(self, stage: Stage) -> String {
+        let code = match self {
+            Language::Js => "raft.js",
+            Language::Python => "-- python3 raft.py",
+            Language::Go => "-- go run .",
+        };
+        format!("raftworks test --stage {stage} {code}")
+    }
+
+    /// Translates the JavaScript names in a task, such as `prevLogIndex`, to those of the project.
+    fn translate(self, text: &str) -> String {
+        let is_separator = |c: char| !c.is_ascii_alphanumeric();
+        let words = text.split_inclusive(is_separator).map(|part| {
+            let word = part.trim_end_matches(is_separator);
+            let name = match self {
+                Language::Go if part.ends_with('(') => capitalize(word),
+                _ => self.name(word),
+            };
+            name + &part[word.len()..]
+        });
+        words.collect()
+    }
+
+    fn name(self, word: &str) -> String {
+        let is_camel_case =
+            word.starts_with(char::is_lowercase) && word.contains(char::is_uppercase);
+        match self {
+            Language::Python if is_camel_case => {
+                let split = |c: char| c.is_uppercase().then_some('_').into_iter().chain([c]);
+                word.chars()
+                    .flat_map(split)
+                    .collect::<String>()
+                    .to_lowercase()
+            }
+            Language::Python => SourceLanguage::Python.name(word),
+            Language::Go if is_camel_case => match word.strip_suffix("Id") {
+                Some(start) => capitalize(start) + "ID",
+                None => capitalize(word),
+            },
+            _ => word.to_owned(),
+        }
+    }
+}
+
+pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
+    let (directory, language, stage) = (&arguments.directory, arguments.lang, arguments.stage);
+    if stage != Stage::Election && language != Language::Js {
+        return Err("only --lang js has a starting file for each --stage".to_owned());
+    }
+    let readme = readme(language, stage);
+    let mut files = language.files(stage);
+    files.push(("README.md", &readme));
+    let files = files
+        .into_iter()
+        .map(|(name, text)| (directory.join(name), text));
+    let files: Vec<(PathBuf, &str)> = files.collect();
+    if let Some((path, _)) = files
+        .iter()
+        .find(|(path, _)| path.symlink_metadata().is_ok())
+    {
+        let message = format!("{} already exists", path.display());
+        return Err(with_help(
+            &message,
+            "name another directory; nothing was written",
+        ));
+    }
+    for (path, text) in &files {
+        create(path, text).map_err(|error| io_error("write", path, &error))?;
+        print(&format!("Wrote {}\n", path.display()))?;
+    }
+    let (directory, test) = (
+        shell_quote(directory.display().to_string()),
+        language.test_command(stage),
+    );
+    print(&format!(
+        "\nREADME.md has the tasks. To run the tests:\n  cd {directory}\n  {test}\n"
+    ))?;
+    Ok(SUCCESS)
+}
+
+fn create(path: &Path, text: &str) -> std::io::Result<()> {
+    fs::create_dir_all(path.parent().unwrap_or(path))?;
+    File::create_new(path)?.write_all(text.as_bytes())
+}
+
+fn readme(language: Language, first: Stage) -> String {
+    let mut readme = include_str!("../../templates/introduction.md")
+        .replace("{file}", language.files(first)[0].0)
+        .replace("{command}", &language.test_command(first));
+    readme.extend(["\n", language.api()]);
+    let mut file = first.starting_file().to_owned();
+    for stage in Stage::ALL {
+        readme.push_str(&task(language, stage));
+        // The other languages have all stubs from the start.
+        let extended = with_missing_stubs(&file, stage);
+        let stubs = extended[file.len()..].trim();
+        if language == Language::Js && !stubs.is_empty() {
+            let _ = write!(
+                readme,
+                "\nAdd these stubs to your file:\n\n```js\n{stubs}\n```\n"
+            );
+        }
+        let _ = write!(readme, "\n```sh\n{}\n```\n", language.test_command(stage));
+        file = extended;
+    }
+    readme
+}
+
+fn task(language: Language, stage: Stage) -> String {
+    let task = Task::of(stage);
+    let (title, headline, goal) = (task.title, task.headline, language.translate(task.goal));
+    let mut text = format!(
+        "\n## Stage {stage}: {title}\n\n**{headline}** {goal}\n\n{}:\n\n",
+        task.rules_heading
+    );
+    for rule in task.rules {
+        let (function, rule_text) = (language.name(rule.function), language.translate(rule.text));
+        let _ = writeln!(text, "- `{function}`: {rule_text} ({})", rule.section);
+    }
+    text
+}
