@@ -62,6 +62,21 @@ const CRATES: &[(&str, Layers)] = &[
         ],
     ),
     (
+        "stages/src/",
+        &[
+            &["i18n", "random", "stage", "program"],
+            &["javascript"],
+            &["api"],
+            &["trial"],
+            &["check"],
+            &["run"],
+            &["session"],
+            &["task", "reference"],
+            &["explain"],
+            &["play"],
+        ],
+    ),
+    (
         "web/src/",
         &[
             &["platform"],
