@@ -8,7 +8,7 @@ use raftworks_sim::external::Recording;
 use raftworks_sim::fuzz::shrink::{FailurePoint, Search};
 use raftworks_sim::{EventKind, Host, Property, Role, Scenario, ServerId, Time, Violation, World};
 
-use crate::api::{Call, Cluster};
+use crate::api::{Call, Cluster, Rpc, Trigger};
 use crate::check::{Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker};
 use crate::program::{Playback, Program, ProgramError, Transcript};
 use crate::stage::Stage;
@@ -16,6 +16,8 @@ use crate::trial::{Plan, Trial};
 
 /// The maximum size of all replies in one run.
 const MAX_RUN_BYTES: usize = 16 << 20;
+/// The number of calls, several times that of an ordinary run, at which duplicates may be excused.
+const AMPLIFIED_CALLS: usize = 4_000;
 /// The number of calls after which shrinking stops. It is counted, not timed, so that every machine
 /// gets the same result.
 const SHRINK_BUDGET_CALLS: usize = 20_000;
@@ -229,10 +231,32 @@ impl Runner<'_> {
         if let Some(error) = self.world.node_error() {
             return Err(ProgramError(error.message.clone()));
         }
+        if (first..self.calls.len()).contains(&AMPLIFIED_CALLS) && self.is_catch_up_amplified() {
+            return Ok(Some(Verdict::Inconclusive));
+        }
         if self.calls.len() > MAX_CALLS || self.cluster.reply_bytes() > MAX_RUN_BYTES {
             return Ok(Some(self.fail(Problem::Flood, last, None)));
         }
         Ok(self.check_goal(last))
+    }
+
+    /// Returns whether the network duplicates messages, and most requests serve to catch up.
+    ///
+    /// A leader that answers each reply with the next step doubles its traffic with each duplicate
+    /// until the follower has caught up. That is harmless on a real network, which rarely duplicates.
+    fn is_catch_up_amplified(&self) -> bool {
+        let catches_up = |call: &Call| match &call.trigger {
+            Trigger::Request { request, .. } => match &request.rpc {
+                Rpc::AppendEntries(it) => {
+                    Some(!it.entries.is_empty() || !call.reply.as_ref()?.is_positive)
+                }
+                _ => None,
+            },
+            _ => None,
+        };
+        let requests = self.calls.iter().filter_map(catches_up);
+        let (busy, idle): (Vec<bool>, Vec<bool>) = requests.partition(|&it| it);
+        self.plan.faults.cluster.link.duplicate_ppm > 0 && busy.len() > idle.len()
     }
 
     fn fail(&self, problem: Problem, call: Option<usize>, line: Option<u32>) -> Verdict {

@@ -8,7 +8,6 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::Problem;
 use crate::program::{Program, ProgramError, Recorder, Transcript};
 use crate::random::Rng;
 use crate::run::{self, Outcome, Verdict};
@@ -79,7 +78,7 @@ struct Summary {
 enum Grade {
     Passed,
     Inconclusive,
-    /// An advisory scenario missed its goal.
+    /// A scenario found a problem that it tolerates.
     Noted,
     Failed,
 }
@@ -131,7 +130,7 @@ pub struct Pass {
     pub calls: u64,
     /// The hash of all events in all runs.
     pub digest: u64,
-    /// The advisory scenarios that missed their goal.
+    /// The scenarios that found a problem which they [tolerate](crate::trial::StageScenario::tolerates).
     pub notes: Vec<Trial>,
     /// The stage's last hand-written scenario and its transcript, for a [`Replay`](crate::Replay).
     pub example: (Trial, Transcript),
@@ -353,14 +352,13 @@ impl Job {
 impl Summary {
     fn new(plan: &Plan, outcome: &Outcome) -> Summary {
         let digest = outcome.world.digest().value();
+        let is_tolerated = |problem| plan.scenario.is_some_and(|it| it.tolerates(problem));
         Summary {
             grade: match &outcome.verdict {
                 Verdict::Passed => Grade::Passed,
                 Verdict::Inconclusive => Grade::Inconclusive,
-                Verdict::Failed(failure) => match failure.problem {
-                    Problem::Stuck { .. } if is_advisory(plan) => Grade::Noted,
-                    _ => Grade::Failed,
-                },
+                Verdict::Failed(it) if is_tolerated(&it.problem) => Grade::Noted,
+                Verdict::Failed(_) => Grade::Failed,
             },
             calls: outcome.calls.len() as u32,
             digest: [(digest >> 32) as u32, digest as u32],

@@ -7,6 +7,7 @@ mod play;
 mod scenarios;
 mod session;
 mod stages;
+mod strength;
 mod tasks;
 mod trials;
 mod variants;

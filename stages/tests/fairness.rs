@@ -6,7 +6,7 @@ use raftworks_stages::{Report, SEEDS, Stage, Trial, Verdict};
 use crate::common::{outcomes, test};
 use crate::variants::{designs, named};
 
-/// Returns the keys of the notes, and panics unless the stage is passed.
+/// Returns the scenarios with a note, and panics unless the stage is passed.
 fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Origin> {
     match test(stage, seeds, source) {
         Report::Passed(pass) => pass.notes.into_iter().map(|it| it.origin).collect(),
@@ -17,15 +17,38 @@ fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Origin> {
 
 #[test]
 fn every_design_passes_the_scenarios_and_only_timer_resets_get_a_note() {
-    let noted = ["new-term-resets-timer", "refusal-resets-timer", "ticks"];
     for design in designs() {
+        let expected = match design.name {
+            "new-term-resets-timer" | "refusal-resets-timer" | "ticks" => {
+                Some("disruptive-candidate")
+            }
+            "vote-keeps-timer" => Some("silent-candidate"),
+            _ => None,
+        };
+        let expected = Vec::from_iter(expected.map(|key| Origin::Scenario(key.to_owned())));
         let notes = notes(design.name, Stage::Reads, 1, &design.source);
-        assert_eq!(
-            !notes.is_empty(),
-            noted.contains(&design.name),
-            "{}",
-            design.name
-        );
+        assert_eq!(notes, expected, "{}", design.name);
+    }
+}
+
+/// Each of these seeds takes its design through a situation that a check has to allow for.
+#[test]
+fn designs_pass_their_hardest_seeds() {
+    for (name, stage, seed) in [
+        ("eager-catch-up", Stage::Commit, 49),
+        ("sticky-until-timeout", Stage::Reads, 47),
+    ] {
+        let (origin, shrunk) = (Origin::Seed(seed), None);
+        for (_, outcome) in outcomes(
+            &named(name).source,
+            [Trial {
+                stage,
+                origin,
+                shrunk,
+            }],
+        ) {
+            assert!(!matches!(outcome.verdict, Verdict::Failed(_)), "{name}");
+        }
     }
 }
 

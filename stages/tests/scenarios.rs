@@ -17,6 +17,10 @@ const STORIES: &[(&str, &str)] = &[
         "late-votes",
         "S1 vote S2 1; S1 runs 2; S1 vote S4 2; S1 vote S3 1; wins",
     ),
+    (
+        "silent-candidate",
+        "S2 grants S1 1; S5 grants S1 1; wins 2 []",
+    ),
     ("isolated-leader", "S1 wins 1 []; wins 2 []"),
     ("stable-leader", "wins 1 []"),
     (
@@ -28,7 +32,23 @@ const STORIES: &[(&str, &str)] = &[
         "lagging-follower",
         "S3 log [1, 1]; S2 log [1, 1, 1, 1]; S3 log [1, 1, 1, 1, 1]",
     ),
+    (
+        "extra-entry",
+        "S1 log [1]; S2 wins 2 []; S2 ack S1 2 0; S2 commits 1; S1 log [2]",
+    ),
     ("idle-leader", "S1 ack S2 1 1; S1 ack S3 1 1"),
+    (
+        "no-majority",
+        "S1 ack S2 1 1; S1 ack S2 1 1; S1 ack S3; S1 commits 1",
+    ),
+    (
+        "late-request",
+        "S1 wins 1 []; S1 wins 3 []; S3 rejects S1 1",
+    ),
+    (
+        "newer-conflict",
+        "S2 log [2]; S1 wins 3 [1]; S1 commits 2; S2 log [1, 3]",
+    ),
     (
         "missing-entries",
         "S2 wins 2 [1, 1]; S3 rejects S2 2; S3 rejects S2 2; S3 log [1, 1]",
@@ -84,7 +104,7 @@ const STORIES: &[(&str, &str)] = &[
     ),
     (
         "late-replies",
-        "S2 commits 2; S1 accepts read; S1 ack S2 1 1",
+        "S2 commits 2; S1 accepts read; S1 ack S2 1 1; S1 accepts read",
     ),
 ];
 

@@ -25,6 +25,11 @@ scenario =
     .quick-failover = Schneller Failover
     .pending-read = Wartender Lesezugriff
     .late-replies = Verspätete Antworten
+    .no-majority = Keine Mehrheit
+    .extra-entry = Überzähliger Eintrag
+    .late-request = Verspätete Anfrage
+    .newer-conflict = Konflikt mit neuerem Eintrag
+    .silent-candidate = Verstummter Kandidat
 
 label-seed = Seed { $seed }
 label-passed = bestanden
@@ -63,6 +68,7 @@ pass-inconclusive =
         [one] Ein Lauf endete
        *[other] { $count } Läufe endeten
     } ohne Urteil, in einer Situation, die dein Code in dieser Stufe nicht beherrschen muss.
+pass-note-vote-timer = Im Szenario „{ $title }“ hat ein Server kurz nach seiner Stimmabgabe eine Wahl gestartet, weil die Stimme seinen Election-Timer nicht neu gestartet hat. Das ist sicher, kann aber die Wahl des Kandidaten stören, für den er gestimmt hat.
 pass-note = Im Szenario „{ $title }“ wurde nicht rechtzeitig ein Leader gewählt. Dort bittet ein Server mit veraltetem Log immer wieder um Stimmen. Wenn eine abgelehnte Anfrage oder ein höherer Term den Election-Timer neu startet, kandidiert der Server, der gewinnen könnte, nie. Das ist sicher, kann aber Wahlen blockieren. Abbildung 2 startet den Timer eines Followers nur bei einer vergebenen Stimme oder einer Anfrage des aktuellen Leaders neu.
 
 pass-1 = Deine Server haben einen Leader gewählt, und nie zwei im selben Term.
@@ -663,6 +669,12 @@ command-not-accepted = Server { $server } hat einen Befehl angehängt, ohne ihn 
     .step = Er hängt den Befehl an und gibt { $result } zurück.
     .mark = falsches Ergebnis
     .question = Was gibt der Handler zurück, nachdem er den Eintrag angehängt hat?
+
+vote-kept-timer = Server { $server } hat kurz nach seiner Stimmabgabe eine Wahl gestartet.
+    .details = Seine Stimme für Server { $candidate } hat seinen Election-Timer nicht neu gestartet. Das ist sicher, lässt dem Kandidaten aber wenig Zeit zu gewinnen.
+    .step = Er startet eine Wahl.
+    .mark = kandidiert zu früh
+    .question = Was geschieht mit dem Election-Timer, wenn `onRequestVote` eine Stimme vergibt?
 
 entry-resent = Server { $server } hat einen bestätigten Eintrag immer wieder gesendet.
     .details = Server { $follower } hatte Eintrag { $index } längst bestätigt. Laut Abbildung 2 erhöht ein Erfolg `nextIndex`, sodass jede Anfrage nur enthält, was dem Follower fehlt.

@@ -31,6 +31,11 @@ scenario =
     .quick-failover = Quick failover
     .pending-read = Pending read
     .late-replies = Late replies
+    .no-majority = No majority
+    .extra-entry = Extra entry
+    .late-request = Late request
+    .newer-conflict = Conflict with a newer entry
+    .silent-candidate = Silent candidate
 
 label-seed = Seed { $seed }
 label-passed = passed
@@ -69,6 +74,7 @@ pass-inconclusive =
         [one] One run
        *[other] { $count } runs
     } ended without a verdict, in a situation that this stage does not require your code to handle.
+pass-note-vote-timer = In the scenario “{ $title }”, a server started an election soon after it had voted, because the vote did not restart its election timer. That is safe, but it can disrupt the election of the candidate that it voted for.
 pass-note = In the scenario “{ $title }”, no leader was elected in time. There, a server with an outdated log keeps requesting votes. If a refused request or a higher term restarts the election timer, the server that could win never times out. That is safe, but it can block elections. Figure 2 restarts a follower's timer only for a granted vote or a request from the current leader.
 
 pass-1 = Your servers elected a leader, and never two in one term.
@@ -717,6 +723,13 @@ command-not-accepted = Server { $server } appended a command without accepting i
     .step = It appends the command and returns { $result }.
     .mark = wrong result
     .question = What does the handler return after it has appended the entry?
+
+# Optional: $candidate $handler $server
+vote-kept-timer = Server { $server } started an election soon after it had voted.
+    .details = Its vote for server { $candidate } did not restart its election timer. That is safe, but it leaves the candidate little time to win.
+    .step = It starts an election.
+    .mark = times out early
+    .question = What happens to the election timer when `onRequestVote` grants a vote?
 
 # Optional: $follower $handler $index $server
 entry-resent = Server { $server } kept sending an acknowledged entry.

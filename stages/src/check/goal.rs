@@ -184,6 +184,9 @@ impl GoalChecker {
         let is_committed =
             |it: &&(u64, u64)| has(host, **it) && Index(it.1) <= host.node().commit_index();
         let entry = self.appended.iter().find(is_committed).copied().or(entry);
+        // Without faults, a command must not wait for the client's retry to push it through.
+        let newest = self.appended.last().copied().filter(|_| self.is_steady);
+        let entry = newest.filter(|&it| has(host, it)).or(entry);
         let entry @ (_, index) = entry.ok_or(Unmet::Append { leader })?;
         let find = |is_behind: &dyn Fn(&Host) -> bool| {
             let mut hosts = std::iter::once(host).chain(self.hosts(world));

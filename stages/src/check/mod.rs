@@ -87,6 +87,9 @@ pub enum Mistake {
     AcceptedStaleRequest(u64),
     /// The server voted for this candidate, which may be itself, but `votedFor` differs.
     VoteNotRecorded(ServerId),
+    /// The server started an election soon after voting for this candidate, because the vote did
+    /// not restart its election timer. That is safe, so it causes only a note.
+    VoteKeptTimer(ServerId),
     /// The server accepted AppendEntries although it lacks a matching entry at `prevLogIndex`.
     MismatchAccepted,
     /// The server reported success, but does not have the request's entry at this index.

@@ -9,13 +9,14 @@ use raftworks_sim::{Role, ServerId, Time};
 
 use super::{Mistake, Persistent};
 use crate::api::{
-    AppendEntries, Call, EffectKind, Log, Reply, RequestVote, Rpc, Saved, State, Trigger,
+    AppendEntries, Call, EffectKind, Log, Reply, RequestVote, Rpc, Saved, State, Timer, Trigger,
 };
 use crate::stage::Stage;
 use crate::trial::Plan;
 
-/// The time after which a leader must have stopped sending an acknowledged entry.
-const RESEND_LIMIT_US: u64 = 500_000;
+/// The time after which a leader must have stopped sending an acknowledged entry. It is shorter
+/// than the client's request timeout, after which a retry ends the idle period.
+const RESEND_LIMIT_US: u64 = 300_000;
 
 /// A mistake, and the line of the effect that shows it.
 type Check = Result<(), (Mistake, Option<u32>)>;
@@ -24,6 +25,7 @@ type Check = Result<(), (Mistake, Option<u32>)>;
 pub(crate) struct RuleChecker {
     checks_disk: bool,
     checks_resends: bool,
+    checks_vote_timer: bool,
     election_timeout_min_us: u64,
     servers: Vec<ServerRecord>,
     /// The highest index that any client has been told of.
@@ -37,6 +39,8 @@ struct ServerRecord {
     acknowledged: (u64, u64),
     /// The term and sender of the last AppendEntries from a current leader.
     leader: Option<(u64, ServerId)>,
+    /// Whether the election timer has not fired since that request.
+    is_following: bool,
     /// One minimum election timeout after that request, or after a restart. The server may have
     /// promised not to vote until then.
     promised_until: Time,
@@ -52,6 +56,8 @@ struct Volatile {
     applied: u64,
     /// The index of the last applied entry with a command.
     applied_command: u64,
+    /// The candidate and time of the last vote, until the election timer is set.
+    untimed_vote: Option<(ServerId, Time)>,
     /// The commands that the server has accepted from clients.
     commands: BTreeSet<u64>,
     /// The accepted reads, each with the index that it must observe.
@@ -66,6 +72,7 @@ impl RuleChecker {
         RuleChecker {
             checks_disk: plan.stage >= Stage::Persistence,
             checks_resends: plan.is_steady(),
+            checks_vote_timer: plan.scenario.is_some_and(|it| it.checks_vote_timer),
             election_timeout_min_us: cluster.election_timeout.min_us,
             servers: vec![ServerRecord::default(); cluster.servers as usize],
             acknowledged: 0,
@@ -76,6 +83,8 @@ impl RuleChecker {
     pub(crate) fn check(&mut self, call: &Call, after: &State) -> Check {
         self.record_mut(call).saved.clone_from(&after.saved);
         self.check_trigger(call, after).map_err(|it| (it, None))?;
+        self.check_vote_timer(call, after)
+            .map_err(|it| (it, None))?;
         for effect in &call.effects {
             let result = match effect.kind {
                 EffectKind::Send(to, ref request) => self.check_send(call, after, to, &request.rpc),
@@ -137,7 +146,7 @@ impl RuleChecker {
                 self.renew_promise(call);
                 return check_restored(call, after);
             }
-            (Trigger::ElectionTimeout { is_forced: true }, _) => self.break_promise(call),
+            (&Trigger::ElectionTimeout { is_forced }, _) => self.record_timeout(call, is_forced),
             (Trigger::Request { from, request }, Some(reply)) => match &request.rpc {
                 Rpc::RequestVote(request) => self.check_vote(call, after, *from, request, reply)?,
                 Rpc::AppendEntries(request) => {
@@ -168,9 +177,11 @@ impl RuleChecker {
         self.record_mut(call).promised_until = until;
     }
 
-    fn break_promise(&mut self, call: &Call) {
-        let until = self.record(call).promised_until;
-        if let Some((term, leader)) = self.record(call).leader {
+    fn record_timeout(&mut self, call: &Call, is_forced: bool) {
+        let record = self.record_mut(call);
+        record.is_following = false;
+        let until = record.promised_until;
+        if let Some((term, leader)) = record.leader.filter(|_| is_forced) {
             let lease = &mut self.servers[leader.0 as usize - 1].broken_lease;
             *lease = (*lease).max(Some((term, until)));
         }
@@ -187,6 +198,7 @@ impl RuleChecker {
         // A server that knows of a working leader may ignore candidates (dissertation §4.2.3).
         let record = self.record(call);
         let has_leader = call.before.role == Role::Leader
+            || record.is_following
             || call.time < record.promised_until
             || record.leader.is_some_and(|it| it.0 == call.before.term);
         if reply.is_positive || !has_leader {
@@ -198,6 +210,28 @@ impl RuleChecker {
             true => self.check_voted_for(after, candidate),
             false => Ok(()),
         }
+    }
+
+    /// A follower that has just voted gives the candidate time to win (§5.2).
+    fn check_vote_timer(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
+        if let Some((candidate, time)) = self.record(call).volatile.untimed_vote
+            && call.trigger == (Trigger::ElectionTimeout { is_forced: false })
+            && after.term > call.before.term
+            && call.time < time.after_us(self.election_timeout_min_us)
+        {
+            return Err(Mistake::VoteKeptTimer(candidate));
+        }
+        let is_granted = call.reply.as_ref().is_some_and(|it| it.is_positive);
+        if call.timer_delay_us(Timer::Election).is_some() {
+            self.record_mut(call).volatile.untimed_vote = None;
+        } else if let Trigger::Request { from, request } = &call.trigger
+            && matches!(request.rpc, Rpc::RequestVote(_))
+            && is_granted
+            && self.checks_vote_timer
+        {
+            self.record_mut(call).volatile.untimed_vote = Some((*from, call.time));
+        }
+        Ok(())
     }
 
     fn check_append(
@@ -218,7 +252,8 @@ impl RuleChecker {
         }
         self.check_term_saved(after)?;
         if request.term == after.term {
-            self.record_mut(call).leader = Some((request.term, leader));
+            let record = self.record_mut(call);
+            (record.leader, record.is_following) = (Some((request.term, leader)), true);
             self.renew_promise(call);
         }
         if reply.is_positive {

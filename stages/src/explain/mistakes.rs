@@ -128,6 +128,11 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             "rule-command",
             result = result(call)
         ),
+        Mistake::VoteKeptTimer(candidate) => {
+            let mut calls = history.up_to(call);
+            let vote = calls.find(|it| it.vote_request().is_some() && it.agrees());
+            story!(call, "vote-kept-timer", "rule-restart-timer", candidate).after(vote)
+        }
         Mistake::EntryResent { follower, index } => {
             let mut calls = history.in_term(call).into_iter();
             let ack = calls.find(|it| it.peer() == Some(follower) && it.receives_ack(index));

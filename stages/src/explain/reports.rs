@@ -167,13 +167,20 @@ fn scenario_title(key: &str) -> &str {
         "late-candidate" "lagging-follower" "idle-leader" "diverged-log" "figure-8"
         "disruptive-candidate" "power-failure" "stale-leader" "late-replies" "late-votes"
         "missing-entries" "reelected-leader" "outdated-candidate" "longer-log" "former-leader"
-        "new-leader-read" "minority-leader" "quick-failover" "pending-read"
+        "new-leader-read" "minority-leader" "quick-failover" "pending-read" "no-majority"
+        "extra-entry" "late-request" "newer-conflict" "silent-candidate"
     )
 }
 
-/// Explains a missed advisory scenario. A pass has no calls, so the note cannot name the cause.
+/// Explains a tolerated problem. A pass has no calls, so the note cannot name the cause.
 fn note(trial: &Trial) -> String {
-    t!("pass-note", title = trial_title(trial))
+    let scenario = trial.plan().and_then(|plan| plan.scenario);
+    let title = trial_title(trial);
+    if scenario.is_some_and(|it| it.checks_vote_timer) {
+        t!("pass-note-vote-timer", title)
+    } else {
+        t!("pass-note", title)
+    }
 }
 
 /// Returns the achievement of `stage`, and the outlook.

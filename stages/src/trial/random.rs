@@ -32,7 +32,7 @@ pub(super) fn scenario(stage: Stage, seed: u32) -> String {
     };
     let mut text = format!("servers {}\nseed {seed}\n", generator.servers);
     text += &generator.network();
-    let lost = generator.partitions();
+    let lost = generator.partitions(stage);
     generator.elections_and_crashes(stage);
     generator.requests(stage);
     let mut steps = generator.steps;
@@ -79,11 +79,14 @@ impl Generator {
     }
 
     /// Adds partitions. Returns a server that stays isolated in the recovery phase, if any.
-    fn partitions(&mut self) -> Option<u64> {
-        if !self.is_enabled() {
-            return None;
-        }
-        for ms in self.times_ms([100, 250, 500]) {
+    fn partitions(&mut self, stage: Stage) -> Option<u64> {
+        // Logs diverge only in a partition that lasts until the majority has a new leader.
+        let gaps_ms = match (stage, self.is_enabled()) {
+            (Stage::Repair, _) => [250, 250, 400],
+            (_, true) => [100, 250, 500],
+            (_, false) => return None,
+        };
+        for ms in self.times_ms(gaps_ms) {
             let first = self.server();
             let second = (first + self.rng.between(0, self.servers - 2)) % self.servers + 1;
             let action = match self.rng.between(0, 4) {
@@ -100,7 +103,9 @@ impl Generator {
     }
 
     fn elections_and_crashes(&mut self, stage: Stage) {
-        if self.is_enabled() && !stage.has_one_leader() {
+        // In stage 5, most runs with forced timeouts soon need the election restriction.
+        let is_skipped = stage.has_one_leader() || (stage == Stage::Repair && self.rng.percent(70));
+        if self.is_enabled() && !is_skipped {
             for ms in self.times_ms([60, 150, 400]) {
                 for id in 1..=self.servers {
                     let ms = ms + self.rng.between(0, 14);
@@ -123,7 +128,11 @@ impl Generator {
     fn requests(&mut self, stage: Stage) {
         let mut requests = Vec::new();
         if stage >= Stage::Replication {
-            let writes = self.times_ms([60, 120, 300]).into_iter().zip(1..);
+            let gaps_ms = match stage {
+                Stage::Repair => [60, 60, 120],
+                _ => [60, 120, 300],
+            };
+            let writes = self.times_ms(gaps_ms).into_iter().zip(1..);
             requests.extend(writes.map(|(ms, value)| (ms, format!("write x={value}"))));
         }
         if stage >= Stage::Reads {

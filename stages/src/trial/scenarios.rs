@@ -4,10 +4,12 @@
 use raftworks_sim::Scenario;
 
 use super::Plan;
+use crate::check::{Mistake, Problem};
 use crate::stage::Stage;
 
 /// A hand-written scenario, and the way in which it is checked.
 #[derive(PartialEq, Eq, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct StageScenario {
     /// The name of the file, without its extension.
     pub key: &'static str,
@@ -21,6 +23,8 @@ pub struct StageScenario {
     pub only_elects: bool,
     /// Whether safe designs in common use miss the goal. That then causes a note, not a failure.
     pub is_advisory: bool,
+    /// Whether a vote must restart the election timer. If it does not, that causes a note.
+    pub checks_vote_timer: bool,
     text: &'static str,
 }
 
@@ -43,6 +47,7 @@ const PLAIN: StageScenario = StageScenario {
     is_steady: false,
     only_elects: false,
     is_advisory: false,
+    checks_vote_timer: false,
     text: "",
 };
 
@@ -51,19 +56,24 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Election "first-leader"),
     scenario!(Election "split-vote", is_scripted),
     scenario!(Election "late-votes", is_scripted),
+    scenario!(Election "silent-candidate", only_elects, checks_vote_timer),
     scenario!(Election "isolated-leader", is_scripted),
     scenario!(Heartbeats "stable-leader", is_steady),
     scenario!(Heartbeats "deposed-leader", is_scripted, only_elects),
     scenario!(Heartbeats "late-candidate", is_scripted),
     scenario!(Replication "lagging-follower", is_scripted),
     scenario!(Replication "idle-leader", is_scripted, is_steady),
+    scenario!(Commit "no-majority", is_scripted),
     scenario!(Repair "missing-entries", is_scripted),
     scenario!(Repair "diverged-log", is_scripted),
+    scenario!(Repair "extra-entry", is_scripted),
+    scenario!(Repair "late-request", is_scripted),
     scenario!(Repair "reelected-leader", is_scripted),
+    scenario!(Repair "newer-conflict", is_scripted),
     scenario!(Restriction "outdated-candidate", is_scripted),
-    scenario!(Restriction "longer-log", is_scripted),
-    scenario!(Restriction "former-leader"),
     scenario!(Restriction "figure-8", is_scripted),
+    scenario!(Restriction "former-leader"),
+    scenario!(Restriction "longer-log", is_scripted),
     scenario!(Restriction "disruptive-candidate", is_scripted, only_elects, is_advisory),
     scenario!(Persistence "power-failure", is_scripted),
     scenario!(Reads "stale-leader", is_scripted),
@@ -75,6 +85,15 @@ pub const SCENARIOS: &[StageScenario] = &[
 ];
 
 impl StageScenario {
+    /// Returns whether `problem` causes a note in this scenario, instead of a failure.
+    pub fn tolerates(&self, problem: &Problem) -> bool {
+        match problem {
+            Problem::Stuck { .. } => self.is_advisory,
+            Problem::Mistake(Mistake::VoteKeptTimer(_)) => true,
+            _ => false,
+        }
+    }
+
     pub(super) fn plan(&'static self, stage: Stage) -> Plan {
         let has_elections = self.first_stage < Stage::Replication;
         let stage = if stage.has_one_leader() && has_elections {
