@@ -3,6 +3,7 @@
 //! A learner keeps one file and may never see a later starting file. So the rules state everything
 //! that the checks demand, and name only functions that such a file has.
 
+use raftworks_view::i18n::{Language, with_language};
 use raftworks_view::scenarios::{self, ScenarioFile};
 
 use crate::stage::Stage;
@@ -68,7 +69,7 @@ macro_rules! task {
                 section: $section,
             }),+],
             chapter: scenarios::find($chapter).expect("the course has this chapter"),
-            book_url: format!("book/write-your-own-raft.html#stage-{}", $stage),
+            book_url: book_url($stage, with_language(Language::English, || t!($id))),
         }
     };
 }
@@ -130,6 +131,12 @@ impl Task {
             ),
         }
     }
+}
+
+/// Returns the URL of the tutorial's heading for `stage`. The book is in English.
+fn book_url(stage: Stage, title: &str) -> String {
+    let anchor = title.to_lowercase().replace(' ', "-");
+    format!("book/write-your-own-raft.html#stage-{stage}-{anchor}")
 }
 
 /// Returns `source`, followed by a stub for each handler that `stage` needs and `source` lacks.

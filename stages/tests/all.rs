@@ -1,5 +1,6 @@
 //! All integration tests, in one binary so that they link only once.
 
+mod book;
 mod common;
 mod fairness;
 mod javascript;
