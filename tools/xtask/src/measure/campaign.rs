@@ -65,6 +65,11 @@ const STEPS: &[TaskStep] = &[
         run: rules,
     },
     TaskStep {
+        name: "stages",
+        description: "safe designs pass every stage with 600 seeds, and stage 8 catches earlier bugs",
+        run: stages,
+    },
+    TaskStep {
         name: "kills",
         description: "the replicated store stays linearizable through ten minutes of process kills",
         run: kills,
@@ -184,6 +189,11 @@ fn rules() -> TaskResult {
         "rules::disabled_rules_never_cause_a_panic",
         ("RULES_SEEDS", "500"),
     )
+}
+
+fn stages() -> TaskResult {
+    let mut command = cargo(&["test", "--release", "--package", "raftworks-stages"]);
+    run_command(command.args(["--features", "quickjs", "--test", "all", "--", "--ignored"]))
 }
 
 fn kills() -> TaskResult {
