@@ -344,7 +344,7 @@ fn a_python_failure_has_its_line_names_and_output() {
                 message,
                 &code,
                 "on_request_vote",
-                "current_term",
+                "candidate_id: ",
                 "ms  asked by",
             ],
         );
@@ -422,6 +422,7 @@ fn go_failures_have_their_line_names_and_output() {
                 &position,
                 statement,
                 "OnRequestVote",
+                "CandidateID: ",
                 "ms  asked by",
             ],
         );

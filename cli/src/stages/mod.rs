@@ -35,6 +35,8 @@ use crate::recording_file::{playable, write_recording};
 
 /// Arguments of `raftworks test`.
 #[derive(Args)]
+#[command(override_usage = "raftworks test [OPTIONS] --stage <N> <FILE>
+       raftworks test [OPTIONS] --stage <N> -- <COMMAND>...")]
 #[command(group = ArgGroup::new("code").args(["file", "command"]).required(true))]
 pub(crate) struct TestArguments {
     /// JavaScript file to test

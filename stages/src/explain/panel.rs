@@ -154,6 +154,13 @@ impl CallPanel {
         let mut rows = arguments(call);
         rows.extend(effects(call));
         rows.retain(|row| !row.fields.is_empty());
+        for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
+            field.name = field.name.as_deref().map(|it| language.name(it));
+            // In Go, `null` stands for a different zero value in each place.
+            if language == SourceLanguage::Python {
+                field.value = language.name(&field.value);
+            }
+        }
         Some(CallPanel {
             position,
             server,

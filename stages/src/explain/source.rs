@@ -61,6 +61,8 @@ impl SourceLanguage {
             (SourceLanguage::Python, "false") => "False".to_owned(),
             (SourceLanguage::Python, _) if is_ours => snake_case(name),
             (SourceLanguage::Go, "null") => "0".to_owned(),
+            (SourceLanguage::Go, "candidateId") => "CandidateID".to_owned(),
+            (SourceLanguage::Go, "leaderId") => "LeaderID".to_owned(),
             (SourceLanguage::Go, _) if is_ours => {
                 let parts = name.split('.').map(raftworks_view::describe::capitalize);
                 parts.collect::<Vec<_>>().join(".")
