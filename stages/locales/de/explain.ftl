@@ -128,8 +128,13 @@ panel-heartbeat-timer = Heartbeat-Timer { $delay }
 panel-saved = gespeichert
 panel-applied = Eintrag { $index } angewendet
 panel-answered = Lesezugriff { $read } beantwortet
-panel-timer-held = Der Test verschiebt den Election-Timeout von Server { $server }.
+panel-timer-held = Der Test hält den Election-Timer von Server { $server } zurück.
 panel-timeout-skipped = Der Test überspringt einen erzwungenen Election-Timeout.
+panel-client-writes = Ein Client sendet einen Befehl.
+panel-client-reads = Ein Client sendet einen Lesezugriff.
+panel-client-gives-up = Der Client wartet nicht länger auf seine Anfrage.
+panel-client-timer = Der Timer des Clients läuft ab.
+panel-client-response = Eine Antwort erreicht den Client.
 panel-reply-dropped = Eine Antwort von Server { $from } wird verworfen, weil Server { $server } seit seiner Anfrage neu gestartet ist.
 
 ## Messages, as the object of a sentence
@@ -173,7 +178,11 @@ message-refusal = eine Ablehnung
 ## Phrases
 
 phrase-entry = Eintrag { $index }
-phrase-entries = die Einträge { $first } bis { $last }
+phrase-entries =
+    die Einträge { $first } { $is_pair ->
+        [true] und
+       *[other] bis
+    } { $last }
 phrase-entry-of-term = Eintrag { $index } aus Term { $term }
 phrase-no-entry = kein Eintrag { $index }
 phrase-log-end =
@@ -181,6 +190,7 @@ phrase-log-end =
         [0] ist leer
        *[other] endet mit Eintrag { $count } aus Term { $term }
     }
+phrase-itself = sich selbst
 phrase-nothing = nichts
 phrase-exception = eine Exception
 phrase-named-exception = eine Exception vom Typ { $name }
@@ -218,6 +228,7 @@ outcome-refuses = Er lehnt ab.
 outcome-refuses-conflict = Er lehnt ab, und sein Eintrag { $index } stammt aus Term { $term }.
 outcome-refuses-gap = Er lehnt ab, und er hat keinen Eintrag { $index }.
 outcome-applies = Er wendet Eintrag { $index } an.
+outcome-applies-other = Er wendet einen anderen Eintrag { $index } an.
 outcome-saves = Er speichert seinen Zustand.
 outcome-unsaved = Er ändert `{ $name }` und speichert den neuen Wert nicht.
 outcome-clears-vote = Er setzt `votedFor` auf `{ $vote }`.
@@ -227,7 +238,7 @@ fault-crash =
         [one] stürzt
        *[other] stürzen
     } { $is_over ->
-        [true] ab, für { $time }.
+        [true] ab, mit { $time } Ausfallzeit.
        *[other] ab.
     }
 fault-partition =
@@ -239,7 +250,10 @@ fault-partition =
        *[other] von den anderen getrennt.
     }
 fault-cut =
-    Die Verbindung von { $from } zu { $to } ist { $is_over ->
+    Die { $count ->
+        [one] Verbindung von { $from } zu { $to } ist
+       *[other] Verbindungen von { $from } zu { $to } sind
+    } { $is_over ->
         [true] für { $time } getrennt.
        *[other] getrennt.
     }
@@ -305,10 +319,13 @@ exception =
     .question = Vergleiche die Meldung mit den Argumenten und dem Zustand vor diesem Aufruf. Welcher Name oder Wert ist anders, als dein Code erwartet?
 
 cause-beyond-log = `prevLogIndex` ist in der Anfrage { $index }, aber das Log von Server { $server } endet bei Index { $last }.
-    .question = Das Log eines Followers kann kürzer sein, als der Leader annimmt. Was liest dein Code dann bei `prevLogIndex`?
+    .question = Das Log eines Followers kann kürzer sein, als der Leader annimmt. Lehnt dein Code eine solche Anfrage ab, auch einen Heartbeat, bevor er einen fehlenden Eintrag liest?
 
 cause-commit-beyond-log = `leaderCommit` ist in der Anfrage { $commit }, aber der Follower hat nur Einträge bis Index { $last }.
     .question = Der Leader kann Einträge committet haben, die diesem Follower fehlen. Versucht dein Code, sie anzuwenden?
+
+cause-conflict = Die Anfrage widerspricht dem Log bei Index { $index }.
+    .question = Wie lang ist das Log, nachdem dein Code den Konflikt entfernt hat, und bei welchem Index landet der nächste Eintrag?
 
 cause-nothing-saved = Der Server startet zum ersten Mal, also wurde noch nichts gespeichert.
     .question = Verwendet dein Code den gespeicherten Zustand, ohne zu prüfen, ob es einen gibt, oder eine Variable, die noch keinen Wert hat?
@@ -318,6 +335,9 @@ cause-new-leader = Mit dieser Antwort hatte der Kandidat die Stimmen einer Mehrh
 
 cause-outdated-refusal = Die Ablehnung von `prevLogIndex` { $index } durch Server { $peer } war überholt: Eine frühere Antwort hatte diesen Index schon geklärt.
     .question = Mehrere Anfragen können aus demselben Grund abgelehnt werden. Senkt jede Ablehnung `nextIndex`? Wie klein kann er werden?
+
+cause-refusal = Server { $peer } hatte `prevLogIndex` { $index } abgelehnt, und das Log des Leaders endet bei Index { $last }.
+    .question = Welchen Wert hat `nextIndex` nach dieser Ablehnung? Steht der Eintrag direkt davor im Log?
 
 missing-handler = Server { $server } hatte keinen Handler `{ $handler }`.
     .details = Der Simulator musste `{ $handler }` aufrufen, aber dein Code definiert diesen Handler nicht.
@@ -394,6 +414,9 @@ invalid-argument = Server { $server } hat `{ $function }` einen ungültigen Wert
 
 cause-placeholder = Index 0 ist nur ein Platzhalter.
     .question = `lastApplied` ist der letzte Eintrag, der schon angewendet wurde. Welcher Index ist als Nächstes dran?
+
+cause-not-an-entry = Jedes Element muss ein einzelner Eintrag sein.
+    .question = Was genau legt dein Code dort ab: einen Eintrag mit Term und Befehl, einen bloßen Befehl oder eine ganze Liste von Einträgen?
 
 invalid-request = Server { $server } hat { $rpc } mit einem ungültigen Wert für `{ $path }` gesendet.
     .details = { $problem }
@@ -484,8 +507,8 @@ vote-not-recorded = Server { $server } hat eine Stimme vergeben, ohne sie zu ver
     .question = Woher weiß dieser Server, für wen er gestimmt hat, wenn der nächste Kandidat fragt?
 
 two-votes = Server { $server } hat in Term { $term } zweimal gestimmt.
-    .details = Er hat für Server { $first } gestimmt und dann für Server { $second }.
-    .step = Er stimmt für Server { $second }.
+    .details = Er hat für { $first } gestimmt und dann für { $second }.
+    .step = Er stimmt für { $second }.
     .mark = zweimal gestimmt
     .question = Merkt sich der Server seine Stimme für den ganzen Term?
 
@@ -664,6 +687,9 @@ command-not-appended = Server { $server } hat einen Befehl angenommen, ohne ihn 
            *[other] Was verspricht `true` dem Client, und welcher Server kann dieses Versprechen halten?
         }
 
+cause-sent-but-gone = Der Aufruf hat aber einen Eintrag jenseits des Log-Endes gesendet.
+    .question = Entfernt die Operation, die die Einträge für eine Anfrage holt, sie auch aus dem Log?
+
 command-not-accepted = Server { $server } hat einen Befehl angehängt, ohne ihn anzunehmen.
     .details = `{ $handler }` hat { $result } statt `true` zurückgegeben. Dem Client wurde also gesagt, sein Befehl sei abgelehnt.
     .step = Er hängt den Befehl an und gibt { $result } zurück.
@@ -729,6 +755,12 @@ commit-beyond-log = Server { $server } hat einen Eintrag committet, den er nicht
     .step = Er endet mit `commitIndex` { $commit }.
     .mark = Eintrag { $commit } fehlt
     .question = Was hält `commitIndex` innerhalb des Logs?
+
+applied-differently = Server { $server } hat bei Index { $index } den falschen Eintrag angewendet.
+    .details = Server { $other } hatte dort einen anderen angewendet.
+    .step = Er wendet seinen eigenen Eintrag { $index } an.
+    .mark = Eintrag { $index } falsch
+    .question = Weshalb hielt dieser Server seinen Eintrag für committet?
 
 cause-commit-on-refusal = Er hatte die Anfrage abgelehnt.
     .question = Wenn die Logs nicht übereinstimmen, bezieht sich `leaderCommit` dann auf die Einträge dieses Followers?
@@ -807,6 +839,12 @@ cause-read-old-replies = Server { $leader } hatte ihn abgelöst, und eine inzwis
 cause-read-unconfirmed = Server { $leader } hatte Server { $server } als Leader abgelöst.
     .question = Ein Leader kann abgelöst worden sein, ohne es zu wissen. Wie findet er das heraus, bevor er antwortet?
 
+cause-read-minority = Server { $leader } hatte ihn abgelöst. Seit dem Lesezugriff hatten ihn nur { $confirmed } als Leader bestätigt, aber eine Mehrheit sind { $majority }.
+    .question = Wie viele Bestätigungen braucht ein Lesezugriff, und kann ein Follower doppelt zählen?
+
+cause-read-higher-term = Er hat in genau dem Aufruf geantwortet, in dem er von Term { $term } erfuhr.
+    .question = Bestätigt eine Antwort mit höherem Term diesen Leader? Was muss dein Code zuerst prüfen?
+
 cause-read-not-applied = Server { $server } war der neueste Leader, hatte aber noch nicht aufgeholt.
     .question = Der `commitIndex` eines neuen Leaders kann zurückliegen. Welchen Eintrag muss er angewendet haben, bevor er antwortet?
 
@@ -822,15 +860,17 @@ violation-without-call = Der Cluster hat eine Sicherheitseigenschaft verletzt.
 ## Stuck clusters: symptoms
 
 stuck-no-election = Innerhalb von { $seconds } Sekunden wurde kein Leader gewählt.
+stuck-no-successor = Innerhalb von { $seconds } Sekunden wurde kein neuer Leader gewählt.
+stuck-no-recovery = Der Cluster hat sich nicht innerhalb von { $seconds } Sekunden erholt.
 stuck-no-leader = Der Cluster hatte nach { $seconds } Sekunden keinen aktuellen Leader.
-stuck-unstable = Der Cluster hat in { $seconds } Sekunden { $count } Mal einen Leader gewählt.
+stuck-unstable = Kein Leader blieb im Amt: In { $seconds } Sekunden wurden { $count } gewählt.
 stuck-challenged = Server { $leader } konnte nicht Leader bleiben, obwohl nichts ausfiel.
 stuck-follower = Server { $server } folgte Leader { $leader } nicht innerhalb von { $seconds } Sekunden.
 stuck-read = Innerhalb von { $seconds } Sekunden wurde kein Lesezugriff beantwortet.
 stuck-append = Server { $leader } hat innerhalb von { $seconds } Sekunden keinen neuen Befehl angehängt.
 stuck-replicate = Server { $server } hat nicht innerhalb von { $seconds } Sekunden aufgeholt.
-stuck-commit = Server { $server } hat einen Befehl nicht innerhalb von { $seconds } Sekunden committet.
-stuck-apply = Server { $server } hat einen Befehl nicht innerhalb von { $seconds } Sekunden angewendet.
+stuck-commit = Server { $server } hat den letzten Befehl nicht innerhalb von { $seconds } Sekunden committet.
+stuck-apply = Server { $server } hat den letzten Befehl nicht innerhalb von { $seconds } Sekunden angewendet.
 
 no-pattern = Die Aufrufe zeigen keine einzelne Ursache.
     .details = Nach seinem letzten Aufruf hatte Server { $server } die Rolle „{ $role }“ in Term { $term }.
@@ -840,8 +880,8 @@ no-pattern = Die Aufrufe zeigen keine einzelne Ursache.
 
 ## Stuck clusters: elections
 
-timer-never-set = Server { $server } hat seinen Election-Timer nie gesetzt.
-    .details = `onStart` hat ihn nicht mit `setTimer` gesetzt, also hat nie ein Timer `onElectionTimeout` aufgerufen.
+timer-never-set = Server { $server } ist gestartet, hat aber seinen Election-Timer nie gesetzt.
+    .details = `onStart` hat dafür `setTimer` nicht aufgerufen, also hat der Server nur gewartet, statt eine Wahl zu beginnen.
     .step = Er setzt seinen Election-Timer nicht.
     .mark = kein Timer
     .question = Jeder Server beginnt als Follower und wartet. Was bringt einen von ihnen dazu, die erste Wahl zu beginnen?
@@ -939,7 +979,7 @@ cause-old-vote = Sein `votedFor` war noch `{ $vote }`, aus Term { $term }.
     .question = Eine Stimme gilt für einen Term. Was geschieht mit `votedFor`, wenn der Server in einen höheren Term wechselt?
 
 cause-logs = Sein eigenes Log { $own }, und das des Kandidaten { $theirs }.
-    .question = Probiere deinen Vergleich an diesen beiden Logs aus. Akzeptiert er ein gleiches Log und ein kürzeres, das in einem späteren Term endet?
+    .question = Probiere deinen Vergleich an den letzten Einträgen dieser beiden Logs aus. Akzeptiert er ein gleiches Log und ein kürzeres, das in einem späteren Term endet?
 
 elections-lost =
     Die Server haben { $count ->
@@ -957,7 +997,7 @@ no-heartbeats = Server { $server } wurde Leader, sendete aber keine Heartbeats.
     .details = Er hat Server { $follower } { $gap } lang kein AppendEntries gesendet und seinen Heartbeat-Timer nicht gesetzt.
     .step = Er wird Leader und setzt keinen Heartbeat-Timer.
     .mark = keine Heartbeats
-    .question = Die Election-Timer der Follower laufen weiter. Wie erfahren sie, dass es einen Leader gibt?
+    .question = Die Election-Timer der Follower laufen weiter. Was sendet die ersten Heartbeats, sobald `role` auf Leader gewechselt hat, und was plant die nächsten?
 
 heartbeat-timer-not-set = Server { $server } hat als Leader seinen Heartbeat-Timer nicht gesetzt.
     .details = Nach seiner letzten Anfrage hat er Server { $follower } { $gap } lang nichts gesendet.
@@ -1051,6 +1091,9 @@ not-committed = Er war Leader und wusste, dass { $count } von { $size } Servern 
 cause-match-behind = Sein `matchIndex` für Server { $follower } war erst { $found }.
     .question = Bis zu welchem Index belegt diese Antwort, dass der Follower das Log hat, und wo vermerkst du das?
 
+cause-old-entry-first = Der erste nicht committete Eintrag, Eintrag { $index }, stammt aus einem früheren Term.
+    .question = Ein solcher Eintrag wird nur zusammen mit einem späteren committet. Kommt deine Suche an ihm vorbei?
+
 commit-ignored = Er hat eine Anfrage mit `leaderCommit` { $sent } angenommen.
     .details = `{ $handler }` hat seinen `commitIndex` bei { $own } gelassen.
     .step = Er lässt `commitIndex` bei { $own }.
@@ -1093,7 +1136,7 @@ read-not-answered = Leader { $server } hat einen Lesezugriff angenommen, aber ni
     .details = Eine Mehrheit hat ihn nach dem Eintreffen des Lesezugriffs als Leader bestätigt.
     .step = Er hat eine Mehrheit, antwortet aber nicht.
     .mark = Lesezugriff wartet
-    .question = Worauf wartet der Lesezugriff noch? Prüfst du die wartenden Lesezugriffe nach jeder Antwort, und zählst du den Leader mit?
+    .question = Worauf wartet der Lesezugriff noch? Zählt diese Antwort für ihn, zählt der Leader sich selbst, und prüfst du die wartenden Lesezugriffe nach jeder Antwort?
 
 cause-no-own-entry = Sein Log hatte nie einen Eintrag aus Term { $term }.
     .question = Worauf wartet der Lesezugriff noch? Falls auf einen Eintrag aus dem Term des Leaders: Wer hängt einen an, wenn kein Client schreibt?

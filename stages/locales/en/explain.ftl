@@ -134,8 +134,13 @@ panel-heartbeat-timer = heartbeat timer { $delay }
 panel-saved = saved
 panel-applied = applied entry { $index }
 panel-answered = answered read { $read }
-panel-timer-held = The test postpones the election timeout of server { $server }.
+panel-timer-held = The test holds back the election timer of server { $server }.
 panel-timeout-skipped = The test skips a forced election timeout.
+panel-client-writes = A client sends a command.
+panel-client-reads = A client sends a read.
+panel-client-gives-up = The client stops waiting for its request.
+panel-client-timer = The client's timer fires.
+panel-client-response = A response reaches the client.
 panel-reply-dropped = A reply from server { $from } is dropped, because server { $server } has restarted since its request.
 
 ## Messages, as the object of a sentence
@@ -179,7 +184,11 @@ message-refusal = a refusal
 ## Phrases
 
 phrase-entry = entry { $index }
-phrase-entries = entries { $first } to { $last }
+phrase-entries =
+    entries { $first } { $is_pair ->
+        [true] and
+       *[other] to
+    } { $last }
 phrase-entry-of-term = entry { $index } from term { $term }
 phrase-no-entry = no entry { $index }
 phrase-log-end =
@@ -187,6 +196,7 @@ phrase-log-end =
         [0] is empty
        *[other] ends with entry { $count } from term { $term }
     }
+phrase-itself = itself
 phrase-nothing = nothing
 phrase-exception = an exception
 # Optional: $is_vowel
@@ -229,6 +239,7 @@ outcome-refuses = It refuses.
 outcome-refuses-conflict = It refuses, and its entry { $index } is from term { $term }.
 outcome-refuses-gap = It refuses, and it has no entry { $index }.
 outcome-applies = It applies entry { $index }.
+outcome-applies-other = It applies another entry { $index }.
 outcome-saves = It saves its state.
 outcome-unsaved = It changes `{ $name }`, and does not save the new value.
 outcome-clears-vote = It sets `votedFor` to `{ $vote }`.
@@ -250,7 +261,10 @@ fault-partition =
        *[other] .
     }
 fault-cut =
-    The link from { $from } to { $to } is { $is_over ->
+    The { $count ->
+        [one] link from { $from } to { $to } is
+       *[other] links from { $from } to { $to } are
+    } { $is_over ->
         [true] cut for { $time }.
        *[other] cut.
     }
@@ -317,10 +331,13 @@ exception =
     .question = Compare the message with the arguments and the state before this call. Which name or value is not what your code expects?
 
 cause-beyond-log = The request's `prevLogIndex` is { $index }, but the log of server { $server } ends at index { $last }.
-    .question = A follower's log can be shorter than the leader assumes. What does your code read at `prevLogIndex` then?
+    .question = A follower's log can be shorter than the leader assumes. Does your code refuse such a request, even a heartbeat, before it reads an entry that is not there?
 
 cause-commit-beyond-log = The request's `leaderCommit` is { $commit }, but the follower has entries only up to index { $last }.
     .question = The leader can have committed entries that this follower lacks. Does your code try to apply them?
+
+cause-conflict = The request conflicts with the log at index { $index }.
+    .question = How long is the log after your code has removed the conflict, and at which index does the next entry end up?
 
 cause-nothing-saved = This is the server's first start, so nothing has been saved yet.
     .question = Does your code use the saved state without checking that there is one, or a variable that has no value yet?
@@ -330,6 +347,9 @@ cause-new-leader = With this reply, the candidate had the votes of a majority.
 
 cause-outdated-refusal = Server { $peer }'s refusal of `prevLogIndex` { $index } was outdated: an earlier reply had already settled that index.
     .question = Several requests can be refused for the same reason. Does each refusal move `nextIndex` back? How low can it get?
+
+cause-refusal = Server { $peer } had refused `prevLogIndex` { $index }, and the leader's log ends at index { $last }.
+    .question = What is `nextIndex` after this refusal? Is the entry just before it in the log?
 
 # Optional: $handler $server
 missing-handler = Server { $server } had no handler `{ $handler }`.
@@ -414,6 +434,9 @@ invalid-argument = Server { $server } passed an invalid value to `{ $function }`
 
 cause-placeholder = Index 0 is only a placeholder.
     .question = `lastApplied` is the last entry that has already been applied. Which index is next?
+
+cause-not-an-entry = Each element must be a single entry.
+    .question = What exactly does your code put there: an entry with a term and a command, a bare command, or a whole list of entries?
 
 # Optional: $handler $path $problem $rpc $server
 invalid-request = Server { $server } sent { $rpc } with an invalid `{ $path }`.
@@ -516,8 +539,8 @@ vote-not-recorded = Server { $server } granted a vote without recording it.
 
 # Optional: $first $handler $second $server $term
 two-votes = Server { $server } voted twice in term { $term }.
-    .details = It voted for server { $first }, and then for server { $second }.
-    .step = It votes for server { $second }.
+    .details = It voted for { $first }, and then for { $second }.
+    .step = It votes for { $second }.
     .mark = voted twice
     .question = Does the server remember its vote for the whole term?
 
@@ -717,6 +740,9 @@ command-not-appended = Server { $server } accepted a command without appending i
            *[other] What does `true` promise the client, and which server can keep that promise?
         }
 
+cause-sent-but-gone = The call did send an entry beyond the end of its log.
+    .question = Does the operation that takes the entries for a request also remove them from the log?
+
 # Optional: $handler $result $server
 command-not-accepted = Server { $server } appended a command without accepting it.
     .details = `{ $handler }` returned { $result } instead of `true`, so the client was told that its command was refused.
@@ -786,6 +812,13 @@ commit-beyond-log = Server { $server } committed an entry that it did not have.
     .step = It ends with `commitIndex` { $commit }.
     .mark = lacks entry { $commit }
     .question = What keeps `commitIndex` within the log?
+
+# Optional: $handler $index $other $server
+applied-differently = Server { $server } applied the wrong entry at index { $index }.
+    .details = Server { $other } had applied a different one there.
+    .step = It applies its own entry { $index }.
+    .mark = wrong entry { $index }
+    .question = What made this server treat its entry as committed?
 
 cause-commit-on-refusal = It had refused the request.
     .question = If the logs do not match, does `leaderCommit` refer to this follower's entries?
@@ -872,6 +905,12 @@ cause-read-old-replies = Server { $leader } had replaced it, and a reply that it
 cause-read-unconfirmed = Server { $leader } had replaced server { $server } as leader.
     .question = A leader may have been replaced without knowing it. How can it find out before it answers?
 
+cause-read-minority = Server { $leader } had replaced it. Only { $confirmed } had confirmed its leadership since the read, but a majority is { $majority }.
+    .question = How many confirmations does a read need, and can one follower count twice?
+
+cause-read-higher-term = It answered in the very call that told it of term { $term }.
+    .question = Does a reply with a higher term confirm this leader? What must your code check first?
+
 cause-read-not-applied = Server { $server } was the latest leader, but had not caught up yet.
     .question = A new leader's `commitIndex` can be behind. Which entry must it have applied before it answers?
 
@@ -888,15 +927,17 @@ violation-without-call = The cluster violated a safety property.
 ## Stuck clusters: symptoms
 
 stuck-no-election = No leader was elected within { $seconds } seconds.
+stuck-no-successor = No new leader was elected within { $seconds } seconds.
+stuck-no-recovery = The cluster did not recover within { $seconds } seconds.
 stuck-no-leader = The cluster had no current leader after { $seconds } seconds.
-stuck-unstable = The cluster elected a leader { $count } times in { $seconds } seconds.
+stuck-unstable = No leader lasted: { $count } were elected in { $seconds } seconds.
 stuck-challenged = Server { $leader } could not stay leader, although nothing failed.
 stuck-follower = Server { $server } did not follow leader { $leader } within { $seconds } seconds.
 stuck-read = No read was answered within { $seconds } seconds.
 stuck-append = Server { $leader } appended no new command within { $seconds } seconds.
 stuck-replicate = Server { $server } did not catch up within { $seconds } seconds.
-stuck-commit = Server { $server } did not commit a command within { $seconds } seconds.
-stuck-apply = Server { $server } did not apply a command within { $seconds } seconds.
+stuck-commit = Server { $server } did not commit the latest command within { $seconds } seconds.
+stuck-apply = Server { $server } did not apply the latest command within { $seconds } seconds.
 
 # Optional: $handler $role $server $term
 no-pattern = The calls show no single cause.
@@ -908,8 +949,8 @@ no-pattern = The calls show no single cause.
 ## Stuck clusters: elections
 
 # Optional: $handler $server
-timer-never-set = Server { $server } never set its election timer.
-    .details = `onStart` did not set it with `setTimer`, so `onElectionTimeout` was never called by a timer.
+timer-never-set = Server { $server } started, but never set its election timer.
+    .details = `onStart` did not call `setTimer` for it, so the server kept waiting instead of starting an election.
     .step = It does not set its election timer.
     .mark = no timer
     .question = Every server starts as a follower and waits. What makes one of them start the first election?
@@ -1019,7 +1060,7 @@ cause-old-vote = Its `votedFor` was still `{ $vote }`, from term { $term }.
     .question = A vote is valid for one term. What happens to `votedFor` when the server moves to a higher term?
 
 cause-logs = Its own log { $own }, and the candidate's { $theirs }.
-    .question = Try your comparison on these two logs. Does it accept an equal log, and a shorter one that ends in a later term?
+    .question = Try your comparison on the last entries of these two logs. Does it accept an equal log, and a shorter one that ends in a later term?
 
 # Optional: $candidate $count $handler $server
 elections-lost =
@@ -1039,7 +1080,7 @@ no-heartbeats = Server { $server } became leader, but sent no heartbeats.
     .details = It sent server { $follower } no AppendEntries for { $gap }, and did not set its heartbeat timer.
     .step = It becomes leader, and sets no heartbeat timer.
     .mark = no heartbeats
-    .question = The followers' election timers keep running. How do they learn that there is a leader?
+    .question = The followers' election timers keep running. Once `role` has changed to leader, what sends the first heartbeats, and what schedules the next ones?
 
 # Optional: $follower $gap $handler $server
 heartbeat-timer-not-set = Server { $server } did not set its heartbeat timer as leader.
@@ -1147,6 +1188,9 @@ not-committed = It was the leader, and knew that { $count } of { $size } servers
 cause-match-behind = Its `matchIndex` for server { $follower } was only { $found }.
     .question = Up to which index does this reply prove that the follower has the log, and where do you record that?
 
+cause-old-entry-first = The first uncommitted entry, entry { $index }, is from an earlier term.
+    .question = Such an entry is committed only along with a later one. Does your search get past it?
+
 # Optional: $handler $is_heartbeat $own $sent $server
 commit-ignored = It accepted a request with `leaderCommit` { $sent }.
     .details = `{ $handler }` left its `commitIndex` at { $own }.
@@ -1195,7 +1239,7 @@ read-not-answered = Leader { $server } accepted a read, but never passed it to `
     .details = A majority confirmed its leadership after the read arrived.
     .step = It has a majority, but does not answer.
     .mark = read waits
-    .question = What is the read still waiting for? Do you check the waiting reads after each reply, and count the leader itself?
+    .question = What is the read still waiting for? Does this reply count for it, does the leader count itself, and do you check the waiting reads after each reply?
 
 cause-no-own-entry = Its log never had an entry from term { $term }.
     .question = What is the read still waiting for? If it is an entry of the leader's term, who appends one when no client writes?

@@ -7,7 +7,7 @@ use raftworks_view::i18n::duration;
 
 use super::history::{History, Record};
 use super::reports::grouped;
-use super::story::{Story, cause, story};
+use super::story::{Cause, Story, cause, story};
 use super::stuck;
 use super::text::escape;
 use crate::api::{CallError, Crash, Expected, Invalid, Limit, Source, Trigger};
@@ -103,6 +103,9 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story) -> Story {
         } else if commit > end {
             let story = story.because(cause!("cause-commit-beyond-log", commit, last = end));
             story.with_rule(t!("rule-follower-commit")).with_context()
+        } else if let Some(index) = call.conflict() {
+            let story = story.because(cause!("cause-conflict", index));
+            story.with_rule(t!("rule-truncate")).with_context()
         } else {
             story
         };
@@ -116,12 +119,22 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story) -> Story {
         let story = story.because(cause!("cause-new-leader"));
         return story.with_rule(t!("rule-leader-state"));
     }
-    outdated_refusal(&calls, story)
+    match (outdated_refusal(&calls), call.append_reply()) {
+        (Some((cause, steps)), _) => story.because(cause).after(steps).with_context(),
+        (None, Some((peer, request, false))) if request.term == term => story.because(cause!(
+            "cause-refusal",
+            peer,
+            index = request.prev_log_index,
+            last
+        )),
+        _ => return story,
+    }
+    .with_rule(t!("rule-back-off"))
 }
 
 /// Looks for a refusal that told the leader nothing new, and after which it has not sent that
 /// follower another request. `calls` are those of the leader's term.
-fn outdated_refusal(calls: &[&Record], story: Story) -> Story {
+fn outdated_refusal<'r>(calls: &[&'r Record]) -> Option<(Cause, Vec<&'r Record>)> {
     for (position, call) in calls.iter().enumerate().rev() {
         let Some((peer, request, false)) = call.append_reply() else {
             continue;
@@ -137,14 +150,11 @@ fn outdated_refusal(calls: &[&Record], story: Story) -> Story {
         let covering: Vec<_> = earlier.iter().rev().filter(covers).take(2).collect();
         let is_pending = later.iter().all(|it| it.append_to(peer).is_none());
         if request.term == call.before.term && !covering.is_empty() && is_pending {
-            return story
-                .because(cause!("cause-outdated-refusal", peer, index))
-                .with_rule(t!("rule-back-off"))
-                .after(covering.into_iter().copied().chain([*call]))
-                .with_context();
+            let steps = covering.into_iter().copied().chain([*call]).collect();
+            return Some((cause!("cause-outdated-refusal", peer, index), steps));
         }
     }
-    story
+    None
 }
 
 fn invalid(call: &Record, invalid: &Invalid) -> Story {
@@ -195,6 +205,9 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
     };
     match (invalid.expected, invalid.found.as_deref()) {
         (Expected::LogIndex(_), Some("0")) => story.because(cause!("cause-placeholder")),
+        _ if path.contains('[') && invalid.expected != Expected::Placeholder => {
+            story.because(cause!("cause-not-an-entry"))
+        }
         _ => story,
     }
 }

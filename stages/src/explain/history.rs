@@ -40,10 +40,11 @@ pub(super) struct Fault {
     pub(super) moment: u64,
     pub(super) time: Time,
     pub(super) kind: FaultKind,
-    /// The moment and time at which the first of its links or servers works again.
-    pub(super) end: Option<(u64, Time)>,
+    /// The time at which the first of its links or servers works again.
+    pub(super) end: Option<Time>,
 }
 
+#[derive(PartialEq)]
 pub(super) enum FaultKind {
     Crash(Vec<ServerId>),
     /// The smallest side is separated from all other servers.
@@ -135,6 +136,13 @@ impl<'a> History<'a> {
         calls
     }
 
+    /// Returns the call, up to `call`, in which its server entered `term`.
+    pub(super) fn adoption(&self, call: &Record, term: u64) -> Option<&Record> {
+        self.up_to(call).find(|it| {
+            it.after.term == term && it.before.term < term && it.trigger != Trigger::Start
+        })
+    }
+
     /// Returns the call that sent the message which `call` handles.
     pub(super) fn sender(&self, call: &Record) -> Option<&Record> {
         self.calls.get(call.sender?)
@@ -202,18 +210,27 @@ impl<'a> History<'a> {
             let kind = FaultKind::new(action, groups);
             let (moment, time) = (world.events(), world.now());
             for fault in faults.iter_mut().filter(|it| !it.kind.is_active(&world)) {
-                fault.end.get_or_insert((moment, time));
+                fault.end.get_or_insert(time);
             }
             if let Some(kind) = kind.filter(|it| it.is_active(&world)) {
                 add_fault(&mut faults, moment, time, kind);
             }
         }
+        faults.retain(|it| it.end != Some(it.time) || matches!(it.kind, FaultKind::Crash(_)));
         faults
     }
 }
 
-/// Adds a fault. Simultaneous cuts of the links to one server become a single fault.
+/// Adds a fault, unless it continues an earlier one. Simultaneous cuts of the links to one server
+/// become a single fault.
 fn add_fault(faults: &mut Vec<Fault>, moment: u64, time: Time, kind: FaultKind) {
+    let is_same = |it: &&mut Fault| it.kind == kind && it.end.is_none_or(|end| end == time);
+    if let Some(earlier) = faults.iter_mut().find(is_same)
+        && !matches!(kind, FaultKind::Crash(_))
+    {
+        earlier.end = None;
+        return;
+    }
     if let Some(last) = faults.last_mut().filter(|it| it.time == time)
         && let (FaultKind::Cut(senders, old_to), FaultKind::Cut(from, to)) = (&mut last.kind, &kind)
         && old_to == to
@@ -294,6 +311,16 @@ impl Record {
         }
     }
 
+    /// Returns this call's server and the senders of `replies`, sorted and without repetitions.
+    pub(super) fn with_peers<'r>(
+        &self,
+        replies: impl IntoIterator<Item = &'r Record>,
+    ) -> Vec<ServerId> {
+        let peers = replies.into_iter().filter_map(Record::peer);
+        let all: BTreeSet<_> = peers.chain([self.server]).collect();
+        all.into_iter().collect()
+    }
+
     /// Returns the `term` of the request or reply.
     pub(super) fn message_term(&self) -> Option<u64> {
         match &self.trigger {
@@ -362,6 +389,12 @@ impl Record {
     pub(super) fn receives_ack(&self, index: u64) -> bool {
         matches!(self.append_reply(), Some((_, request, true))
             if request.term == self.before.term && request.last_index() >= index)
+    }
+
+    /// Returns the first index at which the request's entry has another term than the log's.
+    pub(super) fn conflict(&self) -> Option<u64> {
+        let mut sent = self.append_request()?.1.indexed_entries();
+        sent.find_map(|(index, it)| (self.before.log.term_at(index)? != it.term).then_some(index))
     }
 
     /// Returns whether the call grants a vote or reports success.

@@ -1,6 +1,7 @@
 //! Explains calls that break a rule of Figure 2 or of the API.
 
-use raftworks_sim::{Role, ServerId};
+use raftworks_sim::Role;
+use raftworks_view::describe::servers;
 
 use super::history::{History, Record};
 use super::narrate::entries;
@@ -15,8 +16,9 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
     let (term, peer) = (call.after.term, call.peer().unwrap_or(call.server));
     match mistake {
         Mistake::TermIgnored(higher) => {
-            let sender = history.sender(call);
-            let adoption = sender.and_then(|it| history.in_term(it).first().copied());
+            let adoption = history
+                .sender(call)
+                .and_then(|it| history.adoption(it, higher));
             story!(call, "term-ignored", "rule-terms", higher, term, peer)
                 .flagging("currentTerm")
                 .after(adoption)
@@ -49,8 +51,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             story!(call, "wrong-reply-term", "rule-replies", found, term).with_context()
         }
         Mistake::AcceptedStaleRequest(old) => {
-            let earlier = history.up_to(call).nth(1);
-            let adoption = earlier.and_then(|it| history.in_term(it).first().copied());
+            let adoption = history.adoption(call, call.before.term);
             story!(
                 call,
                 "stale-request",
@@ -120,7 +121,15 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         }
         Mistake::CommandNotAppended => {
             let has_grown = call.after.log.last_index() > call.before.log.last_index();
-            story!(call, "command-not-appended", "rule-command", has_grown).flagging("log")
+            let story = story!(call, "command-not-appended", "rule-command", has_grown);
+            let last = call.after.log.last_index();
+            match call.sent_appends().any(|(_, it)| it.last_index() > last) {
+                true => story
+                    .because(cause!("cause-sent-but-gone"))
+                    .with_rule(t!("rule-append-only")),
+                false => story,
+            }
+            .flagging("log")
         }
         Mistake::CommandNotAccepted => story!(
             call,
@@ -250,14 +259,8 @@ pub(super) fn removal(history: &History<'_>, call: &Record, index: u64, story: S
             "cause-removed-on-refusal",
             index = request.prev_log_index
         )),
-        Some((_, request)) => {
-            let mut sent = request.indexed_entries();
-            match sent.any(|(at, it)| log.term_at(at).is_some_and(|own| own != it.term)) {
-                true => story,
-                false => story.because(cause!("cause-no-conflict")),
-            }
-        }
-        None => story,
+        Some(_) if call.conflict().is_none() => story.because(cause!("cause-no-conflict")),
+        _ => story,
     };
     story
         .after_entry(history, index, log.get(index))
@@ -298,7 +301,7 @@ fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64)
     };
     match applies(earlier) {
         Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
-        None => story,
+        None => story.after(calls.first().copied().filter(|it| it.moment > 0)),
     }
 }
 
@@ -375,13 +378,22 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
         let request = history.sender(reply).and_then(|it| history.sender(it));
         reply.receives_ack(0) && request.is_some_and(|it| it.position < arrival.position)
     };
-    let leader: ServerId = successor.map_or(server, |it| it.server);
+    let acks = calls.iter().filter(|it| it.receives_ack(0));
+    let followers = call.with_peers(acks.copied());
+    let leader = successor.map_or(server, |it| it.server);
     let cause = match (successor, calls.iter().rfind(is_early)) {
+        _ if call.before.role == Role::Leader && term > call.before.term => {
+            cause!("cause-read-higher-term", term)
+        }
         _ if call.after.role != Role::Leader => cause!("cause-read-by-follower", server),
         _ if arrival.before.term != term => {
             cause!("cause-read-from-old-term", term = arrival.before.term)
         }
         (Some(_), Some(_)) => cause!("cause-read-old-replies", leader),
+        (Some(_), None) if followers.len() > 1 => {
+            let (confirmed, majority) = (servers(&followers), history.majority());
+            cause!("cause-read-minority", leader, confirmed, majority)
+        }
         (Some(_), None) => cause!("cause-read-unconfirmed", leader, server),
         (None, _) => cause!("cause-read-not-applied", server),
     };

@@ -55,7 +55,7 @@ pub(super) fn entries(first: u64, last: u64) -> String {
     if first == last {
         t!("phrase-entry", index = first)
     } else {
-        t!("phrase-entries", first, last)
+        t!("phrase-entries", first, last, is_pair = first + 1 == last)
     }
 }
 
@@ -134,8 +134,8 @@ fn outcome(call: &Record) -> Option<String> {
 /// Describes a fault, and its duration if it has ended.
 pub(super) fn fault(fault: &Fault) -> String {
     let names = |ids: &[ServerId]| capitalize(&servers(ids));
-    let is_over = fault.end.is_some();
-    let time = duration(fault.end.map_or(0, |(_, end)| end.0 - fault.time.0));
+    let duration_us = fault.end.map_or(0, |end| end.0 - fault.time.0);
+    let (is_over, time) = (duration_us > 0, duration(duration_us));
     match &fault.kind {
         FaultKind::Crash(ids) => t!(
             "fault-crash",
@@ -157,6 +157,7 @@ pub(super) fn fault(fault: &Fault) -> String {
             "fault-cut",
             from = servers(from),
             to = servers(to),
+            count = from.len() * to.len(),
             is_over,
             time
         ),

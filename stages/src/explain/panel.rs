@@ -1,6 +1,6 @@
 //! The call panel: one call of a handler with its arguments, effects and state.
 
-use raftworks_sim::{Event, EventKind, Role, ServerId, Time};
+use raftworks_sim::{Action, Address, Event, EventKind, Role, ServerId, Time};
 use raftworks_view::describe;
 use raftworks_view::i18n::{duration, join};
 use raftworks_view::markup::shorten;
@@ -126,18 +126,28 @@ pub fn server_panel(
 
 /// Describes an event of a replay that called no handler.
 pub fn event_caption(event: &Event) -> String {
-    match &event.kind {
-        EventKind::DeadlinePassed { server } => t!("panel-timer-held", server),
+    // The usual captions address the user as the client, but here the test sends the requests.
+    let caption = match &event.kind {
+        EventKind::DeadlinePassed { server } => return t!("panel-timer-held", server),
         EventKind::Acted {
-            action: raftworks_sim::Action::TimeOut(_),
+            action,
+            skipped: None,
             ..
-        } => t!("panel-timeout-skipped").to_owned(),
-        EventKind::Delivered { message, .. } => match message.servers() {
-            Some((from, server)) => t!("panel-reply-dropped", from, server),
-            None => describe::event_sentence(event).text,
+        } => match action {
+            Action::TimeOut(_) => Some(t!("panel-timeout-skipped")),
+            Action::Write { .. } => Some(t!("panel-client-writes")),
+            Action::Read { .. } => Some(t!("panel-client-reads")),
+            Action::Abandon => Some(t!("panel-client-gives-up")),
+            _ => None,
         },
-        _ => describe::event_sentence(event).text,
-    }
+        EventKind::ClientActed { .. } => Some(t!("panel-client-timer")),
+        EventKind::Delivered { message, .. } => match message.servers() {
+            Some((from, server)) => return t!("panel-reply-dropped", from, server),
+            None => matches!(message.to, Address::Client(_)).then(|| t!("panel-client-response")),
+        },
+        _ => None,
+    };
+    caption.map_or_else(|| describe::event_sentence(event).text, str::to_owned)
 }
 
 impl CallPanel {

@@ -317,7 +317,7 @@ fn delayed_message<'h>(history: &'h History<'_>, call: &'h Record) -> Option<&'h
 fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
     let moments = || drafts.iter().map(|it| it.moment);
     let (first, last) = (moments().min().unwrap_or(0), moments().max().unwrap_or(0));
-    let faults = history.faults(last);
+    let faults = history.faults(last.saturating_sub(1));
     let faults = faults.iter().rev().map(|fault| Draft {
         moment: fault.moment,
         time: fault.time,

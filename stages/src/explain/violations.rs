@@ -100,7 +100,9 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             before,
         } if call.trigger != Trigger::Start => {
             of(server)?;
-            story!(call, "term-decreased", "rule-terms", term, before).flagging("currentTerm")
+            story!(call, "term-decreased", "rule-terms", term, before)
+                .after(history.adoption(call, before.0))
+                .flagging("currentTerm")
         }
         ViolationDetail::LeaderRemoved { leader, index, .. } => {
             of(leader)?;
@@ -135,6 +137,25 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
                 .after_entry(history, index.0, commit.after.log.get(index.0))
                 .after([commit])
         }
+        ViolationDetail::AppliedDifferently { server, index } => {
+            of(server)?;
+            let index = index.0;
+            let first = history
+                .calls
+                .iter()
+                .find(|it| it.applied().any(|it| it == index))?;
+            let story = story!(
+                call,
+                "applied-differently",
+                "rule-leader-commit",
+                index,
+                other = first.server
+            );
+            follower_commit(call, story)
+                .after_entry(history, index, call.after.log.get(index))
+                .after_outcome(first, t!("outcome-applies-other", index))
+                .flagging("commitIndex")
+        }
         ViolationDetail::CommitUnjustified { server, commit, .. } => {
             of(server)?;
             early_commit(history, call, commit.0)?.flagging("commitIndex")
@@ -168,14 +189,17 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             let steps_down =
                 |it: &&Record| it.before.role == Role::Leader && it.after.role != Role::Leader;
             let role = role_value(call.after.role);
-            story!(
+            let story = story!(
                 call,
                 "append-from-non-leader",
                 "rule-only-leader",
                 term,
                 role
-            )
-            .after(history.up_to(call).find(steps_down))
+            );
+            match history.up_to(call).find(steps_down) {
+                Some(earlier) => story.after_outcome(earlier, t!("outcome-steps-down")),
+                None => story,
+            }
         }
         _ => return None,
     })
@@ -197,8 +221,23 @@ fn two_votes(
     let vote = history
         .up_to(call)
         .find(|it| has_vote(&it.after) && !has_vote(&it.before));
+    let name = |id| {
+        if id == call.server {
+            t!("phrase-itself").to_owned()
+        } else {
+            servers(&[id])
+        }
+    };
     let forgets = |it: &&Record| has_vote(&it.before) && !has_vote(&it.after);
-    let story = story!(call, "two-votes", "rule-one-vote", term, first, second).after(vote);
+    let story = story!(
+        call,
+        "two-votes",
+        "rule-one-vote",
+        term,
+        first = name(first),
+        second = name(second)
+    )
+    .after(vote);
     let story = match history.up_to(call).skip(1).find(forgets) {
         _ if call.is_timeout() => story
             .because(cause!("cause-same-term"))
@@ -227,13 +266,7 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     };
     let is_old = |it: &Record| matches!(it.vote_reply(), Some((_, old, true)) if old.term < term);
     let (votes, late) = (select(&|it| it.receives_vote(term)), select(&is_old));
-    let mut voters: Vec<_> = votes
-        .iter()
-        .filter_map(|it| it.peer())
-        .chain([call.server])
-        .collect();
-    voters.sort_unstable();
-    voters.dedup();
+    let voters = call.with_peers(votes.iter().copied());
     let (count, size) = (voters.len(), history.size());
     let story = story!(
         call,
@@ -282,6 +315,12 @@ fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Stor
         majority,
         size
     );
+    let story = match call.append_reply() {
+        Some((_, old, _)) if old.term != call.after.term => story
+            .because(cause!("cause-match-old-term", term = old.term))
+            .with_rule(t!("rule-progress")),
+        _ => story,
+    };
     Some(story.after_entry(history, index, Some(entry)))
 }
 

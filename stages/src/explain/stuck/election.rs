@@ -11,7 +11,7 @@ use crate::explain::history::{History, Record};
 use crate::explain::panel::{role_value, vote_value};
 use crate::explain::story::{Story, cause, story};
 use crate::explain::violations::log_end;
-use crate::t;
+use crate::{Stage, t};
 
 /// The round-trip time in the recovery phase.
 const ROUND_TRIP_US: u64 = 20_000;
@@ -34,13 +34,14 @@ pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
 /// Finds a server whose latest timeouts have all failed to start a proper election.
 fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
-    recovery.non_leaders().find_map(|last| {
+    let stories = recovery.non_leaders().filter_map(|last| {
         let calls = history.since_start(last).into_iter().rev();
         let timeouts = calls.filter(|it| it.is_timeout());
         let idle = timeouts.map_while(|it| Some((it, bad_campaign(history, it)?)));
         let (first, story) = idle.last()?;
         Some(story.after(history.up_to(first).find(|it| it.is_campaign())))
-    })
+    });
+    stories.min_by_key(|story| story.call)
 }
 
 fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
@@ -80,9 +81,9 @@ fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
     campaigns.find_map(|campaign| {
         let term = campaign.after.term;
         let calls = || {
-            history
-                .of(campaign.server)
-                .filter(|it| it.after.term == term)
+            let later = history.calls[campaign.position..].iter();
+            let own = later.filter(|it| it.server == campaign.server);
+            own.take_while(|it| it.after.term == term)
         };
         let votes = history.quorum(calls().filter(|it| it.receives_vote(term)))?;
         let call = *votes.last().filter(|_| !calls().any(Record::is_elected))?;
@@ -106,7 +107,13 @@ fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
                 .after_outcome(quit, t!("outcome-steps-down")),
             None => story,
         };
-        Some(story.after([campaign]).after(votes).flagging("role"))
+        Some(
+            story
+                .after([campaign])
+                .after(votes)
+                .flagging("role")
+                .with_context(),
+        )
     })
 }
 
@@ -140,7 +147,7 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
                 ))
                 .with_rule(t!("rule-terms"))
                 .flagging("votedFor"),
-            _ if own.1 > 0 => {
+            _ if history.replay.plan.stage >= Stage::Restriction => {
                 let (own, theirs) = (log_end(own.1, own.0), log_end(theirs.1, theirs.0));
                 story
                     .because(cause!("cause-logs", own, theirs))

@@ -40,9 +40,18 @@ pub(super) fn not_following(
 ) -> Option<Story> {
     let election = history.of(leader).rfind(|it| it.is_elected())?;
     let term = election.after.term;
-    let story = match history.of(follower).rfind(|it| is_from(it, leader, term)) {
-        Some(call) if call.after.role != Role::Follower => stays_candidate(call, leader),
-        _ => silence(history, election, follower, history.failure.time)?,
+    let requests = history
+        .of(follower)
+        .rev()
+        .filter(|it| is_from(it, leader, term));
+    let story = match requests
+        .take_while(|it| it.after.role != Role::Follower)
+        .last()
+    {
+        Some(call) => {
+            stays_candidate(call, leader).after(history.up_to(call).find(|it| it.is_campaign()))
+        }
+        None => silence(history, election, follower, history.failure.time)?,
     };
     Some(story.after([election]))
 }

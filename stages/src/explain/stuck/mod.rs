@@ -17,6 +17,7 @@ use raftworks_sim::{Role, ServerId, Time};
 use super::history::{History, Record};
 use super::panel::role_value;
 use super::story::{Story, story};
+use crate::api::Trigger;
 use crate::check::{RECOVERY_LIMIT_US, Unmet};
 use crate::t;
 
@@ -89,15 +90,25 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
     let story = story.or_else(|| election::dead_timer(&recovery));
     let story = story.unwrap_or_else(|| observation(history, servers));
     story.under(match unmet {
-        Unmet::Leader if elections.is_empty() => t!("stuck-no-election", seconds),
+        Unmet::Leader if !history.calls.iter().any(Record::is_elected) => {
+            t!("stuck-no-election", seconds)
+        }
+        Unmet::Leader if elections.is_empty() => t!("stuck-no-successor", seconds),
         Unmet::Leader => t!("stuck-no-leader", seconds),
         Unmet::Follower { leader, server } => t!("stuck-follower", server, leader, seconds),
         Unmet::Read { .. } => t!("stuck-read", seconds),
+        Unmet::Append { .. } if recovery.calls().any(accepts_command) => {
+            t!("stuck-no-recovery", seconds)
+        }
         Unmet::Append { leader } => t!("stuck-append", leader, seconds),
         Unmet::Replicate { server, .. } => t!("stuck-replicate", server, seconds),
         Unmet::Commit { server, .. } => t!("stuck-commit", server, seconds),
         Unmet::Apply { server, .. } => t!("stuck-apply", server, seconds),
     })
+}
+
+fn accepts_command(call: &Record) -> bool {
+    matches!(call.trigger, Trigger::ClientRequest(_)) && call.result == true
 }
 
 /// Explains why `leader` was challenged in `call`, although there was no fault.

@@ -192,6 +192,16 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
             .because(cause!("cause-match-behind", follower, found))
             .with_rule(t!("rule-progress"))
             .flagging("matchIndex"),
+        None if state
+            .log
+            .term_at(commit + 1)
+            .is_some_and(|it| it < state.term) =>
+        {
+            story
+                .because(cause!("cause-old-entry-first", index = commit + 1))
+                .with_rule(t!("rule-own-term"))
+                .flagging("commitIndex")
+        }
         None => story.flagging("commitIndex"),
     };
     let election = history.up_to(call).find(|it| it.is_elected());
