@@ -2,6 +2,7 @@
 
 mod book;
 mod common;
+mod explanations;
 mod fairness;
 mod javascript;
 mod play;

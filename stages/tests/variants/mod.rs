@@ -1,6 +1,6 @@
 //! Typical bugs and safe designs, written as edits to our solutions.
 //!
-//! `bugs.txt` and `designs.txt` list the variants:
+//! `bugs.txt`, `slips.txt` and `designs.txt` list the variants:
 //!
 //! ```text
 //! == 3 append-blindly
@@ -18,6 +18,7 @@
 use raftworks_stages::Stage;
 
 const BUGS: &str = include_str!("bugs.txt");
+const SLIPS: &str = include_str!("slips.txt");
 const DESIGNS: &str = include_str!("designs.txt");
 
 /// Complete servers that share no code with our solutions.
@@ -45,6 +46,11 @@ impl Variant {
 /// Returns the files with one bug each.
 pub(crate) fn bugs() -> Vec<Variant> {
     sections(BUGS).map(variant).collect()
+}
+
+/// Returns the files with one slip each, such as a misspelled name.
+pub(crate) fn slips() -> Vec<Variant> {
+    sections(SLIPS).map(variant).collect()
 }
 
 /// Returns the correct files.

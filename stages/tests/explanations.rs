@@ -1,0 +1,432 @@
+//! Checks that explanations are true, and that they point at the bug.
+
+mod claims;
+
+use std::sync::LazyLock;
+
+use claims::{false_claims, pattern};
+use raftworks_sim::{Property, World};
+use raftworks_stages::explain::{
+    Explanation, MAX_VISIBLE_STEPS, Notice, PassSummary, SourceLanguage, Span, Step, Text,
+    call_panel, event_caption, progress_text, trial_title,
+};
+use raftworks_stages::javascript::LoadError;
+use raftworks_stages::trial::Origin;
+use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial};
+use raftworks_view::i18n::{Language, with_language};
+
+use crate::common::{failure, test};
+use crate::variants::{bugs, named, slips};
+
+/// A file and its failure.
+struct Case {
+    name: String,
+    source: String,
+    replay: Replay,
+}
+
+/// The failures of all starting files, bugs and slips. Other tests require that bugs are caught.
+static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
+    let starts = Stage::ALL.map(|it| (format!("{it}-start"), it, it.starting_file().to_owned()));
+    let variants = bugs().into_iter().chain(slips());
+    let variants = variants.map(|it| (it.name.to_owned(), it.stage, it.source));
+    let files = starts.into_iter().chain(variants);
+    let cases = files.filter_map(|(name, stage, source)| {
+        let Report::Failed(it) = test(stage, SEEDS / 5, &source) else {
+            return None;
+        };
+        let replay = Replay::new(it.trial, it.transcript, "raft.js").unwrap();
+        Some(Case {
+            name,
+            source,
+            replay,
+        })
+    });
+    cases.collect()
+});
+
+impl Case {
+    fn named(name: &str) -> &'static Case {
+        CASES.iter().find(|it| it.name == name).expect(name)
+    }
+
+    fn explain(&self) -> Explanation {
+        Explanation::new(&self.replay, Some(&self.source), SourceLanguage::JavaScript).unwrap()
+    }
+}
+
+/// Returns `text` with its code in backticks.
+fn marked(text: &Text) -> String {
+    let spans = text.spans().iter().map(|span| match span {
+        Span::Code(code) => format!("`{code}`"),
+        other => other.as_str().to_owned(),
+    });
+    spans.collect()
+}
+
+fn texts(explanation: &Explanation) -> Vec<&Text> {
+    let (hint, steps) = (&explanation.hint, explanation.steps.iter());
+    let fixed = [
+        &explanation.headline,
+        &explanation.details,
+        &hint.question,
+        &hint.rule,
+    ];
+    fixed.into_iter().chain(steps.map(|it| &it.text)).collect()
+}
+
+/// Collects the problems of all cases, so that one run of the test reports them all.
+fn check_all(check: impl Fn(&Case) -> Vec<String>) {
+    let problems = CASES.iter().flat_map(|case| {
+        let problems = check(case).into_iter();
+        problems.map(|problem| format!("{}: {problem}", case.name))
+    });
+    let problems: Vec<_> = problems.collect();
+    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+    assert!(CASES.len() > 150, "{}", CASES.len());
+}
+
+#[test]
+fn explanations_point_at_the_bug() {
+    let mut wrong = Vec::new();
+    for paragraph in include_str!("explanations/expected.txt")
+        .split("\n\n")
+        .skip(1)
+    {
+        let [title, headline, step, evidence] = paragraph.lines().collect::<Vec<_>>()[..] else {
+            panic!("{paragraph}");
+        };
+        let (name, handler) = title.split_once(' ').unwrap();
+        let explanation = Case::named(name).explain();
+        let shown = |text: &Text| pattern(&marked(text)).0;
+        let mut visible = explanation.steps[explanation.folded_steps()..].iter();
+        let reasons = [&explanation.details, &explanation.hint.question];
+        let is_expected = explanation.mark.as_ref().unwrap().handler == handler
+            && shown(&explanation.headline) == headline
+            && visible.any(|it| shown(&it.text).contains(step))
+            && reasons.iter().any(|it| shown(it).contains(evidence));
+        if !is_expected {
+            let found: Vec<_> = texts(&explanation).into_iter().map(marked).collect();
+            wrong.push(format!("{name}: {found:#?}"));
+        }
+    }
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_slip_is_caught() {
+    for slip in slips() {
+        Case::named(slip.name);
+    }
+}
+
+#[test]
+fn every_step_is_true() {
+    check_all(|case| false_claims(&case.replay, &case.explain()));
+}
+
+#[test]
+fn steps_moved_to_another_call_are_found_to_be_false() {
+    let case = Case::named("vote-forgotten");
+    let mut explanation = case.explain();
+    let count = explanation.steps.len();
+    for step in &mut explanation.steps {
+        (step.call, step.moment) = (Some(0), 1);
+    }
+    assert!(false_claims(&case.replay, &explanation).len() >= count);
+}
+
+#[test]
+fn every_known_bug_has_a_specific_diagnosis() {
+    check_all(|case| {
+        let text = |it: Explanation| format!("{} {}", it.headline, it.details);
+        let text = text(case.explain());
+        let fallbacks = [
+            "no single cause",
+            "a safety property",
+            "The last refusal that",
+        ];
+        Vec::from_iter(fallbacks.iter().any(|it| text.contains(it)).then_some(text))
+    });
+}
+
+#[test]
+fn steps_are_in_order_and_end_at_the_marked_handler() {
+    check_all(|case| {
+        let (explanation, replay) = (case.explain(), &case.replay);
+        let (steps, failure) = (&explanation.steps, replay.failure().unwrap());
+        let mark = explanation.mark.as_ref().unwrap();
+        let panel = explanation
+            .call_panel(replay, explanation.moment())
+            .unwrap();
+        let first_line = mark
+            .handler_lines
+            .as_ref()
+            .map(|it| *it.start() as usize - 1);
+        let declaration = format!("function {}(", mark.handler);
+        let is_at_call = |step: &Step| {
+            step.call.is_none_or(|it| {
+                (replay.calls[it].moment, replay.calls[it].time) == (step.moment, step.time)
+            })
+        };
+        let checks = [
+            ("order", steps.is_sorted_by(|a, b| a.moment < b.moment)),
+            ("moments", steps.iter().all(is_at_call)),
+            ("end", explanation.moment() <= failure.moment),
+            (
+                "visible",
+                steps.len() - explanation.folded_steps() <= MAX_VISIBLE_STEPS,
+            ),
+            ("panel", panel.handler == mark.handler),
+            (
+                "highlight",
+                steps.last().unwrap().highlights.servers[0].0 == panel.server,
+            ),
+            ("line", mark.line == failure.line),
+            (
+                "handler",
+                first_line
+                    == case
+                        .source
+                        .lines()
+                        .position(|it| it.starts_with(&declaration)),
+            ),
+            (
+                "question",
+                explanation.hint.question.to_string().contains('?'),
+            ),
+        ];
+        let failed = checks.into_iter().filter(|(_, is_ok)| !is_ok);
+        failed.map(|(name, _)| name.to_owned()).collect()
+    });
+}
+
+#[test]
+fn german_has_the_same_numbers_and_code() {
+    let facts = |text: &Text| {
+        let code = text
+            .spans()
+            .iter()
+            .filter(|it| !matches!(it, Span::Plain(_)));
+        let mut facts: Vec<_> = code.map(|it| it.as_str().to_owned()).collect();
+        facts.extend(pattern(&text.to_string()).1.iter().map(u64::to_string));
+        facts.sort();
+        facts.dedup();
+        facts
+    };
+    check_all(|case| {
+        let (english, german) = (
+            case.explain(),
+            with_language(Language::German, || case.explain()),
+        );
+        let is_whole = |text: &Text| {
+            let text = text.to_string();
+            text.ends_with(['.', '?']) && !text.contains(['$', '\n']) && !text.contains("  ")
+        };
+        let pairs = texts(&english).into_iter().zip(texts(&german));
+        let wrong =
+            pairs.filter(|(a, b)| a == b || facts(a) != facts(b) || !is_whole(a) || !is_whole(b));
+        wrong.map(|(a, b)| format!("{a} / {b}")).collect()
+    });
+}
+
+#[test]
+fn a_violation_names_its_property() {
+    let explanation = Case::named("vote-forgotten").explain();
+    let property = Property::OneVotePerTerm;
+    assert_eq!(explanation.property, Some(property));
+    assert!(
+        explanation
+            .details
+            .spans()
+            .contains(&Span::Property(property))
+    );
+}
+
+#[test]
+fn other_languages_get_their_own_names() {
+    let replay = &Case::named("vote-forgotten").replay;
+    for (language, cause, handler) in [
+        (
+            SourceLanguage::Python,
+            "on_append_entries set voted_for to None.",
+            "on_request_vote",
+        ),
+        (
+            SourceLanguage::Go,
+            "OnAppendEntries set VotedFor to 0.",
+            "OnRequestVote",
+        ),
+    ] {
+        let explanation = Explanation::new(replay, None, language).unwrap();
+        assert!(explanation.details.to_string().contains(cause));
+        assert_eq!(explanation.mark.unwrap().handler, handler);
+    }
+}
+
+#[test]
+fn the_panel_shows_the_request_the_state_and_the_console() {
+    let truncate = "log.length = prevLogIndex + 1;";
+    let source = named("always-truncate").source;
+    let source = source.replace(
+        truncate,
+        &format!("console.log('keep', prevLogIndex); {truncate}"),
+    );
+    let replay = failure(Stage::Replication, &source);
+    let explanation = Explanation::new(&replay, Some(&source), SourceLanguage::JavaScript).unwrap();
+    let panel = explanation
+        .call_panel(&replay, explanation.moment())
+        .unwrap();
+    assert_eq!(
+        pattern(&panel.title.to_string()).0,
+        "Server # ran onAppendEntries at # ms"
+    );
+    let rows: Vec<_> = panel
+        .rows
+        .iter()
+        .map(|it| pattern(&format!("{} {it}", it.label)).0)
+        .collect();
+    assert!(
+        rows[0].starts_with(
+            "Request term: #, leaderId: #, prevLogIndex: #, prevLogTerm: #, entries: ["
+        )
+    );
+    assert_eq!(
+        rows[1..],
+        [
+            "Reply term: #, success: true",
+            "Effects election timer # ms"
+        ]
+    );
+    let changed = panel.state.iter().filter(|it| it.has_changed());
+    let changed: Vec<_> = changed.map(|it| (it.name.as_str(), it.is_wrong)).collect();
+    assert_eq!(changed, [("log", true)]);
+    let [.., earlier, last] = &panel.console[..] else {
+        panic!("{:?}", panel.console);
+    };
+    assert!(last.text.starts_with("keep ") && last.is_current && !earlier.is_current);
+    let sought = call_panel(&replay, earlier.moment, SourceLanguage::JavaScript).unwrap();
+    assert_eq!(sought.console.last().unwrap().text, earlier.text);
+}
+
+#[test]
+fn a_call_that_does_not_return_has_no_state_after_it() {
+    let case = Case::named("waits-for-votes");
+    let explanation = case.explain();
+    let panel = explanation.call_panel(&case.replay, explanation.moment());
+    let state = panel.unwrap().state;
+    assert!(
+        !state.is_empty()
+            && state
+                .iter()
+                .all(|it| it.before.is_some() && it.after.is_none())
+    );
+}
+
+#[test]
+fn an_event_has_either_a_call_or_a_caption() {
+    let replay = &Case::named("3-start").replay;
+    let mut world = World::new(replay.recording.scenario(), replay.recording.seed());
+    let mut captions = Vec::new();
+    while let Some(event) = world.step() {
+        let moment = event.number + 1;
+        let panel = call_panel(replay, moment, SourceLanguage::JavaScript);
+        assert_eq!(
+            panel.is_some(),
+            replay.calls.iter().any(|it| it.moment == moment)
+        );
+        captions.extend(panel.is_none().then(|| event_caption(event)));
+    }
+    assert!(
+        captions
+            .iter()
+            .all(|it| it.ends_with('.') && !it.starts_with("You")),
+        "{captions:?}"
+    );
+    assert!(
+        captions
+            .iter()
+            .any(|it| it.contains("holds back the election timer")),
+        "{captions:?}"
+    );
+}
+
+#[test]
+fn a_thrown_value_stays_out_of_the_sentences() {
+    let source = "function onStart() { throw Object.assign(Error('`a` <b>'), { name: '`c`' }); }";
+    let replay = failure(Stage::Election, source);
+    let explanation = Explanation::new(&replay, Some(source), SourceLanguage::JavaScript).unwrap();
+    assert_eq!(
+        explanation.headline.to_string(),
+        "Server 1 threw an exception on line 1."
+    );
+    assert_eq!(explanation.quote.as_deref(), Some("`a` <b>"));
+}
+
+#[test]
+fn a_pass_has_counts_and_explains_a_risky_design() {
+    let summary = |source: &str| {
+        let Report::Passed(pass) = test(Stage::Restriction, 0, source) else {
+            panic!("the stage is not passed");
+        };
+        (PassSummary::new(&pass, SourceLanguage::JavaScript), pass)
+    };
+    let (plain, pass) = summary(Stage::Restriction.solution());
+    assert_eq!(plain.headline, "Stage 6 passed.");
+    assert_eq!(
+        plain.counts[0],
+        (pass.scenarios.to_string(), "scenarios".to_owned())
+    );
+    assert_eq!(
+        plain.counts[2].0,
+        format!("{},{:03}", pass.calls / 1_000, pass.calls % 1_000)
+    );
+    assert_eq!(plain.notes, []);
+    let reset = "observeTerm(request.term);";
+    let solution = Stage::Restriction.solution();
+    let (risky, _) =
+        summary(&solution.replacen(reset, &format!("{reset} resetElectionTimer();"), 1));
+    assert!(
+        risky.notes[0]
+            .to_string()
+            .contains("restarts the election timer")
+    );
+}
+
+#[test]
+fn every_scenario_has_a_title() {
+    for trial in Trial::all(Stage::Reads, 0) {
+        let title = trial_title(&trial);
+        assert!(title.starts_with(char::is_uppercase), "{title}");
+    }
+}
+
+#[test]
+fn progress_counts_only_the_seeds() {
+    let testing = |seed, done, total| {
+        let origin = Origin::Seed(seed);
+        progress_text(&Progress::Testing {
+            origin,
+            done,
+            total,
+        })
+    };
+    assert_eq!(testing(87, 94, 208), "Testing seed 87 of 200");
+    assert_eq!(testing(87, 95, 209), "Testing seed 87 of 200");
+    assert_eq!(
+        testing(87, 0, 209),
+        "Testing the last failure, from seed 87"
+    );
+}
+
+#[test]
+fn a_syntax_error_quotes_the_parser() {
+    let (line, column, message) = (42, 1, "unexpected `}`".to_owned());
+    let notice = Notice::load_error(&LoadError::Syntax {
+        line,
+        column,
+        message,
+    });
+    assert_eq!(notice.headline.to_string(), "Line 42 has a syntax error.");
+    assert_eq!(notice.quote.as_deref(), Some("unexpected `}`"));
+}

@@ -1,0 +1,518 @@
+//! Checks the English sentences of an explanation against the calls and the simulator's state.
+//!
+//! This shares no code with the explanations. It reads each sentence as a learner would, and a
+//! sentence that it does not know is an error.
+
+use raftworks_sim::{Role, ServerId, World};
+use raftworks_stages::Replay;
+use raftworks_stages::api::{Call, EffectKind, Rpc, State, Timer, Trigger};
+use raftworks_stages::explain::{Explanation, Step};
+
+/// Returns the sentences of the headline and the steps that are false or unknown.
+pub(super) fn false_claims(replay: &Replay, explanation: &Explanation) -> Vec<String> {
+    let mut wrong = Vec::new();
+    for step in &explanation.steps {
+        let text = step.text.to_string();
+        for sentence in text.trim_end_matches('.').split(". ") {
+            let claim = Claim::new(replay, step, sentence);
+            let verdict = claim.fault().or_else(|| claim.about_call());
+            wrong.extend((verdict != Some(true)).then(|| format!("{sentence} ({verdict:?})")));
+        }
+    }
+    let last = explanation.steps.last().unwrap();
+    let text = format!("{} {}", explanation.headline, explanation.details);
+    for sentence in text.trim_end_matches('.').split(". ") {
+        let verdict = Claim::new(replay, last, sentence).about_run();
+        wrong.extend((verdict == Some(false)).then(|| sentence.to_owned()));
+    }
+    wrong
+}
+
+/// Replaces each number in `text` with `#`, and returns the numbers.
+pub(super) fn pattern(text: &str) -> (String, Vec<u64>) {
+    let (mut pattern, mut numbers) = (String::new(), Vec::<u64>::new());
+    for c in text.chars() {
+        match (c.to_digit(10), numbers.last_mut()) {
+            (None, _) => pattern.push(c),
+            (Some(digit), Some(last)) if pattern.ends_with('#') => {
+                *last = *last * 10 + u64::from(digit)
+            }
+            (Some(digit), _) => {
+                pattern.push('#');
+                numbers.push(digit.into());
+            }
+        }
+    }
+    (pattern, numbers)
+}
+
+struct Claim<'a> {
+    replay: &'a Replay,
+    step: &'a Step,
+    pattern: String,
+    numbers: Vec<u64>,
+    /// The duration at the end of the sentence, in whole milliseconds.
+    duration_ms: Option<u64>,
+}
+
+impl<'a> Claim<'a> {
+    fn new(replay: &'a Replay, step: &'a Step, sentence: &str) -> Claim<'a> {
+        let split = |unit, factor: f64| {
+            let (rest, number) = sentence.strip_suffix(unit)?.rsplit_once(' ')?;
+            Some((
+                format!("{rest} T"),
+                (number.parse::<f64>().ok()? * factor + 0.01) as u64,
+            ))
+        };
+        let duration = split(" ms", 1.0)
+            .or_else(|| split(" s", 1_000.0))
+            .or_else(|| split(" µs", 0.001));
+        let (pattern, numbers) = pattern(duration.as_ref().map_or(sentence, |it| &it.0));
+        Claim {
+            replay,
+            step,
+            pattern,
+            numbers,
+            duration_ms: duration.map(|it| it.1),
+        }
+    }
+
+    fn world(&self) -> World {
+        let recording = &self.replay.recording;
+        let mut world = World::new(recording.scenario(), recording.seed());
+        while world.events() < self.step.moment {
+            world.step().unwrap();
+        }
+        world
+    }
+
+    fn fault(&self) -> Option<bool> {
+        let ids: Vec<_> = self.numbers.iter().copied().map(ServerId).collect();
+        let is_cut = |world: &World, from, to| world.link(from, to).unwrap().cut;
+        let holds = |world: &World| {
+            if self.pattern.contains(" crash") {
+                Some(ids.iter().all(|&it| !world.host(it).unwrap().is_up()))
+            } else if self.pattern.contains(" isolated") || self.pattern.contains(" separated") {
+                let mut rest = world.hosts().iter().filter(|it| !ids.contains(&it.id()));
+                Some(rest.all(|a| {
+                    ids.iter()
+                        .all(|&b| is_cut(world, a.id(), b) && is_cut(world, b, a.id()))
+                }))
+            } else if self.pattern.starts_with("The link") {
+                let senders = self.pattern.split(" to ").next()?.matches('#').count();
+                let (from, to) = ids.split_at(senders);
+                Some(
+                    from.iter()
+                        .all(|&a| to.iter().all(|&b| is_cut(world, a, b))),
+                )
+            } else {
+                None
+            }
+        };
+        let mut world = self.world();
+        let is_true = holds(&world)?;
+        let Some(duration_ms) = self.duration_ms else {
+            return Some(is_true);
+        };
+        // The fault must hold between any two instants until it ends, and then end.
+        let elapsed_ms = |world: &World| (world.now().0 - self.step.time.0) / 1_000;
+        while elapsed_ms(&world) < duration_ms || holds(&world)? {
+            let (has_held, now) = (holds(&world)?, world.now());
+            if world.step().is_none() || (!has_held && world.now() > now) {
+                return Some(false);
+            }
+        }
+        Some(is_true && elapsed_ms(&world) == duration_ms)
+    }
+
+    fn about_call(&self) -> Option<bool> {
+        let call = &self.replay.calls[self.step.call?];
+        let after = call.after.as_ref().unwrap_or(&call.before);
+        if let Some(message) = self.pattern.strip_prefix("The network delays ") {
+            return Some(self.is_delayed(call, message));
+        } else if self.pattern.contains(" now ha") {
+            let [ids @ .., index, term] = &self.numbers[..] else {
+                return None;
+            };
+            return Some(self.holders(*index, *term) == ids);
+        } else if let Some(predicate) = self.pattern.strip_prefix("Server # ") {
+            let is_true = self
+                .trigger(call, predicate)
+                .or_else(|| self.outcome(call, after, predicate, &self.numbers[1..]));
+            return Some(call.server.0 == self.numbers[0] && is_true?);
+        }
+        match self.pattern.strip_prefix("It ") {
+            Some(predicate) => self.outcome(call, after, predicate, &self.numbers),
+            None => (self.pattern == "A client writes")
+                .then_some(matches!(call.trigger, Trigger::ClientRequest(_)))
+                .or((self.pattern == "Its log now differs at or before entry #")
+                    .then(|| after.log != call.before.log)),
+        }
+    }
+
+    fn holders(&self, index: u64, term: u64) -> Vec<u64> {
+        let world = self.world();
+        let hosts = world.hosts().iter().filter(|host| {
+            let mut calls = self.replay.calls[..=self.step.call.unwrap()].iter();
+            let last = calls.rfind(|it| it.server == host.id()).unwrap();
+            last.after.as_ref().unwrap().log.term_at(index) == Some(term)
+        });
+        hosts.map(|it| it.id().0).collect()
+    }
+
+    /// Checks that a message of this event arrives after a later one, or after 100 ms.
+    fn is_delayed(&self, call: &Call, message: &str) -> bool {
+        let [.., from, to] = self.numbers[..] else {
+            return false;
+        };
+        let (mut world, mut is_overtaken) = (self.world(), false);
+        let sent_in = self.step.moment - 1;
+        while let Some(event) = world.step() {
+            let mut calls = self.replay.calls.iter();
+            let Some(arrival) = calls.find(|it| {
+                it.moment == event.number + 1 && it.server.0 == to && peer(it) == Some(from)
+            }) else {
+                continue;
+            };
+            is_overtaken |= event.cause > Some(sent_in);
+            let is_slow = event.time.0 >= call.time.0 + 100_000;
+            if event.cause == Some(sent_in)
+                && is_message(arrival, message, &self.numbers)
+                && (is_overtaken || is_slow)
+            {
+                return call.server.0 == from;
+            }
+        }
+        false
+    }
+
+    fn trigger(&self, call: &Call, predicate: &str) -> Option<bool> {
+        let mut earlier = self.replay.calls[..self.step.call?]
+            .iter()
+            .filter(|it| it.server == call.server);
+        Some(match predicate {
+            "starts" => call.trigger == Trigger::Start && earlier.next().is_none(),
+            "restarts" => call.trigger == Trigger::Start && earlier.next().is_some(),
+            "times out" => matches!(call.trigger, Trigger::ElectionTimeout { .. }),
+            "reaches its heartbeat timeout" => call.trigger == Trigger::HeartbeatTimeout,
+            "receives a command from a client" => matches!(call.trigger, Trigger::ClientRequest(_)),
+            "receives a read from a client" => matches!(call.trigger, Trigger::ClientRead(_)),
+            _ => {
+                let message = predicate.strip_prefix("receives ")?;
+                let mut numbers = self.numbers[1..].to_vec();
+                let term = match &call.trigger {
+                    Trigger::Request { request, .. } => request.json["term"].as_u64(),
+                    Trigger::Reply { reply, .. } => Some(reply.term),
+                    _ => None,
+                };
+                (!message.ends_with("(term #)") || numbers.pop() == term)
+                    && (!message.contains("from server #") || numbers.pop() == peer(call))
+                    && (!message.contains("duplicate")
+                        || earlier.any(|it| it.trigger == call.trigger))
+                    && is_message(call, message, &numbers)
+            }
+        })
+    }
+
+    fn outcome(&self, call: &Call, after: &State, predicate: &str, n: &[u64]) -> Option<bool> {
+        let before = &call.before;
+        let verdict = call.reply.as_ref().map(|it| it.is_positive);
+        let has = |kind: &dyn Fn(&EffectKind) -> bool| call.effects.iter().any(|it| kind(&it.kind));
+        let applies = |index| has(&|it| matches!(*it, EffectKind::Apply(at, _) if at == index));
+        let answers = has(&|it| matches!(it, EffectKind::Answer(_)));
+        let timer_ms = |timer| call.timer_delay_us(timer).map(|us| us / 1_000);
+        let appends = || {
+            call.sent().filter_map(|(to, it, _)| match &it.rpc {
+                Rpc::AppendEntries(request) => Some((to.0, request)),
+                _ => None,
+            })
+        };
+        let is_elected = before.role != Role::Leader && after.role == Role::Leader;
+        let campaigns =
+            |term| after.role == Role::Candidate && after.term == term && before.term < term;
+        let is_changed = |index| after.log.get(index) != before.log.get(index);
+        let commits = |index| before.commit_index < index && index <= after.commit_index;
+        let saves_all = after.saved.as_ref().is_some_and(|it| {
+            (it.term, it.voted_for, &it.log) == (after.term, after.voted_for, &after.log)
+        });
+        Some(match predicate {
+            "becomes leader" => is_elected,
+            "becomes leader of term #" | "leads term # without that entry" => {
+                is_elected && after.term == n[0]
+            }
+            "becomes leader, and sets no heartbeat timer" => {
+                is_elected && timer_ms(Timer::Heartbeat).is_none()
+            }
+            "acts as leader of term #" => after.role == Role::Leader && after.term == n[0],
+            "has a majority, but does not become leader" => after.role != Role::Leader,
+            "becomes a candidate in term #" => campaigns(n[0]),
+            "also campaigns in term #, with a timeout of T" => {
+                campaigns(n[0]) && timer_ms(Timer::Election) == self.duration_ms
+            }
+            "does not become a candidate" => after.role != Role::Candidate,
+            "remains a candidate" => {
+                (before.role, after.role) == (Role::Candidate, Role::Candidate)
+            }
+            "steps down" | "gives up its leadership" => {
+                before.role != Role::Follower && after.role != before.role
+            }
+            "starts term # without asking every peer" => {
+                campaigns(n[0]) && call.sent().count() + 1 < self.world().hosts().len()
+            }
+            "votes for server # in term #" => {
+                verdict == Some(true) && peer(call) == Some(n[0]) && after.term == n[1]
+            }
+            "votes for itself" => after.voted_for == Some(call.server),
+            "votes for server #" => verdict == Some(true) && peer(call) == Some(n[0]),
+            "grants its vote" | "accepts the request" | "accepts, although its entry # differs" => {
+                verdict == Some(true)
+            }
+            "accepts, although it lacked entry #" | "reports success without entry #" => {
+                verdict == Some(true) && before.log.last_index() < n[0]
+            }
+            "grants its vote, and votedFor is null" => {
+                verdict == Some(true) && after.voted_for.is_none()
+            }
+            "requests votes while votedFor is null" => {
+                call.sent().count() > 0 && after.voted_for.is_none()
+            }
+            "sets votedFor to null" => before.voted_for.is_some() && after.voted_for.is_none(),
+            "refuses" | "refuses its vote" => verdict == Some(false),
+            "refuses, and it has no entry #" => {
+                verdict == Some(false) && before.log.last_index() < n[0]
+            }
+            "refuses, and its entry # is from term #" => {
+                verdict == Some(false) && before.log.term_at(n[0]) == Some(n[1])
+            }
+            "refuses the command" | "refuses the read" => call.result != true,
+            "returns true" => call.result == true,
+            "returns nothing" => call.result.is_null(),
+            "moves to term #" => before.term < n[0] && after.term == n[0],
+            "goes back to term #" => before.term > n[0] && after.term == n[0],
+            "stays in term #" | "stays behind in term #" => {
+                (before.term, after.term) == (n[0], n[0])
+            }
+            "replies with term #" => call.result["term"] == n[0],
+            "does not set its election timer"
+            | "does not set its election timer again"
+            | "does not restart its election timer" => timer_ms(Timer::Election).is_none(),
+            "is the leader, and does not set the timer again" => {
+                before.role == Role::Leader && timer_ms(Timer::Election).is_none()
+            }
+            "restarts its election timer" => timer_ms(Timer::Election).is_some(),
+            "sets its election timer to T" => timer_ms(Timer::Election) == self.duration_ms,
+            "sets its heartbeat timer to T" => timer_ms(Timer::Heartbeat) == self.duration_ms,
+            "does not set the timer again" => timer_ms(Timer::Heartbeat).is_none(),
+            "appends entry # in term #" => {
+                before.log.last_index() < n[0] && after.log.term_at(n[0]) == Some(n[1])
+            }
+            "appends entry #" | "appends entries # and #" | "appends entries # to #" => {
+                before.log.last_index() + 1 == n[0] && Some(&after.log.last_index()) == n.last()
+            }
+            "appends the command and returns nothing" => {
+                is_changed(after.log.last_index()) && call.result.is_null()
+            }
+            "creates entry #" | "stores a different entry #" => {
+                is_changed(n[0]) && after.log.get(n[0]).is_some()
+            }
+            "stores entry # again, at index #" => {
+                is_changed(n[1]) && after.log.get(n[1]) == before.log.get(n[0])
+            }
+            "stores entry # at index #" => is_changed(n[1]),
+            "removes entry #" | "truncates its log at index #" => {
+                is_changed(n[0]) && before.log.get(n[0]).is_some()
+            }
+            "keeps its own entry #" => !is_changed(n[0]),
+            "sends AppendEntries" | "sends the wrong entry for index #" => appends().count() > 0,
+            "sends no heartbeat to server #" => appends().all(|(to, _)| to != n[0]),
+            "retries with prevLogIndex #" => {
+                appends().any(|(to, it)| Some(to) == peer(call) && it.prev_log_index == n[0])
+            }
+            "sends server # a request that ends at index #" => {
+                appends().any(|(to, it)| to == n[0] && it.last_index() == n[1])
+            }
+            "sends a request that ends at index #" => {
+                appends().any(|(_, it)| it.last_index() == n[0])
+            }
+            "sends server # a request without entries" => {
+                appends().any(|(to, it)| to == n[0] && it.entries.is_empty())
+            }
+            "sends entry # to server # again" => appends()
+                .any(|(to, it)| to == n[1] && it.indexed_entries().any(|(at, _)| at == n[0])),
+            "never tries an earlier index" => self
+                .later_requests(call)
+                .all(|(previous, _)| Some(previous) >= request_field(call, "prevLogIndex")),
+            "does not go on to entry #" => self.later_requests(call).all(|(_, last)| last < n[0]),
+            "sets matchIndex for server # to #" => {
+                after.match_index.contains(&(ServerId(n[0]), n[1]))
+            }
+            "commits entry #" | "commits up to entry #" => commits(n[0]),
+            "does not commit entry #" => after.commit_index < n[0],
+            "leaves commitIndex at #" | "ends with commitIndex #" => after.commit_index == n[0],
+            "commits entry #, and does not apply it" => commits(n[0]) && !applies(n[0]),
+            "applies entry #"
+            | "applies entry # again"
+            | "applies another entry #"
+            | "applies its own entry #" => applies(n[0]),
+            "applies the wrong command" => has(
+                &|it| matches!(*it, EffectKind::Apply(at, command) if after.log.get(at).unwrap().command != command),
+            ),
+            "saves its state" => has(&|it| *it == EffectKind::Save),
+            "answers read #" | "answers the read without entry #" => answers,
+            "has a majority, but does not answer" => !answers,
+            "does not return" | "overflows its stack" | "has no handler for that" => {
+                call.after.is_err()
+            }
+            _ if predicate.contains("unsaved") || predicate.contains("does not save") => !saves_all,
+            _ if predicate.starts_with("does not restore") => {
+                !saves_all && call.trigger == Trigger::Start
+            }
+            _ if predicate.contains("invalid")
+                || predicate.starts_with("throws")
+                || predicate.starts_with("uses") =>
+            {
+                call.after.is_err()
+            }
+            _ if predicate.starts_with("runs ") => predicate.contains(&*call.trigger.handler()),
+            _ => {
+                let field = predicate.strip_prefix("sends ")?.strip_suffix(" #")?;
+                call.sent().any(|(_, it, _)| it.json[field] == n[0])
+            }
+        })
+    }
+
+    /// Returns the first and last index of the requests that the server of `call` later gets
+    /// through to that call's peer.
+    fn later_requests(&self, call: &'a Call) -> impl Iterator<Item = (u64, u64)> {
+        let later = self
+            .replay
+            .calls
+            .iter()
+            .filter(|it| it.moment > call.moment);
+        let received =
+            later.filter(|it| Some(it.server.0) == peer(call) && peer(it) == Some(call.server.0));
+        received.filter_map(|it| match &it.trigger {
+            Trigger::Request { request, .. } => match &request.rpc {
+                Rpc::AppendEntries(it) => Some((it.prev_log_index, it.last_index())),
+                _ => None,
+            },
+            _ => None,
+        })
+    }
+
+    /// Checks the counts and conclusions in a headline or its details.
+    fn about_run(&self) -> Option<bool> {
+        let (calls, n) = (&self.replay.calls, &self.numbers[..]);
+        let call = &calls[self.step.call?];
+        let start = self.replay.plan.recovery_at();
+        let elections = calls.iter().filter(|it| {
+            it.before.role != Role::Leader
+                && it.after.as_ref().is_ok_and(|it| it.role == Role::Leader)
+        });
+        let recent = elections
+            .clone()
+            .filter(|it| Some(it.time) >= start)
+            .count() as u64;
+        let own = || calls.iter().filter(|it| it.server == call.server);
+        let supporters = |name: &str, last: u64| {
+            let replies = own().filter(|it| it.moment <= call.moment).filter_map(|it| match &it.trigger {
+                Trigger::Reply { from, request, reply } if reply.is_positive && request.name == name => {
+                    let covers = !matches!(&request.rpc, Rpc::AppendEntries(it) if it.last_index() < last);
+                    (covers && request.json["term"] == call.before.term).then_some(*from)
+                }
+                _ => None,
+            });
+            1 + replies.collect::<std::collections::BTreeSet<_>>().len() as u64
+        };
+        let size = self.replay.plan.faults.cluster.servers;
+        let mut delays_ms = calls
+            .iter()
+            .filter(|it| Some(it.time) >= start)
+            .filter_map(|it| Some(it.timer_delay_us(Timer::Election)? / 1_000));
+        Some(match self.pattern.as_str() {
+            "No leader was elected within # seconds" => elections.count() == 0,
+            "No new leader was elected within # seconds" => recent == 0,
+            "No leader lasted: # were elected in # seconds" => recent == n[0],
+            "Server # became leader with only # of # votes" => {
+                [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] <= size
+            }
+            "Server # won # of # votes, but did not become leader" => {
+                [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] > size
+            }
+            "It was the leader, and knew that # of # servers had entry #" => {
+                [supporters("AppendEntries", n[2]), size] == n[..2] && 2 * n[0] > size
+            }
+            "Every election timeout was T" => delays_ms.all(|it| Some(it) == self.duration_ms),
+            "It committed entry #, but never applied it" => own()
+                .flat_map(|it| &it.effects)
+                .all(|it| !matches!(it.kind, EffectKind::Apply(at, _) if at == n[0])),
+            "Server # refused # requests in a row, and none had a prevLogIndex below #" => {
+                let requests = calls
+                    .iter()
+                    .rev()
+                    .filter(|it| it.server.0 == n[0] && it.trigger.handler() == "onAppendEntries");
+                let refused: Vec<_> = requests
+                    .take_while(|it| it.result["success"] == false)
+                    .take(n[1] as usize)
+                    .collect();
+                refused.len() as u64 == n[1]
+                    && refused
+                        .iter()
+                        .all(|it| request_field(it, "prevLogIndex") >= Some(n[2]))
+            }
+            _ => return None,
+        })
+    }
+}
+
+fn peer(call: &Call) -> Option<u64> {
+    match call.trigger {
+        Trigger::Request { from, .. } | Trigger::Reply { from, .. } => Some(from.0),
+        _ => None,
+    }
+}
+
+fn request_field(call: &Call, name: &str) -> Option<u64> {
+    match &call.trigger {
+        Trigger::Request { request, .. } | Trigger::Reply { request, .. } => {
+            request.json[name].as_u64()
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether the start of `words` names the message of `call`.
+fn is_message(call: &Call, words: &str, numbers: &[u64]) -> bool {
+    let is = |names: &[&str]| {
+        let name = words.split(" from ").next().unwrap();
+        names.contains(
+            &name
+                .trim_start_matches("the old ")
+                .trim_start_matches("an ")
+                .trim_start_matches("a "),
+        )
+    };
+    let (rpc, verdict) = match &call.trigger {
+        Trigger::Request { request, .. } => (&request.rpc, None),
+        Trigger::Reply { request, reply, .. } => (&request.rpc, Some(reply.is_positive)),
+        _ => return false,
+    };
+    match (rpc, verdict) {
+        (Rpc::Custom, _) => words.contains("request") || words.contains("reply"),
+        (_, Some(false)) => is(&["refusal"]),
+        (Rpc::RequestVote(_), None) => is(&["vote request"]),
+        (Rpc::RequestVote(_), Some(true)) => is(&["vote"]),
+        (Rpc::AppendEntries(it), Some(true)) => {
+            is(&["reply", "acknowledgment"])
+                || (is(&["heartbeat reply"]) && it.entries.is_empty())
+                || (is(&["acknowledgment of entry #"]) && numbers[0] == it.last_index())
+        }
+        (Rpc::AppendEntries(it), None) if it.entries.is_empty() => is(&["heartbeat"]),
+        (Rpc::AppendEntries(it), None) => {
+            let range = [it.prev_log_index + 1, it.last_index()];
+            is(&["request"])
+                || (is(&["entry #"]) && range == [numbers[0]; 2])
+                || (is(&["entries # and #", "entries # to #"]) && numbers.starts_with(&range))
+        }
+    }
+}
