@@ -15,7 +15,7 @@ play-share = A link cannot contain this run, because it needs your code. To shar
 
 ## Properties
 
-play-properties-note = The verdicts cover the events up to the playhead. Run tests also checks each call against Figure 2.
+play-properties-note = The verdicts cover the events up to the playhead. The tests also check each call against Figure 2.
 play-unchecked-yet = No event so far is relevant to the check.
 play-unchecked-liveness = Only the tests check that the cluster recovers.
 play-unchecked-persistence = The disk is used from stage 7.

@@ -1,6 +1,6 @@
 //! The parts of Explore that differ for a cluster of the learner's servers.
 
-use raftworks_stages::explain::{Notice, Span, Text};
+use raftworks_stages::explain::Notice;
 use raftworks_stages::play::{hint, properties, status};
 use raftworks_stages::{Stage, t};
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
@@ -9,6 +9,7 @@ use raftworks_view::command_name;
 use yew::prelude::*;
 
 use super::Play;
+use crate::build::text::{quote, rich};
 use crate::components::caption::{headline, notices};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
@@ -88,20 +89,10 @@ fn ending_text(notice: &Notice) -> Html {
     html! {
         <div data-part="ending">
             { headline(&notice.headline.to_string()) }
-            if let Some(quote) = &notice.quote {
-                <p class="more"><samp lang="en">{ quote }</samp></p>
-            }
-            <p class="more">{ marked_up(&notice.details) }</p>
+            { quote(notice.quote.as_ref()) }
+            <p class="more">{ rich(&notice.details) }</p>
         </div>
     }
-}
-
-fn marked_up(text: &Text) -> Html {
-    let span = |span: &Span| match span {
-        Span::Code(code) => html! { <code>{ code }</code> },
-        _ => html! { { span.as_str() } },
-    };
-    text.spans().iter().map(span).collect()
 }
 
 fn title_bar(ui: &UiContext, stage: Stage) -> Html {
