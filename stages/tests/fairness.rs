@@ -64,7 +64,7 @@ fn a_run_that_is_unfair_to_a_design_has_no_verdict() {
     };
     for (name, stage, (origin, shrunk)) in [
         (
-            "sticky-leader",
+            "sticky-until-timeout",
             Stage::Heartbeats,
             scenario("deposed-leader"),
         ),

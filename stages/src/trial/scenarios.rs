@@ -1,5 +1,8 @@
 //! The hand-written scenarios in `scenarios/`. They reach states that random faults rarely do, and
 //! their failures are easy to read.
+//!
+//! Some designs ignore a forced timeout, or the candidate, until a real timeout has passed. Where it
+//! matters, a script therefore waits for the longest election timeout before it starts an election.
 
 use raftworks_sim::Scenario;
 
