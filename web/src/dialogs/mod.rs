@@ -35,12 +35,18 @@ pub(crate) struct DialogsProps {
     pub(crate) ui: UiContext,
     /// The files that were last dropped on the page.
     pub(crate) dropped: Vec<web_sys::File>,
+    /// The contents of the Build tab's Share dialog, whose code is downloaded with that tab.
+    pub(crate) share_code: Html,
 }
 
 /// Renders the open dialog, if any, in a single `<dialog>` element.
 #[component]
 pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
-    let DialogsProps { ui, dropped } = props;
+    let DialogsProps {
+        ui,
+        dropped,
+        share_code,
+    } = props;
     let player = &ui.player;
     use_language(player);
     let dialog_ref = use_node_ref();
@@ -132,7 +138,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Edit) => {
             html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
         }
-        Some(Dialog::Share) if ui.state.tab == Tab::Build => crate::build::share_dialog(),
+        Some(Dialog::Share) if ui.state.tab == Tab::Build => share_code.clone(),
         Some(Dialog::Share) if player.shows_recording() => share::recording(player),
         Some(Dialog::Share) if player.live().is_some() => {
             ui.live_part(LivePart::Share).unwrap_or_default()
@@ -213,6 +219,6 @@ fn title(dialog: Dialog, tab: Tab) -> &'static str {
 }
 
 /// Renders the open dialog, if any.
-pub(crate) fn dialog(ui: &UiContext, dropped: Vec<web_sys::File>) -> Html {
-    html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} /> }
+pub(crate) fn dialog(ui: &UiContext, dropped: Vec<web_sys::File>, share_code: Html) -> Html {
+    html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} {share_code} /> }
 }

@@ -93,7 +93,7 @@ fn entry_points() -> LazyModule {
     raftworks_stages::i18n::load_translations();
     LazyModule {
         panel: panels::panel,
-        dialog: dialogs::dialog,
+        dialog: |ui, dropped| dialogs::dialog(ui, dropped, lazy_build::share_dialog(ui)),
         main_view: panels::main_view,
         summarize_selection: |run, playhead, selection| {
             selection_summary(run.world(), playhead.time_us, selection)

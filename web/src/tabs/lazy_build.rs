@@ -15,6 +15,7 @@ use crate::{build, platform};
 #[derive(Clone, Copy)]
 pub(crate) struct BuildModule {
     render: fn(&UiContext) -> Html,
+    share_dialog: fn() -> Html,
     execute: fn(&Player, BuildCommand),
     /// Performs a request inside a Web Worker.
     pub(crate) serve_request: fn(String, js_sys::Function),
@@ -23,6 +24,7 @@ pub(crate) struct BuildModule {
 fn entry_points() -> BuildModule {
     BuildModule {
         render: build::render,
+        share_dialog: build::share_dialog,
         execute: build::execute,
         serve_request: build::serve_request,
     }
@@ -52,7 +54,12 @@ fn when_loaded(player: &Player, act: impl FnOnce(BuildModule) + 'static) {
 
 /// Renders the tab once it is loaded.
 pub(super) fn render(ui: &UiContext) -> Html {
-    html! { <LazyBuild ..ui.clone() /> }
+    html! { <LazyBuild ui={ui.clone()} part={Part::Tab} /> }
+}
+
+/// Renders the contents of the tab's Share dialog once the tab is loaded.
+pub(super) fn share_dialog(ui: &UiContext) -> Html {
+    html! { <LazyBuild ui={ui.clone()} part={Part::ShareDialog} /> }
 }
 
 /// Executes a command of the tab once it is loaded.
@@ -61,12 +68,29 @@ pub(super) fn execute(player: &Player, command: BuildCommand) {
     when_loaded(player, move |module| (module.execute)(&handle, command));
 }
 
+/// A part of the page that the module renders.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Part {
+    Tab,
+    ShareDialog,
+}
+
+#[derive(Properties, PartialEq)]
+struct LazyBuildProps {
+    ui: UiContext,
+    part: Part,
+}
+
 #[component]
-fn LazyBuild(ui: &UiContext) -> Html {
+fn LazyBuild(props: &LazyBuildProps) -> Html {
+    let LazyBuildProps { ui, part } = props;
     let module = use_state(|| None);
     let (player, setter) = (ui.player.clone(), module.setter());
     use_effect_with((), move |()| {
         when_loaded(&player, move |module| setter.set(Some(module)));
     });
-    module.map_or_else(Html::default, |it| (it.render)(ui))
+    module.map_or_else(Html::default, |module| match part {
+        Part::Tab => (module.render)(ui),
+        Part::ShareDialog => (module.share_dialog)(),
+    })
 }
