@@ -226,7 +226,8 @@ function extensions(readOnly) {
     search({ top: true }),
     marks,
     documentation,
-    readOnly ? [] : completion,
+    // Its timers can outlive a switch to read-only code, and then still need its state.
+    completion,
     tooltips({ tooltipSpace: (view) => view.dom.getBoundingClientRect() }),
     EditorState.readOnly.of(readOnly),
     EditorState.tabSize.of(2),

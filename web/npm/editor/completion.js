@@ -40,7 +40,7 @@ const documented = (item) => ({ label: item.name, info: () => renderItem(item), 
 function complete(context) {
   const { state, pos } = context;
   const node = syntaxTree(state).resolveInner(pos, -1);
-  if (/Comment|RegExp|TemplateString|Number/.test(node.name)) return null;
+  if (state.readOnly || /Comment|RegExp|TemplateString|Number/.test(node.name)) return null;
   const from = context.matchBefore(/[\w$]*/).from;
   const before = state.sliceDoc(Math.max(0, from - 200), from);
   let options = [];

@@ -80,17 +80,7 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
 /// lab, the tab receives a link as `pending_lab_query`, and publishes its parameters as a [`LabState`].
 #[hook]
 fn use_run_and_url(ui: &UiContext, state: &State) {
-    let shared = match state.read_only() {
-        Some(ReadOnly::Shared(shared)) => Some(shared.clone()),
-        _ => None,
-    };
-    let query = use_memo(
-        (shared, file::SavedFile::get().stage()),
-        |(shared, stage)| {
-            let own = || format!("stage={stage}");
-            shared.as_ref().map_or_else(own, SharedCode::query)
-        },
-    );
+    let query = use_memo(UrlParameters::new(state), UrlParameters::query);
     let ui = ui.clone();
     use_effect(move || {
         // The player changes tabs before the UI state does.
@@ -100,17 +90,44 @@ fn use_run_and_url(ui: &UiContext, state: &State) {
         let emit = |change| ui.run.emit(UiCommand::Ui(change));
         // Opening a run clears the player's notice, which an invalid link sets.
         controller::open_run(&ui.player);
-        if let Some(link) = &ui.state.pending_lab_query {
-            emit(UiChange::SetPendingLabQuery(None));
-            controller::open_link(&ui.player, link);
-        } else if ui.state.lab_query() != *query {
+        let publish = |query| {
             emit(UiChange::SetLabState(LabState {
                 tab: Tab::Build,
-                query: (*query).clone(),
+                query,
                 parameters: Rc::new(()),
             }));
+        };
+        if let Some(link) = &ui.state.pending_lab_query {
+            controller::open_link(&ui.player, link);
+            // This replaces the pending link in one step, so the URL never lacks the shared code.
+            publish(UrlParameters::new(&controller::state()).query());
+        } else if ui.state.lab_query() != *query {
+            publish((*query).clone());
         }
     });
+}
+
+/// The part of the state that the URL describes.
+#[derive(PartialEq)]
+enum UrlParameters {
+    Stage(Stage),
+    Shared(SharedCode),
+}
+
+impl UrlParameters {
+    fn new(state: &State) -> UrlParameters {
+        match state.read_only() {
+            Some(ReadOnly::Shared(shared)) => UrlParameters::Shared(shared.clone()),
+            _ => UrlParameters::Stage(file::SavedFile::get().stage()),
+        }
+    }
+
+    fn query(&self) -> String {
+        match self {
+            UrlParameters::Stage(stage) => format!("stage={stage}"),
+            UrlParameters::Shared(shared) => shared.query(),
+        }
+    }
 }
 
 /// Downloads the style sheet, and returns whether it applies.

@@ -173,6 +173,7 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
     // Withdrawing the error during a test makes the cursor move to it again afterwards.
     let outcome = state.result().filter(|_| state.test().is_none());
     let outcome = outcome.map(|it| &*it.outcome);
+    // Yew matches children by position, so an absent one would make it create the editor again.
     html! {
         <div class="code">
             { read_only_notice(frame) }
@@ -180,8 +181,8 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
                 read_only={state.read_only().map(|it| it.code().source)}
                 tested={state.result().map(|it| Rc::clone(&it.code.source))}
                 syntax_error={outcome.and_then(Outcome::error_position)} />
-            { outcome.filter(|_| !frame.is_edited).map(load_error) }
-            { run.map(|run| call_panel::render(frame, run, call.as_ref())) }
+            { outcome.filter(|_| !frame.is_edited).map(load_error).unwrap_or_default() }
+            { run.map(|run| call_panel::render(frame, run, call.as_ref())).unwrap_or_default() }
         </div>
     }
 }
