@@ -102,7 +102,7 @@ if (serviceWorker?.controller) {
 }
 addEventListener("raftworks:build", () => {
   usesBuild = true;
-  serviceWorker?.ready.then(({ active }) => active.postMessage("build"));
+  serviceWorker?.ready.then(({ active }) => active?.postMessage("build"));
 });
 
 // Registers the service worker, which makes the playground (but not embeds) work offline.
