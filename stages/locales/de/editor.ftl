@@ -2,6 +2,7 @@
 
 code-name = Code-Editor
 code-keys = Escape verlässt den Editor. F1 zeigt die Dokumentation zum Namen am Cursor.
+code-show-documentation = Dokumentation zum Namen am Cursor anzeigen
 code-loading = Der Editor wird geladen …
 code-not-bundled = Diese Kopie des Playgrounds wurde ohne den Editor gebaut. Installiere Node.js mit npm und führe dann „cargo xtask serve“ oder „cargo xtask build“ aus.
 code-disconnected = Der Editor ließ sich nicht laden. Bitte die Verbindung prüfen. Neuer Versuch läuft …

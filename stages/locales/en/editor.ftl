@@ -2,6 +2,7 @@
 
 code-name = Code editor
 code-keys = Escape leaves the editor. F1 shows the documentation of the name at the cursor.
+code-show-documentation = Show the documentation of the name at the cursor
 code-loading = Loading the editor…
 code-not-bundled = This copy of the playground was built without the editor. Install Node.js with npm, then run “cargo xtask serve” or “cargo xtask build”.
 code-disconnected = The editor could not be loaded. Check your connection. Retrying…

@@ -33,9 +33,10 @@ pub(crate) fn commands() -> Vec<CommandItem> {
 }
 
 /// Returns the keys that are specific to the tab, each with its effect.
-pub(crate) fn keys() -> [(&'static str, &'static str); 4] {
+pub(crate) fn keys() -> [(&'static str, &'static str); 5] {
     [
         (run_key(), t!("tab-run")),
+        ("F1", t!("code-show-documentation")),
         ("Esc", t!("tab-key-leave")),
         ("Shift+→", t!("tab-key-next-step")),
         ("Shift+←", t!("tab-key-previous-step")),
