@@ -363,6 +363,7 @@ fn key_code(name: &str) -> String {
         "Up" => '\u{e013}',
         "Down" => '\u{e015}',
         "Home" => '\u{e011}',
+        "F1" => '\u{e031}',
         "End" => '\u{e010}',
         other => other.chars().next().unwrap_or(' '),
     };

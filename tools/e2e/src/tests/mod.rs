@@ -3,6 +3,7 @@
 
 mod accessibility;
 mod book;
+mod code;
 mod drawing;
 mod editor;
 mod element;
@@ -91,6 +92,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     playback::TESTS,
     questions::TESTS,
     editor::TESTS,
+    code::TESTS,
     traces::TESTS,
     recordings::TESTS,
     share::TESTS,

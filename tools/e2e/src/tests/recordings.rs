@@ -119,7 +119,9 @@ fn reported(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return raftworks.state().violations.length > 0",
     )?;
     browser.click("[data-verdict=reported] .finding")?;
-    browser.wait("the reported failure again", is_at_failure)
+    browser
+        .wait("the reported failure again", is_at_failure)
+        .map(drop)
 }
 
 fn example(browser: &Browser<'_>, server: &TestServer) -> TestResult {

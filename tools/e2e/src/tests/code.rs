@@ -1,0 +1,273 @@
+//! Tests the code editor of the Build tab, the saved file, and links with code.
+
+use serde_json::{Value, json};
+
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::server::TestServer;
+
+const BUILD: &str = "index.html#tab=build";
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    test("code_is_typed_without_triggering_shortcuts", BUILD, typing),
+    test("code_is_completed_and_documented", BUILD, completion),
+    test("code_survives_a_reset_and_a_reload", BUILD, reset),
+    test("code_from_a_link_leaves_the_own_file_alone", BUILD, link),
+    chromium_only(test("code_marks_follow_edits", BUILD, marks)),
+    chromium_only(test("code_follows_another_browser_tab", BUILD, two_tabs)),
+    chromium_only(test("code_that_is_unsaved_is_reported", BUILD, unsaved)),
+    chromium_only(test("code_from_a_hostile_link_is_inert", BUILD, hostile)),
+];
+
+/// Defines `all(selector)`, which searches the editor's shadow root, `text(selector)` and `saved`.
+const PRELUDE: &str = "
+const all = (selector, page = document) => [...page.querySelector('[data-part=editor] > div')?.shadowRoot.querySelectorAll(selector) ?? []];
+const text = (selector, page) => all(selector, page).map((it) => it.textContent).join('\\n');
+const saved = localStorage.getItem('raftworks-build-file');";
+
+/// Returns a link to stage 1 with the code `arguments[0]`, encoded as the book describes.
+const ENCODE: &str = "
+const stream = new Blob([arguments[0]]).stream().pipeThrough(new CompressionStream('deflate'));
+return new Response(stream).arrayBuffer().then((bytes) => 'tab=build&stage=1&code=' +
+  btoa(String.fromCharCode(...new Uint8Array(bytes))).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''));";
+
+const RUN_TESTS: &[&str] = &["Ctrl+Enter"];
+
+/// Waits until an expression that can use the [`PRELUDE`] is true.
+fn expect(browser: &Browser<'_>, description: &str, condition: &str) -> TestResult {
+    let script = format!("{PRELUDE} return !!({condition})");
+    browser.wait(description, &script).map(drop)
+}
+
+fn expect_on_page(browser: &Browser<'_>, text: &str) -> TestResult {
+    let condition = format!("document.body.innerText.includes({})", json!(text));
+    expect(browser, text, &condition)
+}
+
+fn expect_first_line(browser: &Browser<'_>, line: &str) -> TestResult {
+    let condition = format!("all('.cm-line')[0]?.textContent === {}", json!(line));
+    expect(browser, &format!("the line `{line}`"), &condition)
+}
+
+fn focus_editor(browser: &Browser<'_>) -> TestResult {
+    expect(browser, "the editor", "all('.cm-line').length")?;
+    browser.click("[data-part=editor]")
+}
+
+/// Types a new first line.
+fn prepend(browser: &Browser<'_>, line: &str) -> TestResult {
+    focus_editor(browser)?;
+    browser.press(&["Ctrl+Home", "Enter", "Up"])?;
+    browser.type_text(line)?;
+    expect_first_line(browser, line)
+}
+
+fn reload(browser: &Browser<'_>) -> TestResult {
+    let url = browser.run("return location.href")?;
+    browser.navigate("about:blank")?;
+    browser.navigate(url.as_str().unwrap_or_default())
+}
+
+fn storage(browser: &Browser<'_>) -> TestResult<Value> {
+    browser.run("return { ...localStorage }")
+}
+
+fn typing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "// 1 s/e?u m")?;
+    let is_quiet = "!document.querySelector('dialog[open]') && !raftworks.state().playing";
+    expect(browser, "no shortcut to fire", is_quiet)?;
+    expect(browser, "the file", "saved.startsWith('// 1 s/e?u m\\n')")?;
+    // Moving the cursor starts a new undo step.
+    browser.press(&["Home", "Ctrl+/"])?;
+    expect_first_line(browser, "1 s/e?u m")?;
+    browser.press(&["Ctrl+z"])?;
+    expect_first_line(browser, "// 1 s/e?u m")?;
+
+    browser.press(&["Tab"])?;
+    expect(browser, "Tab to leave", "!all(':focus').length")?;
+    focus_editor(browser)?;
+    browser.press(&["Escape", "?"])?;
+    let is_open = "document.querySelector('dialog[open]')";
+    expect(browser, "a shortcut to work after Escape", is_open)?;
+    reload(browser)?;
+    expect_first_line(browser, "// 1 s/e?u m")
+}
+
+fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let shows = |signature: &str| {
+        let condition = format!("text('.documentation').includes({})", json!(signature));
+        expect(browser, signature, &condition)
+    };
+    prepend(browser, "timing.electionMi")?;
+    shows("timing.electionMin: number")?;
+    // The editor ignores Enter for a moment after the list opens.
+    browser.run("return new Promise((done) => setTimeout(done, 100))")?;
+    browser.press(&["Enter"])?;
+    expect_first_line(browser, "timing.electionMin")?;
+    browser.type_text(" + isMaj")?;
+    expect(browser, "a local name", "text('li') === 'isMajority'")?;
+    browser.press(&["Escape", "Home", "F1"])?;
+    shows("timing: {")?;
+    browser.press(&["Escape"])?;
+    let is_closed = "!all('.documentation').length && all(':focus').length";
+    expect(browser, "Escape to close only the tooltip", is_closed)?;
+
+    let name = "all('.strong').find((it) => it.textContent === 'onStart')";
+    let script = format!(
+        "{PRELUDE} {name}.scrollIntoView({{ block: 'nearest' }});
+        const box = {name}.getBoundingClientRect(); return [box.x + 20, box.y + 6]"
+    );
+    let position = browser.run(&script)?;
+    browser.wait_for_render()?;
+    let [x, y] = [0, 1].map(|axis| position[axis].as_f64().unwrap_or_default());
+    browser.hover_at(x, y)?;
+    shows("onStart(saved)")
+}
+
+fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "let a b;")?;
+    browser.press(RUN_TESTS)?;
+    expect(browser, "the underline", "text('.syntax-error') === 'b'")?;
+    browser.type_text("= ")?;
+    expect_first_line(browser, "let a = b;")?;
+    expect(browser, "no underline", "!all('.syntax-error').length")?;
+
+    browser.press(RUN_TESTS)?;
+    let is_marked = |class| format!("text('.cm-line.{class}') === 'let a = b;'");
+    expect(browser, "the line that threw", &is_marked("is-failure"))?;
+    prepend(browser, "// above")?;
+    expect(browser, "the mark to move", &is_marked("is-stale"))
+}
+
+fn reset(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let choose = |action: &str| {
+        browser.click(".work [data-menu] summary")?;
+        browser.click(&format!("[data-action={action}]"))
+    };
+    let is_reset = "all('.cm-line').length && !(saved + text('.cm-line')).includes('// mine')";
+    prepend(browser, "// mine")?;
+    choose("reset-file")?;
+    expect(browser, "the starting file", is_reset)?;
+    browser.click("[data-action=undo-replace]")?;
+    expect_first_line(browser, "// mine")?;
+    choose("reset-file")?;
+    reload(browser)?;
+    expect(browser, "the starting file after a reload", is_reset)?;
+    choose("restore-file")?;
+    expect_first_line(browser, "// mine")
+}
+
+fn two_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    prepend(browser, "// first")?;
+    browser.run("window.other = open(location.href, '', 'popup,width=1280,height=800')")?;
+    let result = follow_each_other(browser);
+    browser.run("other.close()")?;
+    result
+}
+
+fn follow_each_other(browser: &Browser<'_>) -> TestResult {
+    let other_shows = |line: &str| {
+        let condition = format!("text('.cm-line', other.document).startsWith('{line}')");
+        expect(browser, "the other tab to follow", &condition)
+    };
+    other_shows("// first")?;
+    browser.type_text(" again")?;
+    other_shows("// first again")?;
+    browser.run(&format!(
+        "{PRELUDE} const clipboardData = new DataTransfer();
+        clipboardData.setData('text/plain', '// second ');
+        all('.cm-content', other.document)[0].dispatchEvent(new ClipboardEvent('paste', {{ clipboardData }}))"
+    ))?;
+    expect_first_line(browser, "// second // first again")?;
+
+    // A page receives no event for its own write, so this one is now stale.
+    browser.run("localStorage.setItem('raftworks-build-file', '// newer')")?;
+    browser.type_text("!")?;
+    expect_first_line(browser, "// newer")?;
+    browser.click("[data-action=undo-replace]")?;
+    other_shows("// second // first again!")
+}
+
+fn unsaved(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run(
+        "for (let size = 1 << 22, key = 0; size; ) {
+           try { localStorage.setItem(key++, 'x'.repeat(size)) } catch { size >>= 1 }
+         }",
+    )?;
+    prepend(browser, "// mine")?;
+    expect_on_page(browser, "Your code is not saved.")?;
+    let warns = "!dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    expect(browser, "a warning before the page closes", warns)?;
+
+    browser.run("try { raftworks.panic() } catch {}")?;
+    let offer = "document.querySelector('.guard a[download=\"raft.js\"]')";
+    expect(browser, "the crash screen to offer the file", offer)?;
+    browser.take_console_errors().map(drop)
+}
+
+fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    prepend(browser, "// student")?;
+    browser.press(RUN_TESTS)?;
+    let has_failed = "localStorage.getItem('raftworks-build-failure')";
+    expect(browser, "the failure", has_failed)?;
+    browser.click("[data-command=share]")?;
+    let link = "return document.querySelector('[data-part=link]')?.value";
+    let link = browser.wait("the link", link)?;
+    let link = link.as_str().unwrap_or_default();
+    check("the link names the failing run", link.contains("&trial="))?;
+
+    browser.reset()?;
+    browser.navigate(&server.url(BUILD))?;
+    prepend(browser, "// teacher")?;
+    let own = storage(browser)?;
+    browser.navigate(link)?;
+    expect_on_page(browser, "Your own file is unchanged.")?;
+    reload(browser)?;
+    expect_first_line(browser, "// student")?;
+    let has_run = "raftworks.state().events > 0";
+    expect(browser, "nothing to run", &format!("!({has_run})"))?;
+    focus_editor(browser)?;
+    browser.type_text("zzz")?;
+    expect(browser, "no edit", "!text('.cm-line').includes('zzz')")?;
+    browser.press(RUN_TESTS)?;
+    expect(browser, "the shared failure", has_run)?;
+    check_eq("the storage", storage(browser)?, own)?;
+    browser.click("[data-action=back-to-my-code]")?;
+    expect_first_line(browser, "// teacher")?;
+
+    browser.navigate("about:blank")?;
+    browser.navigate(link)?;
+    browser.click("[data-action=replace-my-code]")?;
+    browser.click("[data-action=confirm-replace]")?;
+    expect(browser, "the new file", "saved.startsWith('// student')")?;
+    browser.click("[data-action=undo-replace]")?;
+    expect_first_line(browser, "// teacher")
+}
+
+fn hostile(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let encode = |code: &str| -> TestResult<String> {
+        let fragment = browser.run_with(ENCODE, &json!([code]))?;
+        Ok(fragment.as_str().unwrap_or_default().to_owned())
+    };
+    let open =
+        |fragment: &str| browser.run_with("location.hash = arguments[0]", &json!([fragment]));
+    prepend(browser, "// mine")?;
+    let own = storage(browser)?;
+    let markup = "</div><img id=injected src=x onerror=alert(1)>";
+    let link = encode(markup)?;
+    for (fragment, error) in [
+        (encode(&" ".repeat(5_000_000))?, "larger than 200 kB"),
+        (link[..link.len() - 4].to_owned(), "incomplete or damaged"),
+        (link.replace("stage=1", "stage=<img id=injected>"), "“<img"),
+    ] {
+        open(&fragment)?;
+        expect_on_page(browser, error)?;
+        expect_first_line(browser, "// mine")?;
+    }
+    open(&format!("{link}&trial=<b>&faults=AAAA"))?;
+    expect_first_line(browser, markup)?;
+    expect_on_page(browser, "so it is skipped")?;
+    let is_inert = "!document.querySelector('#injected') && !all('#injected').length";
+    expect(browser, "no injected markup", is_inert)?;
+    check_eq("the storage", storage(browser)?, own)
+}
