@@ -762,7 +762,7 @@ applied-differently = Server { $server } hat bei Index { $index } den falschen E
     .mark = Eintrag { $index } falsch
     .question = Weshalb hielt dieser Server seinen Eintrag für committet?
 
-cause-commit-on-refusal = Er hatte die Anfrage abgelehnt.
+cause-commit-on-refusal = Dieser Aufruf hat die Anfrage abgelehnt.
     .question = Wenn die Logs nicht übereinstimmen, bezieht sich `leaderCommit` dann auf die Einträge dieses Followers?
 
 cause-beyond-leader-commit = `leaderCommit` war in der Anfrage erst { $commit }.
@@ -994,19 +994,19 @@ elections-lost =
 ## Stuck clusters: heartbeats
 
 no-heartbeats = Server { $server } wurde Leader, sendete aber keine Heartbeats.
-    .details = Er hat Server { $follower } { $gap } lang kein AppendEntries gesendet und seinen Heartbeat-Timer nicht gesetzt.
+    .details = Er hat { $gap } lang kein AppendEntries an Server { $follower } gesendet und seinen Heartbeat-Timer nicht gesetzt.
     .step = Er wird Leader und setzt keinen Heartbeat-Timer.
     .mark = keine Heartbeats
     .question = Die Election-Timer der Follower laufen weiter. Was sendet die ersten Heartbeats, sobald `role` auf Leader gewechselt hat, und was plant die nächsten?
 
 heartbeat-timer-not-set = Server { $server } hat als Leader seinen Heartbeat-Timer nicht gesetzt.
-    .details = Nach seiner letzten Anfrage hat er Server { $follower } { $gap } lang nichts gesendet.
+    .details = Nach seiner letzten Anfrage hat er { $gap } lang nichts an Server { $follower } gesendet.
     .step = Er wird Leader und setzt keinen Heartbeat-Timer.
     .mark = kein Heartbeat-Timer
     .question = Ein Heartbeat verzögert eine Wahl nur kurz. Was sorgt dafür, dass `onHeartbeatTimeout` läuft?
 
 heartbeat-timer-not-reset = Server { $server } hat seinen Heartbeat-Timer nach dem Ablauf nicht wieder gesetzt.
-    .details = Danach hat er Server { $follower } { $gap } lang nichts gesendet.
+    .details = Danach hat er { $gap } lang nichts an Server { $follower } gesendet.
     .step = Er setzt den Timer nicht wieder.
     .mark = kein Heartbeat-Timer
     .question = Ein Timer läuft nur einmal ab. Was löst den nächsten Heartbeat aus?
@@ -1018,7 +1018,7 @@ heartbeat-not-sent = `{ $handler }` lief auf Leader { $server }, sendete Server 
     .question = Bekommt jeder Peer eine Anfrage, auch einer, der schon alle Einträge hat?
 
 heartbeat-too-late = Server { $server } hat seine Heartbeats zu selten gesendet.
-    .details = Er hat seinen Heartbeat-Timer auf { $delay } gesetzt und Server { $follower } { $gap } lang nichts gesendet.
+    .details = Er hat seinen Heartbeat-Timer auf { $delay } gesetzt und { $gap } lang nichts an Server { $follower } gesendet.
     .step = Er setzt seinen Heartbeat-Timer auf { $delay }.
     .mark = Heartbeat zu spät
     .question = Kommt der nächste Heartbeat deutlich vor dem Ende des kürzesten Election-Timeouts an?

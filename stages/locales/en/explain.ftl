@@ -820,7 +820,7 @@ applied-differently = Server { $server } applied the wrong entry at index { $ind
     .mark = wrong entry { $index }
     .question = What made this server treat its entry as committed?
 
-cause-commit-on-refusal = It had refused the request.
+cause-commit-on-refusal = This call refused the request.
     .question = If the logs do not match, does `leaderCommit` refer to this follower's entries?
 
 cause-beyond-leader-commit = The request's `leaderCommit` was only { $commit }.

@@ -119,9 +119,13 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story) -> Story {
         let story = story.because(cause!("cause-new-leader"));
         return story.with_rule(t!("rule-leader-state"));
     }
+    if let Some((_, old, _)) = call.append_reply().filter(|it| it.1.term < term) {
+        let story = story.because(cause!("cause-match-old-term", term = old.term));
+        return story.with_rule(t!("rule-back-off")).with_context();
+    }
     match (outdated_refusal(&calls), call.append_reply()) {
         (Some((cause, steps)), _) => story.because(cause).after(steps).with_context(),
-        (None, Some((peer, request, false))) if request.term == term => story.because(cause!(
+        (None, Some((peer, request, false))) => story.because(cause!(
             "cause-refusal",
             peer,
             index = request.prev_log_index,
