@@ -173,9 +173,11 @@ fn finish(
         call.reply = reply(&request.rpc, &call.result)?;
     }
     let is_unchanged = state == *call.before;
-    Ok(is_unchanged
-        .then(|| Arc::clone(&call.before))
-        .unwrap_or_else(|| Arc::new(state)))
+    Ok(if is_unchanged {
+        Arc::clone(&call.before)
+    } else {
+        Arc::new(state)
+    })
 }
 
 /// Decodes a reply. A custom RPC need not have one.

@@ -206,9 +206,10 @@ impl RuleChecker {
         }
         check_reply_term(call, after, request.term, reply)?;
         self.check_term_saved(after)?;
-        match reply.is_positive {
-            true => self.check_voted_for(after, candidate),
-            false => Ok(()),
+        if reply.is_positive {
+            self.check_voted_for(after, candidate)
+        } else {
+            Ok(())
         }
     }
 
@@ -286,9 +287,10 @@ impl RuleChecker {
             Rpc::AppendEntries(_) => call.before.role == Role::Leader,
             Rpc::Custom => false,
         };
-        match is_awaited && rpc.term() == Some(call.before.term) {
-            true => check_adopted(after, reply.term),
-            false => Ok(()),
+        if is_awaited && rpc.term() == Some(call.before.term) {
+            check_adopted(after, reply.term)
+        } else {
+            Ok(())
         }
     }
 
@@ -342,9 +344,10 @@ impl RuleChecker {
         let acknowledgments = &self.record(call).volatile.acknowledgments;
         let mut times = acknowledgments.range((term, follower, index)..=(term, follower, u64::MAX));
         let is_old = times.any(|(_, time)| time.after_us(RESEND_LIMIT_US) < call.time);
-        match is_old && !request.entries.is_empty() {
-            true => Err(Mistake::EntryResent { follower, index }),
-            false => Ok(()),
+        if is_old && !request.entries.is_empty() {
+            Err(Mistake::EntryResent { follower, index })
+        } else {
+            Ok(())
         }
     }
 
@@ -397,9 +400,10 @@ impl RuleChecker {
 impl RuleChecker {
     fn check_term_saved(&self, state: &State) -> Result<(), Mistake> {
         let saved = state.saved.as_ref().map_or(0, |it| it.term);
-        match self.checks_disk && saved < state.term {
-            true => Err(Mistake::NotSaved(Persistent::Term)),
-            false => Ok(()),
+        if self.checks_disk && saved < state.term {
+            Err(Mistake::NotSaved(Persistent::Term))
+        } else {
+            Ok(())
         }
     }
 
@@ -431,9 +435,10 @@ impl RuleChecker {
         let has_saved = |it: &&ServerRecord| {
             first_unsaved(it.saved.as_deref(), &after.log).is_none_or(|first| first > index)
         };
-        match self.is_majority(self.servers.iter().filter(has_saved).count()) {
-            true => Ok(()),
-            false => self.check_log_saved(after, index.min(after.log.last_index())),
+        if self.is_majority(self.servers.iter().filter(has_saved).count()) {
+            Ok(())
+        } else {
+            self.check_log_saved(after, index.min(after.log.last_index()))
         }
     }
 }
@@ -460,9 +465,10 @@ fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
 }
 
 fn check_adopted(after: &State, term: u64) -> Result<(), Mistake> {
-    match after.term < term {
-        true => Err(Mistake::TermIgnored(term)),
-        false => Ok(()),
+    if after.term < term {
+        Err(Mistake::TermIgnored(term))
+    } else {
+        Ok(())
     }
 }
 

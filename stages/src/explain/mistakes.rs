@@ -8,7 +8,7 @@ use super::narrate::entries;
 use super::panel::{role_value, vote_value};
 use super::story::{Story, cause, story};
 use super::text::escape;
-use crate::api::{EffectKind, State, Trigger, command_text};
+use crate::api::{AppendEntries, EffectKind, State, Trigger, command_text};
 use crate::check::{Mistake, Persistent};
 use crate::t;
 
@@ -123,11 +123,12 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             let has_grown = call.after.log.last_index() > call.before.log.last_index();
             let story = story!(call, "command-not-appended", "rule-command", has_grown);
             let last = call.after.log.last_index();
-            match call.sent_appends().any(|(_, it)| it.last_index() > last) {
-                true => story
+            if call.sent_appends().any(|(_, it)| it.last_index() > last) {
+                story
                     .because(cause!("cause-sent-but-gone"))
-                    .with_rule(t!("rule-append-only")),
-                false => story,
+                    .with_rule(t!("rule-append-only"))
+            } else {
+                story
             }
             .flagging("log")
         }
@@ -185,8 +186,8 @@ fn mismatch(history: &History<'_>, call: &Record) -> Story {
         &call.before.log,
     );
     let is_heartbeat = request.entries.is_empty();
-    let story = match log.term_at(index) {
-        Some(found) => story!(
+    let story = if let Some(found) = log.term_at(index) {
+        story!(
             call,
             "mismatch-term",
             "rule-consistency",
@@ -194,15 +195,16 @@ fn mismatch(history: &History<'_>, call: &Record) -> Story {
             expected,
             found,
             is_heartbeat
-        ),
-        None => story!(
+        )
+    } else {
+        story!(
             call,
             "mismatch-gap",
             "rule-consistency",
             index,
             last = log.last_index(),
             is_heartbeat
-        ),
+        )
     };
     let theirs = history.sender(call).and_then(|it| it.after.log.get(index));
     story
@@ -234,7 +236,7 @@ fn not_stored(history: &History<'_>, call: &Record, index: u64) -> Story {
 fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
     let entry = call.after.log.get(index);
     let request = call.append_request().map(|(_, it)| it);
-    let mut sent = request.into_iter().flat_map(|it| it.indexed_entries());
+    let mut sent = request.into_iter().flat_map(AppendEntries::indexed_entries);
     let story = match sent.find(|&(_, it)| Some(it) == entry) {
         Some((proper, _)) if call.before.log.get(proper) == entry => {
             story!(call, "entry-duplicated", "rule-append", index, proper)

@@ -162,7 +162,7 @@ impl CallPanel {
         let (server, handler) = (call.server, call.trigger.handler());
         let title = t!("panel-title", server, handler, time = millis(call.time));
         let mut rows = arguments(call);
-        rows.extend(effects(call));
+        rows.push(effects(call));
         rows.retain(|row| !row.fields.is_empty());
         for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
             field.name = field.name.as_deref().map(|it| language.name(it));
@@ -264,7 +264,7 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
 }
 
 /// Summarizes the calls to our API in one row.
-fn effects(call: &Call) -> Option<PanelRow> {
+fn effects(call: &Call) -> PanelRow {
     let mut parts: Vec<String> = Vec::new();
     for effect in &call.effects {
         let part = match &effect.kind {
@@ -295,7 +295,7 @@ fn effects(call: &Call) -> Option<PanelRow> {
         }
     }
     let fields = parts.into_iter().map(plain).collect();
-    Some(row(t!("panel-effects"), fields))
+    row(t!("panel-effects"), fields)
 }
 
 fn fields(value: &Value) -> Vec<Field> {

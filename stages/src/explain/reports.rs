@@ -199,11 +199,10 @@ fn stage_text(stage: Stage) -> (&'static str, &'static str) {
 
 /// Formats a number with thousands separators.
 pub(super) fn grouped(number: u64) -> String {
-    match number {
-        0..1_000 => number.to_string(),
-        _ => {
-            let (thousands, separator) = (grouped(number / 1_000), t!("thousands-separator"));
-            format!("{thousands}{separator}{:03}", number % 1_000)
-        }
+    if let 0..1_000 = number {
+        number.to_string()
+    } else {
+        let (thousands, separator) = (grouped(number / 1_000), t!("thousands-separator"));
+        format!("{thousands}{separator}{:03}", number % 1_000)
     }
 }

@@ -148,7 +148,8 @@ fn indented_block(lines: &[&str]) -> usize {
     for (index, line) in lines.iter().enumerate().skip(1) {
         if line.trim().is_empty() {
             continue;
-        } else if depth <= 0 && indentation(line) <= indentation(lines[0]) {
+        }
+        if depth <= 0 && indentation(line) <= indentation(lines[0]) {
             break;
         }
         depth += nesting(line);

@@ -130,7 +130,7 @@ impl Story {
 
     /// Adds a cause to the details, and asks its question instead.
     pub(super) fn because(mut self, cause: Cause) -> Story {
-        self.details = format!("{} {}", self.details, cause.sentence);
+        self.details = [self.details, cause.sentence].join(" ");
         cause.question.clone_into(&mut self.question);
         self
     }
@@ -183,7 +183,7 @@ impl Story {
         let earlier = history.calls.iter().take(self.call.unwrap_or(usize::MAX));
         let mut stores = earlier.filter(|it| it.stores(index, entry));
         self = self.after(stores.next());
-        if let Some(last) = stores.last() {
+        if let Some(last) = stores.next_back() {
             let holders = history.holders(last, index, entry);
             let (servers, count) = (capitalize(&servers(&holders)), holders.len());
             let text = t!("step-replicated", servers, count, index, term = entry.term);

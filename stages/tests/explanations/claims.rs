@@ -35,7 +35,7 @@ pub(super) fn pattern(text: &str) -> (String, Vec<u64>) {
         match (c.to_digit(10), numbers.last_mut()) {
             (None, _) => pattern.push(c),
             (Some(digit), Some(last)) if pattern.ends_with('#') => {
-                *last = *last * 10 + u64::from(digit)
+                *last = *last * 10 + u64::from(digit);
             }
             (Some(digit), _) => {
                 pattern.push('#');

@@ -100,9 +100,10 @@ fn timer_ignored(
     match call.timer_delay_us(Timer::Election) {
         None => {
             let story = story!(call, "heartbeat-ignored", "rule-follow", leader, gap);
-            Some(match call.agrees() {
-                true => story,
-                false => story.because(cause!("cause-leader-refused")),
+            Some(if call.agrees() {
+                story
+            } else {
+                story.because(cause!("cause-leader-refused"))
             })
         }
         Some(delay_us) if delay_us < history.min_timeout_us() => Some(story!(
