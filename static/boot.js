@@ -94,10 +94,16 @@ const serviceWorker = isPage && window === window.top ? navigator.serviceWorker 
 // Once a newer version has taken over, the files that this one has not loaded yet are gone. The
 // page then reloads when it needs one. The Build tab loads files for each worker that it starts, so
 // it postpones the update until the playground is closed.
-let usesBuild = false;
+const isAtBuild = () => location.hash.includes("tab=build");
+let usesBuild = isAtBuild();
 if (serviceWorker?.controller) {
   serviceWorker.addEventListener("controllerchange", () => {
-    for (const name of ["raftworks:retry", "raftworks:build"]) addEventListener(name, () => location.reload());
+    addEventListener("raftworks:retry", () => location.reload());
+    addEventListener("raftworks:build", () => {
+      // The URL is updated with a delay.
+      if (!isAtBuild()) history.replaceState(null, "", "#tab=build");
+      location.reload();
+    });
   });
 }
 addEventListener("raftworks:build", () => {
