@@ -206,7 +206,14 @@ fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str, target_ms: f
     Ok(())
 }
 
-fn print_result(label: &str, value: f64, unit: &str, target: f64, higher_is_better: bool) {
+/// Prints a measurement next to its target.
+pub(crate) fn print_result(
+    label: &str,
+    value: f64,
+    unit: &str,
+    target: f64,
+    higher_is_better: bool,
+) {
     let ratio = value / target;
     let word = if higher_is_better {
         "at least"

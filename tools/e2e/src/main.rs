@@ -5,6 +5,7 @@
 
 mod benchmarks;
 mod browser;
+mod build_tab;
 mod driver;
 mod error;
 mod hosts;
@@ -69,6 +70,11 @@ enum Command {
         #[arg(long)]
         stepping: Option<PathBuf>,
     },
+    /// Measure how long the tests of the Build tab take
+    BuildTab {
+        /// Output of `cargo run -p raftworks-stages --example files`
+        files: PathBuf,
+    },
 }
 
 fn main() -> ExitCode {
@@ -91,6 +97,7 @@ fn main() -> ExitCode {
             screenshots::take(&arguments.dist, into, filter, language, *width)
         }
         Command::Figures { stepping } => benchmarks::print(&arguments.dist, stepping.as_deref()),
+        Command::BuildTab { files } => build_tab::print_benchmarks(&arguments.dist, files),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

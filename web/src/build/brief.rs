@@ -155,7 +155,7 @@ fn passed(pass: &Pass) -> Html {
         <>
             <h1 id="brief-headline" class="headline">{ icon(Icon::Check) }{ &summary.headline }</h1>
             <p class="more">{ rich(&summary.details) }</p>
-            <ul class="counts">{ for summary.counts.iter().map(|(count, label)| html! {
+            <ul class="counts" data-digest={format!("{:016x}", pass.digest)}>{ for summary.counts.iter().map(|(count, label)| html! {
                 <li><b>{ count }</b>{ " " }{ label }</li>
             }) }</ul>
             { for summary.notes.iter().map(|note| html! { <p class="aside" data-part="note">{ rich(note) }</p> }) }

@@ -301,7 +301,7 @@ impl Drop for TempSite {
 }
 
 /// Returns the path of the CLI: `$RAFTWORKS`, or the debug build.
-fn raftworks() -> TestResult<PathBuf> {
+pub(super) fn raftworks() -> TestResult<PathBuf> {
     let path = std::env::var_os("RAFTWORKS").unwrap_or_else(|| "target/debug/raftworks".into());
     let path = Path::new(&path);
     let help = "build the CLI, or set RAFTWORKS to its path";

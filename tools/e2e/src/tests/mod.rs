@@ -21,6 +21,7 @@ mod playback;
 mod questions;
 mod reachability;
 mod recordings;
+mod sandbox;
 mod share;
 mod steps;
 mod traces;
@@ -84,6 +85,7 @@ pub(crate) const fn chromium_only(test: BrowserTest) -> BrowserTest {
 const TOPICS: &[&[BrowserTest]] = &[
     reachability::TESTS,
     accessibility::TESTS,
+    sandbox::TESTS,
     steps::TESTS,
     explore::TESTS,
     panels::TESTS,

@@ -1,10 +1,11 @@
 //! Tests the service worker: the playground runs offline after the first visit, updates on the next
-//! visit, and does not cache embeds.
+//! visit, caches the Build tab on first use, and does not cache embeds.
 
 use std::path::{Path, PathBuf};
 
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::build_tab::{BUILD, run_tests, wait_for_tab};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -15,13 +16,25 @@ pub(super) const TESTS: &[BrowserTest] = &[
         update,
     ),
     test("an_embed_bypasses_the_service_worker", "index.html", embed),
+    test("the_build_tab_is_cached_on_first_use", "index.html", build),
+    test(
+        "an_outdated_page_reloads_for_the_build_tab",
+        "index.html",
+        outdated,
+    ),
 ];
 
+/// Returns the files of the Build tab in all caches.
+const CACHED_BUILD_FILES: &str = "const files = caches.keys()
+  .then(names => Promise.all(names.map(async name => (await caches.open(name)).keys())))
+  .then(lists => lists.flat().map(it => it.url.split('/').pop()).filter(it => /build|quickjs/.test(it)));";
+const HAS_ONLY_NEWER_CACHE: &str = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
+
 /// A temporary, writable copy of the built playground, removed on drop.
-struct SiteCopy(PathBuf);
+pub(super) struct SiteCopy(PathBuf);
 
 impl SiteCopy {
-    fn new(folder: &Path, name: &str) -> TestResult<SiteCopy> {
+    pub(super) fn new(folder: &Path, name: &str) -> TestResult<SiteCopy> {
         let unique = format!("raftworks-{name}-{}", std::process::id());
         let copy = SiteCopy(std::env::temp_dir().join(unique));
         let made = std::fs::create_dir_all(&copy.0);
@@ -33,6 +46,15 @@ impl SiteCopy {
             std::fs::copy(file.path(), to).map_err(|error| error.to_string())?;
         }
         Ok(copy)
+    }
+
+    pub(super) fn folder(&self) -> &Path {
+        &self.0
+    }
+
+    /// Removes a file, and fails if there is none.
+    pub(super) fn remove(&self, file: &str) -> TestResult {
+        std::fs::remove_file(self.0.join(file)).map_err(|error| format!("{file}: {error}").into())
     }
 
     /// Replaces the first occurrence of `old` in a file, and fails if there is none.
@@ -53,7 +75,7 @@ impl Drop for SiteCopy {
 
 /// Loads a URL from a blank page. WebKit's driver may return before the previous page has unloaded,
 /// which could then be mistaken for the new one.
-fn visit(browser: &Browser<'_>, url: &str) -> TestResult {
+pub(super) fn visit(browser: &Browser<'_>, url: &str) -> TestResult {
     browser.navigate("about:blank")?;
     browser.wait("a blank page", "return typeof raftworks === 'undefined'")?;
     browser.navigate(url)?;
@@ -112,16 +134,7 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "return caches.keys().then(names => names.filter(name => name.startsWith('raftworks ')))";
     let first = browser.run(caches)?;
     check_eq("caches", first.as_array().map(Vec::len), Some(1))?;
-    copy.replace(
-        "index.html",
-        "<div id=\"app\"",
-        "<div data-newer id=\"app\"",
-    )?;
-    copy.replace(
-        "offline.js",
-        "const VERSION = \"",
-        "const VERSION = \"newer",
-    )?;
+    release_update(&copy)?;
     // This visit still gets the cached version, and downloads the new one.
     visit(browser, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
@@ -131,8 +144,7 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.run(is_newer)?,
         false.into(),
     )?;
-    let newer = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
-    browser.wait("the new cache to replace the old one", newer)?;
+    browser.wait("the new cache to replace the old one", HAS_ONLY_NEWER_CACHE)?;
     visit(browser, &own.url("index.html"))?;
     check_eq(
         "the update is active on the next visit",
@@ -144,6 +156,71 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.run(caches)?.as_array().map(Vec::len),
         Some(1),
     )
+}
+
+/// Turns the copy into a newer version, whose `#app` has the attribute `data-newer`.
+fn release_update(copy: &SiteCopy) -> TestResult {
+    copy.replace(
+        "index.html",
+        "<div id=\"app\"",
+        "<div data-newer id=\"app\"",
+    )?;
+    copy.replace(
+        "offline.js",
+        "const VERSION = \"",
+        "const VERSION = \"newer",
+    )
+}
+
+fn build(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("build-{}", browser.kind()))?;
+    let own = TestServer::start(&copy.0)?;
+    let (start, build) = (own.url("index.html"), own.url(BUILD));
+    visit(browser, &start)?;
+    wait_for_service_worker(browser)?;
+    browser.press(&["?"])?;
+    browser.wait("the help", "return document.querySelector('dialog')?.open")?;
+    browser.press(&["Escape"])?;
+    let used = "performance.getEntriesByType('resource').map(it => it.name).filter(it => /(build|quickjs)[^/]*$/.test(it))";
+    let early = format!("{CACHED_BUILD_FILES} return files.then(it => [...it, ...{used}])");
+    let none = serde_json::json!([]);
+    check_eq("the files before the first use", browser.run(&early)?, none)?;
+
+    // Opening the tab is enough to cache the engine too.
+    browser.click("[data-nav=build]")?;
+    let has_engine =
+        format!("{CACHED_BUILD_FILES} return files.then(it => it.includes('quickjs.wasm'))");
+    browser.wait("the engine to be cached", &has_engine)?;
+
+    // An update downloads these files again, although the tab is not open.
+    release_update(&copy)?;
+    visit(browser, &start)?;
+    browser.run("raftworks.pause()")?;
+    browser.wait("the update", HAS_ONLY_NEWER_CACHE)?;
+    drop(own);
+    visit(browser, &build)?;
+    let headline = run_tests(browser, 1, "null.offline;")?["headline"].to_string();
+    check(&headline, headline.contains("threw a TypeError on line 1"))?;
+    let editor = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
+    browser.wait("the editor", &format!("return !!{editor}"))?;
+    // Discard the errors for the test's error recorder and other uncached files.
+    browser.take_console_errors().map(drop)
+}
+
+/// After an update has taken over, the open page would get the workers of the newer version.
+fn outdated(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("outdated-{}", browser.kind()))?;
+    let own = TestServer::start(&copy.0)?;
+    visit(browser, &own.url("index.html"))?;
+    wait_for_service_worker(browser)?;
+    release_update(&copy)?;
+    visit(browser, &own.url("index.html"))?;
+    browser.run("raftworks.pause()")?;
+    browser.wait("the update", HAS_ONLY_NEWER_CACHE)?;
+    browser.click("[data-nav=build]")?;
+    let is_newer = "return 'newer' in document.getElementById('app').dataset";
+    browser.wait("the newer version", is_newer)?;
+    wait_for_tab(browser)
 }
 
 fn embed(browser: &Browser<'_>, server: &TestServer) -> TestResult {

@@ -11,7 +11,7 @@ use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::ci::adapters;
 use crate::install::tools::WASM;
-use crate::process::{cargo, run as run_command};
+use crate::process::{cargo, output, run as run_command};
 
 /// Flag that increases inlining for WebAssembly, where passing large values between functions is
 /// unusually expensive.
@@ -22,6 +22,7 @@ const MADSIM_FLAGS: &str = "--cfg madsim";
 
 /// Options of `cargo xtask bench`.
 #[derive(Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct BenchArguments {
     /// Compare the core and the simulator with other libraries instead
     #[arg(long)]
@@ -32,6 +33,9 @@ pub(crate) struct BenchArguments {
     /// Measure how long the fuzzer and a model checker take to detect a disabled rule instead
     #[arg(long, conflicts_with = "libraries")]
     find: bool,
+    /// Measure only how long the tests of the Build tab take
+    #[arg(long, conflicts_with_all = ["libraries", "adapters", "find"])]
+    build_tab: bool,
     /// Options for --find, e.g. `--find -- --seconds 10 --rule one-vote`
     #[arg(last = true, requires = "find", value_name = "OPTIONS")]
     words: Vec<String>,
@@ -45,6 +49,8 @@ pub(crate) fn run(arguments: &BenchArguments) -> TaskResult {
         adapters::bench()
     } else if arguments.libraries {
         compare_libraries()
+    } else if arguments.build_tab {
+        playground::ensure_built().and_then(|()| build_tab())
     } else {
         run_benchmarks()
     }
@@ -72,7 +78,18 @@ fn run_benchmarks() -> TaskResult {
         "figures",
         "--stepping",
         &stepping,
-    ])?)
+    ])?)?;
+    build_tab()
+}
+
+/// Measures how long the Build tab takes to fail each typical bug, and to pass each solution.
+fn build_tab() -> TaskResult {
+    const FILES: &str = "target/stage-files.json";
+    let mut example = cargo(&["run", "--package", "raftworks-stages"]);
+    let files = output(example.args(["--example", "files"]));
+    let files = files.ok_or("failed: cargo run --package raftworks-stages --example files")?;
+    std::fs::write(FILES, files).map_err(|error| format!("{FILES}: {error}"))?;
+    run_command(&mut playground::end_to_end(&["build-tab", FILES])?)
 }
 
 /// Compares the core with other Raft libraries, and the simulator with other simulators.
