@@ -136,10 +136,11 @@ fn a_failure_has_the_explanation_of_the_playground_and_a_recording() {
     let ending = format!("digest {:016x}\nFAILED: stage 3, ", failure.digest);
     assert_contains(&text, &[&ending]);
 
-    let report = report("3 raft.js");
+    let report = report("3 ./raft.js");
     let path = report["failure"]["recording"].as_str().unwrap();
     assert_contains(&text, &[&format!("Recording: {path}\n")]);
     let recorded = RecordedRun::play(&Recording::parse(&read(path)).unwrap()).unwrap();
+    assert_eq!(recorded.name, "raft.js");
     assert_eq!(recorded.opening_moment(), expected.moment());
     assert_eq!(
         recorded.reported.unwrap().headline(),

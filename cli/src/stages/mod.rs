@@ -143,7 +143,9 @@ impl FailedRun {
         subject: &Subject,
         directory: &Path,
     ) -> Result<FailedRun, String> {
-        let replay = Replay::new(failure.trial, failure.transcript, &subject.name);
+        // A recording may be shared, so it does not name the file's directory.
+        let name = subject.name.rsplit(std::path::is_separator).next();
+        let replay = Replay::new(failure.trial, failure.transcript, name.unwrap_or_default());
         let replay = replay.map_err(|error| format!("cannot replay the failure: {error}"))?;
         let explanation = Explanation::new(&replay, subject.source.as_deref(), subject.language);
         let explanation = explanation.ok_or("the replay of the failure passed")?;
