@@ -296,6 +296,8 @@ impl ClusterLayout {
         // servers need a wider one.
         let max_aspect = match (self.is_compact, self.narrow) {
             (true, _) => 3.0,
+            // A low triangle would leave no room for the messages between its servers.
+            (false, true) if count == 3 && height < MIN_HEIGHT_FOR_CLIENTS => 2.8,
             (false, true) => 2.0,
             (false, false) => 1.3,
         };

@@ -63,27 +63,15 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     }
     if is_wide && steps.is_empty() {
         for (milestone, x) in placed_labels(&view.milestones, width) {
-            let class = if milestone.kind == MilestoneKind::Violation {
-                "beat is-bad"
-            } else {
-                "beat"
-            };
+            let is_bad = milestone.kind == MilestoneKind::Violation;
             let text = milestone_label(milestone.kind);
-            draw_label(&mut drawing, class, (px(milestone.x), x), text);
+            draw_label(&mut drawing, (px(milestone.x), x), &[(text, is_bad)]);
         }
     } else {
         for label in step_labels(view, width, steps) {
-            let class = if label.breaks_rule {
-                "beat is-bad"
-            } else {
-                "beat"
-            };
-            draw_label(
-                &mut drawing,
-                class,
-                (label.x, label.start(width)),
-                &label.text,
-            );
+            let parts = label.parts.iter().map(|(text, is_bad)| (&**text, *is_bad));
+            let parts: Vec<_> = parts.collect();
+            draw_label(&mut drawing, (label.x, label.start(width)), &parts);
         }
     }
     drawing.into_markup()
@@ -92,13 +80,24 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
 /// The numbers of one or more steps that are too close to be labelled separately.
 struct StepLabel {
     x: f64,
-    breaks_rule: bool,
-    text: String,
+    /// The numbers, grouped by whether their steps break a rule.
+    parts: Vec<(String, bool)>,
 }
 
 impl StepLabel {
     fn width(&self) -> f64 {
-        11.0 + self.text.len() as f64 * CHAR_WIDTH
+        let chars: usize = self.parts.iter().map(|(text, _)| text.len() + 1).sum();
+        11.0 + (chars - 1) as f64 * CHAR_WIDTH
+    }
+
+    /// Puts the numbers of `earlier` in front of these.
+    fn prepend(&mut self, earlier: &StepLabel) {
+        for (text, breaks_rule) in earlier.parts.iter().rev() {
+            match self.parts.first_mut().filter(|it| it.1 == *breaks_rule) {
+                Some((first, _)) => *first = format!("{text} {first}"),
+                None => self.parts.insert(0, (text.clone(), *breaks_rule)),
+            }
+        }
     }
 
     /// Returns the left edge. A label that does not fit to the right of its line goes to the left.
@@ -118,13 +117,11 @@ fn step_labels(view: &TimelineView, width: f64, steps: &[StepMarker]) -> Vec<Ste
     for (step, number) in steps.iter().zip(1_u32..) {
         let mut label = StepLabel {
             x: step.time_us.saturating_sub(view.start_us) as f64 / span_us * width,
-            breaks_rule: step.breaks_rule,
-            text: number.to_string(),
+            parts: vec![(number.to_string(), step.breaks_rule)],
         };
         while let Some(last) = labels.pop_if(|it| label.start(width) < it.start(width) + it.width())
         {
-            label.breaks_rule |= last.breaks_rule;
-            label.text = [last.text, label.text].join(" ");
+            label.prepend(&last);
             if last.x + label.width() <= width {
                 label.x = last.x;
             }
@@ -135,16 +132,24 @@ fn step_labels(view: &TimelineView, width: f64, steps: &[StepMarker]) -> Vec<Ste
 }
 
 /// Draws a line at `x` and a label at `label_x`. If the label has moved aside for another, the line
-/// ends below that one.
-fn draw_label(drawing: &mut Drawing, class: &str, (x, label_x): (f64, f64), text: &str) {
+/// ends below that one. Each of the label's `parts` has a flag that makes it red.
+fn draw_label(drawing: &mut Drawing, (x, label_x): (f64, f64), parts: &[(&str, bool)]) {
+    let has_bad_part = parts.iter().any(|(_, is_bad)| *is_bad);
+    let class = if has_bad_part { "beat is-bad" } else { "beat" };
     let top = if label_x > x { 16.0 } else { 3.0 };
     drawing.group(class, |drawing| {
         drawing.line("beat-line", Point { x, y: top }, Point { x, y: BAND_TOP });
-        let at = Point {
+        let mut at = Point {
             x: label_x + 7.0,
             y: 13.0,
         };
-        drawing.text("beat-n", at, 12.0, Anchor::Start, text);
+        for &(text, is_bad) in parts {
+            let class = if is_bad { "beat-n is-bad" } else { "beat-n" };
+            drawing.text(class, at, 12.0, Anchor::Start, text);
+            // A space is about half as wide as a digit.
+            let spaces = text.matches(' ').count() as f64;
+            at.x += (text.len() as f64 - spaces / 2.0 + 0.7) * CHAR_WIDTH;
+        }
     });
 }
 
@@ -264,5 +269,12 @@ mod tests {
         });
         let text = draw(&view, 816.0, &close);
         assert!(text.contains(">1 2<") && text.contains(">3<"));
+        let failing = [1_000_000, 1_001_000, 1_002_000].map(|time_us| StepMarker {
+            time_us,
+            breaks_rule: time_us > 1_001_000,
+        });
+        let text = draw(&view, 816.0, &failing);
+        let red = text.split_once("beat-n is-bad").unwrap().1;
+        assert!(text.contains(">1 2<") && red.contains(">3<") && !red.contains(">1 2<"));
     }
 }
