@@ -72,7 +72,7 @@ fn row(row: &PanelRow) -> Html {
             <>
                 <code>
                     if let Some(name) = &field.name {
-                        <span class="muted">{ name }{ ": " }</span>
+                        <span class="muted">{ name }{ ":\u{a0}" }</span>
                     }
                     { &field.value }
                     if number < row.fields.len() {

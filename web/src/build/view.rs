@@ -63,6 +63,15 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     let position = use_view_model(player, UpdateRate::Throttled, player.clone(), Position::new);
     let frame = Frame::new(ui, &state, &position);
     use_selection_reset(ui, (controller::run_id(&state), position.moment));
+    // The failing step is always in view, and scrolling to it could hide the headline.
+    use_effect_with(
+        (position.moment, position.is_playing),
+        |&(_, is_playing)| {
+            if !is_playing {
+                platform::scroll_into_view(".brief li:not(.decisive) > [aria-current]");
+            }
+        },
+    );
     let (jump, on_jump) = use_jump();
     let on_run = use_callback(player.clone(), |(), player| controller::run_tests(player));
     let work = use_focus_rescue();
