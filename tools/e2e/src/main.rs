@@ -9,6 +9,7 @@ mod build_tab;
 mod driver;
 mod error;
 mod hosts;
+mod learner_code;
 mod loading_time;
 mod screenshots;
 mod server;

@@ -15,8 +15,9 @@ use crate::ui_states::VIEWS;
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 
 /// The README's screenshots: the name of the view, and whether the theme is dark.
-const README: [(&str, bool); 3] = [
+const README: [(&str, bool); 4] = [
     ("explore", false),
+    ("build-failure", false),
     ("recording", false),
     ("two-leaders", true),
 ];

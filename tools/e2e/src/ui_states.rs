@@ -1,7 +1,10 @@
 //! Catalog of the playground's UI states, used for screenshots and accessibility tests. To cover a
 //! new state, add it to [`VIEWS`].
 
+use serde_json::json;
+
 use crate::browser::{Browser, TestResult};
+use crate::learner_code::{ELECTION, OPEN_BUILD, truncating};
 use crate::server::TestServer;
 
 /// A UI state of the playground, and the steps to reach it.
@@ -10,7 +13,8 @@ pub(crate) struct PageView {
     pub(crate) name: &'static str,
     /// Start URL.
     path: &'static str,
-    /// Async script that reaches the state. It can use the functions in [`HELPERS`].
+    /// Async script that reaches the state. It can use the functions in [`HELPERS`] and
+    /// [`OPEN_BUILD`], and the files in `code`.
     script: &'static str,
 }
 
@@ -30,6 +34,9 @@ const select = async what => {
 };
 const onTo = async selector => { for (;;) { for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
 const lab = async (card, section) => { await press('[data-nav=labs]'); await press(`[data-lab=${card}]`); if (section) await press(`[data-section=${section}]`); };
+const [code] = arguments;
+const edit = async (stage, text) => { build(stage, text); await until(() => document.querySelector('[data-part=editor] > div')?.shadowRoot.querySelector('.cm-line') && document.querySelector('.cluster .server')); };
+const test = async (stage, text, brief) => { await edit(stage, text); await press('[data-command=run-tests]'); await there(`[data-brief=${brief}]`); };
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
 
@@ -54,10 +61,12 @@ impl PageView {
         browser.navigate("about:blank")?;
         browser.navigate(&server.url(&with_language(self.path, language)))?;
         browser.wait_ready()?;
-        browser.run(&format!(
-            "{HELPERS}return (async () => {{ {} }})()",
-            self.script
-        ))?;
+        let (script, code) = (
+            self.script,
+            json!({ "election": ELECTION, "truncating": truncating() }),
+        );
+        let script = format!("{OPEN_BUILD}{HELPERS}return (async () => {{ {script} }})()");
+        browser.run_with(&script, &json!([code]))?;
         browser.wait_for_render()?;
         let is_loaded = "return !document.querySelector('.panel-body > p[role=status]') || window.raftworksGuard.isDown()";
         browser.wait("the panel to load", is_loaded)?;
@@ -348,6 +357,47 @@ pub(crate) const VIEWS: &[PageView] = &[
         "unsafe",
         RUN,
         "await lab('fault-tolerance', 'quorum-sizes'); await there('.needed.is-wrong')",
+    ),
+    view("build", RUN, "await edit(1)"),
+    view(
+        "build-stages",
+        RUN,
+        "await edit(8); await press('[data-menu=stages] summary')",
+    ),
+    view(
+        "build-failure",
+        RUN,
+        "await test(3, code.truncating, 'failure')",
+    ),
+    view(
+        "build-hint",
+        RUN,
+        "await test(1, '', 'failure'); await press('[data-command=hint]')",
+    ),
+    view(
+        "build-call",
+        RUN,
+        "await test(3, code.truncating, 'failure'); await press('[data-step]'); await press('[data-pane=code]')",
+    ),
+    view(
+        "build-testing",
+        RUN,
+        "window.Worker = class extends EventTarget { postMessage() {} terminate() {} }; await test(1, '', 'progress')",
+    ),
+    view(
+        "build-passed",
+        RUN,
+        "await test(1, code.election, 'pass'); await until(() => raftworks.state().events); raftworks.pause(); raftworks.seek(raftworks.state().events)",
+    ),
+    view(
+        "build-syntax-error",
+        RUN,
+        "await test(1, 'let = ;', 'notice')",
+    ),
+    view(
+        "build-solution",
+        RUN,
+        "await edit(2); await press('[data-action=show-solution]'); await there('[data-part=solution]')",
     ),
     view(
         "many",

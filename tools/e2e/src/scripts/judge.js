@@ -53,7 +53,7 @@ for (const element of document.querySelectorAll(controls)) {
 
 // Overflow.
 if (document.documentElement.scrollWidth > viewportWidth) problems.add(`the page is ${document.documentElement.scrollWidth} wide`);
-for (const element of document.querySelectorAll(".narration, .sidebar, .dialog[open]")) {
+for (const element of document.querySelectorAll(".narration, .sidebar, .brief-text, .call, .dialog[open]")) {
   if (isShown(element) && element.scrollWidth > element.clientWidth + 1) problems.add(`${element.scrollWidth} in ${element.clientWidth}: ${describe(element)}`);
 }
 for (const element of document.querySelectorAll(".sidebar:has(.panel-body)")) {

@@ -27,7 +27,7 @@ const fn all_views_test(
 
 /// Views that are checked in every browser, because layout differs between engines: the tabs and
 /// the states that replace the caption.
-const MAIN_VIEWS: [&str; 16] = [
+const MAIN_VIEWS: [&str; 18] = [
     "first",
     "bet",
     "reveal",
@@ -43,6 +43,8 @@ const MAIN_VIEWS: [&str; 16] = [
     "performance",
     "crdt",
     "attacks",
+    "build",
+    "build-failure",
     "embed",
 ];
 

@@ -88,7 +88,7 @@ fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
 }
 
 /// Blocks all requests that match these patterns, even if the service worker has cached the files.
-fn block(browser: &Browser<'_>, patterns: &[&str]) -> TestResult {
+pub(super) fn block(browser: &Browser<'_>, patterns: &[&str]) -> TestResult {
     browser.set_network_latency(0, true)?;
     let urls = json!({ "urls": patterns });
     browser.cdp("Network.setBlockedURLs", &urls).map(drop)

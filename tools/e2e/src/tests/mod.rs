@@ -3,6 +3,7 @@
 
 mod accessibility;
 mod book;
+mod build;
 mod code;
 mod drawing;
 mod editor;
@@ -87,6 +88,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     accessibility::TESTS,
     sandbox::TESTS,
     steps::TESTS,
+    build::TESTS,
     explore::TESTS,
     panels::TESTS,
     drawing::TESTS,

@@ -76,6 +76,13 @@ impl Route {
         }
     }
 
+    const fn in_build(self) -> Route {
+        Route {
+            start_url: "index.html#tab=build&stage=1",
+            ..self
+        }
+    }
+
     const fn on_first_visit(self) -> Route {
         Route {
             start_url: FIRST_VISIT,
@@ -84,6 +91,7 @@ impl Route {
     }
 }
 
+const STAGES: &str = "[data-menu=stages] summary";
 const TITLE: &str = "[data-menu=title] summary";
 const MORE: &str = "[data-menu=more] summary";
 const CLUSTER: &str = "[data-menu^=cluster-menu] summary";
@@ -102,6 +110,12 @@ const ROUTES: &[Route] = &[
     route("Explore", &["[data-nav=explore]"], &["/", ">explore"], "!!document.querySelector('.player.explore')").on_first_visit().changing_layout(),
     route("Break it", &["[data-nav=break-it]"], &["/", ">break it"], "!!document.querySelector('[data-part=rules] [data-rule]')").changing_layout(),
     route("Labs", &["[data-nav=labs]", "[data-lab=fault-tolerance]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .outages li')").changing_layout(),
+    route("Build", &["[data-nav=build]"], &["/", ">write your own"], "!!document.querySelector('[data-brief=task]')").changing_layout(),
+    // Build.
+    route("run the tests", &["[data-command=run-tests]"], &["Ctrl+Enter"], "!!document.querySelector('[data-brief=failure]')").in_build().changing_layout(),
+    route("download the code", &[STAGES, "[data-action=download]"], &["/", ">download raft"], "window.saved?.includes('raft.js')").in_build(),
+    route("share the code", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes('&code=')").on_a_phone(&[MORE, "[data-command='Share this run']"]).in_build(),
+    route("choose a stage", &[STAGES, "[data-stage='5']"], &["/", ">build stage 5"], "location.hash.endsWith('stage=5')").in_build(),
     // Scenarios.
     route("the table of contents", &[TITLE, "[data-command^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
     route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),

@@ -1,0 +1,27 @@
+//! Files that a learner might write in the Build tab, and the script that opens the tab on one.
+
+/// The solution of stage 1.
+pub(crate) const ELECTION: &str = include_str!("../../../stages/js/1-solution.js");
+/// The solution of stage 3.
+const REPLICATION: &str = include_str!("../../../stages/js/3-solution.js");
+/// The line with the bug of [`truncating`].
+pub(crate) const TRUNCATION: &str = "log.length = prevLogIndex + 1;";
+
+/// Declares `build(stage, code)`, which saves a file and opens the Build tab on it. The tab must not
+/// have been open since the page loaded.
+pub(crate) const OPEN_BUILD: &str = "
+const build = (stage, code) => {
+  for (const key of Object.keys(localStorage)) if (key.startsWith('raftworks-build-')) localStorage.removeItem(key);
+  localStorage.setItem('raftworks-build-stage', stage);
+  if (code) localStorage.setItem('raftworks-build-file', code);
+  document.querySelector('[data-nav=build]').click();
+};";
+
+/// Returns code for stage 3 whose followers lose entries when an old request arrives.
+pub(crate) fn truncating() -> String {
+    let append = REPLICATION.find("  entries.forEach(");
+    let (before, after) = REPLICATION.split_at(append.expect("the solution appends entries"));
+    let before = before.rsplit_once("\n\n").map_or(before, |it| it.0);
+    let print = r#"console.log("keep", prevLogIndex, "add", entries.length);"#;
+    format!("{before}\n\n  {print}\n  {TRUNCATION}\n{after}")
+}

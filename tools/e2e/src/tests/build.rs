@@ -1,0 +1,308 @@
+//! Tests a learner's way through the Build tab, from a failure to the next stage.
+
+use serde_json::{Value, json};
+
+use super::loading::block;
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::learner_code::{ELECTION, OPEN_BUILD, TRUNCATION, truncating};
+use crate::server::TestServer;
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    test("build_leads_from_a_failure_to_the_next_stage", RUN, fix),
+    test("build_steps_move_the_editor_and_the_cluster", RUN, steps),
+    test("build_reports_code_that_cannot_run", RUN, broken_code),
+    test("build_tests_can_be_stopped", RUN, stop),
+    test("build_and_explore_keep_their_runs", RUN, other_tabs),
+    chromium_only(test("build_says_what_it_cannot_load", RUN, missing_engine)),
+    chromium_only(test("build_follows_the_course_and_links", RUN, entrances)),
+    BrowserTest {
+        device: DeviceProfile::PHONE,
+        ..test("build_switches_between_panes_on_a_phone", RUN, phone)
+    },
+];
+
+const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
+const HEADLINE: &str = "[data-part=brief] h1";
+/// The editor's shadow root.
+const EDITOR: &str = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
+
+fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
+    let script = format!("{OPEN_BUILD} build(...arguments)");
+    browser.run_with(&script, &json!([stage, code]))?;
+    let has_text = format!("return !!{EDITOR}?.querySelector('.cm-line')");
+    browser.wait("the editor", &has_text).map(drop)
+}
+
+/// Opens the tab on the code that removes entries, and waits for its failure.
+fn open_failure(browser: &Browser<'_>) -> TestResult {
+    open(browser, 3, &truncating())?;
+    browser.click("[data-command=run-tests]")?;
+    wait_for(browser, "[data-brief=failure] .decisive [aria-current]")
+}
+
+fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
+    let script = format!("return !!document.querySelector({})", json!(selector));
+    browser.wait(selector, &script).map(drop)
+}
+
+fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
+    let (selector, quoted) = (json!(selector), json!(text));
+    let script =
+        format!("return document.querySelector({selector})?.textContent.includes({quoted})");
+    browser.wait(text, &script).map(drop)
+}
+
+/// Waits until the first line with the class `marked` has the class `tone` and contains `text`.
+fn wait_for_mark(browser: &Browser<'_>, tone: &str, text: &str) -> TestResult {
+    let line = format!("{EDITOR}.querySelector('.cm-line.marked.{tone}')");
+    let script = format!("return {line}?.textContent.includes({})", json!(text));
+    let description = format!("the mark `{tone}` on {text}");
+    browser.wait(&description, &script).map(drop)
+}
+
+fn saved_file(browser: &Browser<'_>) -> TestResult<String> {
+    let file = browser.run("return localStorage.getItem('raftworks-build-file')")?;
+    Ok(file.as_str().unwrap_or_default().to_owned())
+}
+
+fn filled_buttons(browser: &Browser<'_>) -> TestResult<Value> {
+    browser.run("return [...document.querySelectorAll('main .pill:not(.is-line)')].map(it => it.dataset.command)")
+}
+
+/// Clicks on the visible line that contains `text`, and turns it into a comment.
+fn comment_out(browser: &Browser<'_>, text: &str) -> TestResult {
+    let script = format!(
+        "const line = [...{EDITOR}.querySelectorAll('.cm-line')].find(it => it.textContent.includes({}));
+         line.scrollIntoView({{ block: 'center' }});
+         const box = line.getBoundingClientRect();
+         return [box.left + 4, box.top + box.height / 2]",
+        json!(text)
+    );
+    let at = browser.run(&script)?;
+    let number = |index: usize| at[index].as_f64().unwrap_or_default();
+    browser.drag(&[(number(0), number(1))])?;
+    browser.type_text("//")
+}
+
+fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open_failure(browser)?;
+    let headline = browser.text(HEADLINE)?;
+    check(&headline, headline.contains("removed"))?;
+    wait_for_text(browser, "[data-part=announcement]", &headline)?;
+    check_eq(
+        "the filled buttons",
+        filled_buttons(browser)?,
+        json!(["run-tests"]),
+    )?;
+    for hint in ["Hint 1 of 2.", "Hint 2 of 2."] {
+        browser.click("[data-command=hint]")?;
+        wait_for_text(browser, "[data-part=hint]", hint)?;
+    }
+
+    comment_out(browser, TRUNCATION)?;
+    wait_for_text(browser, "[data-part=run-label]", "before your edit")?;
+    wait_for_mark(browser, "is-stale", "onAppendEntries")?;
+    browser.press(&["Ctrl+Enter"])?;
+    wait_for_text(browser, HEADLINE, "Stage 3 passed.")?;
+    check_eq(
+        "the filled buttons",
+        filled_buttons(browser)?,
+        json!(["next-stage"]),
+    )?;
+    let is_typing = format!("return !!{EDITOR}.activeElement");
+    check_eq(
+        "the editor has the focus",
+        browser.run(&is_typing)?,
+        json!(true),
+    )?;
+
+    let passing = saved_file(browser)?;
+    browser.run("document.querySelector('[data-command=next-stage]').focus()")?;
+    browser.press(&["Enter"])?;
+    wait_for(browser, "[data-brief=task] .brief-text:focus")?;
+    wait_for_text(browser, "[data-part=where]", "stage 4 of 8")?;
+    check_eq("the code", saved_file(browser)?, passing)?;
+    browser.wait("the URL", "return location.hash === '#tab=build&stage=4'")?;
+    let passed = "return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(it => it.dataset.stage)";
+    check_eq("the passed stages", browser.run(passed)?, json!(["3"]))
+}
+
+fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open_failure(browser)?;
+    let failure = browser.state()?;
+    check_eq("playing", &failure["playing"], &json!(false))?;
+    wait_for_mark(browser, "is-failure", "function onAppendEntries(")?;
+    wait_for_text(browser, "[data-part=console] [aria-current]", "keep")?;
+    wait_for(browser, "[data-variable=log] .is-wrong")?;
+    let numbers = format!(
+        "const main = document.querySelector('main');
+         const all = [main.querySelector('.decisive .number'), {EDITOR}.querySelector('.step'), main.querySelector('.step-number.is-failure'), main.querySelector('.beat-n.is-bad')];
+         return new Set(all.map(it => it.textContent)).size"
+    );
+    check_eq(
+        "the failing step's numbers",
+        browser.run(&numbers)?,
+        json!(1),
+    )?;
+
+    // Neither a fault nor a restart is possible.
+    browser.press(&["1", "c", "r", "v", "Left"])?;
+    let before = failure["event"].as_u64().unwrap_or_default() - 1;
+    wait_for_text(browser, ".clock", &format!("paused at event {before} of"))?;
+    check_eq(
+        "the last action",
+        &browser.state()?["last_action"],
+        &Value::Null,
+    )?;
+    browser.press(&["Home", "Shift+Right"])?;
+    wait_for(
+        browser,
+        "[data-part=brief] li:first-child > [aria-current=step]",
+    )?;
+    wait_for_mark(
+        browser,
+        "is-call",
+        &browser.text("[data-part=call] h2 code")?,
+    )?;
+
+    browser.click(".decisive button")?;
+    wait_for(browser, ".cluster .is-wrong")?;
+    browser.click("[data-part=console] li:nth-last-child(2) button")?;
+    wait_for_mark(browser, "is-call", "function onAppendEntries(")?;
+
+    browser.click("[data-command=toggle-task]")?;
+    browser.click("[data-function=onClientRequest]")?;
+    browser.type_text("x")?;
+    check(
+        "the cursor is at the function",
+        saved_file(browser)?.contains("function xonClientRequest"),
+    )?;
+    browser.press(&["Escape", "End"])?;
+    wait_for_mark(browser, "is-stale", "function onAppendEntries(")
+}
+
+fn broken_code(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let code = "let role = 'follower', currentTerm = 0, votedFor = null, log = [{ term: 0 }], commitIndex = 0;
+function onStart() { setTimer('election', 100 * me); }
+function onElectionTimeout() {
+  let = ;
+  log[7].term;
+  for (;;);
+}";
+    open(browser, 1, code)?;
+    browser.press(&["Ctrl+Enter"])?;
+    wait_for_text(browser, HEADLINE, "Line 4 has a syntax error.")?;
+    let underline = format!("return !!{EDITOR}.querySelector('.syntax-error')");
+    browser.wait("the underline", &underline)?;
+    check_eq("events", &browser.state()?["events"], &json!(0))?;
+
+    comment_out(browser, "let = ;")?;
+    browser.press(&["Ctrl+Enter"])?;
+    wait_for_text(browser, HEADLINE, "threw a TypeError on line 5.")?;
+    wait_for_mark(browser, "is-failure", "log[7]")?;
+
+    comment_out(browser, "log[7]")?;
+    browser.press(&["Ctrl+Enter"])?;
+    wait_for_text(
+        browser,
+        HEADLINE,
+        "onElectionTimeout did not return on server",
+    )?;
+    wait_for(browser, "[data-variable=role] td:last-child:empty")
+}
+
+fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    // Each start takes long, but stays within the limit.
+    let slow = format!("{ELECTION}\nfor (let n = 0; n < 500000; n++) Math.sqrt(n);");
+    open(browser, 1, &slow)?;
+    browser.run("document.querySelector('[data-command=run-tests]').focus()")?;
+    browser.press(&["Enter"])?;
+    wait_for_text(browser, "[data-brief=progress] h1", "Testing seed")?;
+    wait_for(browser, "[data-command=stop-tests]:focus")?;
+    check_eq("the filled buttons", filled_buttons(browser)?, json!([]))?;
+    browser.press(&["Enter"])?;
+    wait_for(browser, "[data-command=run-tests]:focus")?;
+    wait_for(browser, "[data-brief=task]")?;
+    check_eq(
+        "the announcement",
+        browser.text("[data-part=announcement]")?,
+        String::new(),
+    )
+}
+
+fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let position = "return [raftworks.digest(), raftworks.state().time_us]";
+    browser.run("raftworks.act('crash 1')")?;
+    let explore = browser.run(position)?;
+    open_failure(browser)?;
+    let headline = browser.text(HEADLINE)?;
+    browser.press(&["Left", "Left"])?;
+    let build = browser.run(position)?;
+
+    browser.click("[data-nav=explore]")?;
+    wait_for(browser, "[data-command=undo]:not([aria-disabled])")?;
+    check_eq("Explore's run", browser.run(position)?, explore)?;
+    browser.click("[data-nav=build]")?;
+    wait_for_text(browser, HEADLINE, &headline)?;
+    check_eq("Build's run", browser.run(position)?, build)?;
+
+    browser.click("[data-menu=stages] summary")?;
+    browser.click("[data-action=show-solution]")?;
+    wait_for(browser, "[data-brief=task] ~ .code [data-part=solution]")?;
+    browser.click("[data-action=back-to-my-code]")?;
+    wait_for_text(browser, HEADLINE, &headline)?;
+    check_eq("the code", saved_file(browser)?, truncating())
+}
+
+fn missing_engine(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    block(browser, &["*build.css"])?;
+    browser.click("[data-nav=build]")?;
+    wait_for(browser, "[data-part=download-failed]")?;
+    block(browser, &[])?;
+    wait_for(browser, "[data-brief=task]")?;
+    browser.take_console_errors()?;
+
+    // Workers cannot be blocked from here, so this is a browser without them.
+    browser.run("window.Worker = undefined")?;
+    browser.click("[data-command=run-tests]")?;
+    wait_for_text(browser, HEADLINE, "The tests cannot run here.")?;
+    wait_for(browser, "[data-command=run-tests]")
+}
+
+fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    super::reachability::run_command(browser, "recap")?;
+    browser.click("[data-part=recap] [data-command=build]")?;
+    wait_for_text(browser, "[data-part=where]", "stage 1 of 8")?;
+    browser.press(&["Space"])?;
+    check_eq("playing", &browser.state()?["playing"], &json!(false))?;
+
+    browser.navigate(&server.url("index.html#tab=build&stage=6"))?;
+    wait_for_text(browser, "[data-part=where]", "stage 6 of 8")?;
+    browser.navigate(&server.url("index.html#tab=build&stage=9"))?;
+    wait_for_text(browser, "[data-part=notice]", "from 1 to 8")?;
+    browser.click("[data-command=open-chapter]")?;
+    wait_for(browser, ".player.learn")?;
+    super::reachability::run_command(browser, "build stage 2")?;
+    wait_for_text(browser, "[data-part=where]", "stage 2 of 8")
+}
+
+fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let shown =
+        "return ['.brief', '.stage', '.code'].filter(it => document.querySelector(it).offsetWidth)";
+    open(browser, 3, &truncating())?;
+    browser.click("[data-pane=code]")?;
+    wait_for(browser, "[data-pane=code][aria-pressed=true]")?;
+    check_eq("the parts", browser.run(shown)?, json!([".code"]))?;
+    browser.click("[data-command=run-tests]")?;
+    wait_for(browser, "[data-brief=failure]")?;
+    check_eq(
+        "the parts",
+        browser.run(shown)?,
+        json!([".brief", ".stage"]),
+    )?;
+    browser.click("[data-pane=code]")?;
+    wait_for_mark(browser, "is-failure", "function onAppendEntries(")?;
+    let scrolls = "const page = document.querySelector('.page'); return page.scrollHeight > innerHeight || page.scrollWidth > innerWidth";
+    check_eq("the page scrolls", browser.run(scrolls)?, json!(false))
+}
