@@ -237,6 +237,7 @@ function extensions(readOnly) {
       inputmode: readOnly ? "none" : "text",
       tabindex: "0",
     })),
+    EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
     keymap.of([
       // Tab never indents, so that it can always move the focus on.
       { key: "Tab", run: acceptCompletion },
@@ -246,6 +247,18 @@ function extensions(readOnly) {
       ...defaultKeymap.filter(({ key }) => key !== "Mod-Enter" && key !== "Escape"),
     ]),
   ];
+}
+
+// Replaces the selection with typed text. Left to itself, Chromium would copy the styles of the old
+// text into a style attribute, which violates the Content Security Policy.
+function typeOverSelection({ inputType, data, cancelable }, view) {
+  const { state } = view;
+  const { from, to } = state.selection.main;
+  if (inputType !== "insertText" || !data || !cancelable || from === to || state.readOnly) return false;
+  const insert = () => state.update(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+  const isHandled = state.facet(EditorView.inputHandler).some((handle) => handle(view, from, to, data, insert));
+  if (!isHandled) view.dispatch(insert());
+  return true;
 }
 
 // Safari on iOS zooms in when text smaller than 16 px gets the focus, unless the page sets a maximum

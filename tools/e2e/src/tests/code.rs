@@ -154,7 +154,14 @@ fn reset(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     reload(browser)?;
     expect(browser, "the starting file after a reload", is_reset)?;
     choose("restore-file")?;
-    expect_first_line(browser, "// mine")
+    expect_first_line(browser, "// mine")?;
+
+    prepend(browser, "// newer")?;
+    browser.press(&["Ctrl+a", "1"])?;
+    reload(browser)?;
+    expect_first_line(browser, "1")?;
+    choose("restore-file")?;
+    expect_first_line(browser, "// newer")
 }
 
 fn two_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
