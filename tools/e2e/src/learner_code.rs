@@ -3,7 +3,7 @@
 /// The solution of stage 1.
 pub(crate) const ELECTION: &str = include_str!("../../../stages/js/1-solution.js");
 /// The solution of stage 3.
-const REPLICATION: &str = include_str!("../../../stages/js/3-solution.js");
+pub(crate) const REPLICATION: &str = include_str!("../../../stages/js/3-solution.js");
 /// The line with the bug of [`truncating`].
 pub(crate) const TRUNCATION: &str = "log.length = prevLogIndex + 1;";
 

@@ -390,6 +390,11 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await test(1, code.election, 'pass'); await until(() => raftworks.state().events); raftworks.pause(); raftworks.seek(raftworks.state().events)",
     ),
     view(
+        "build-play",
+        RUN,
+        "await test(1, code.election, 'pass'); await press('[data-command=play-with-cluster]'); await there('[data-part=play]'); raftworks.pause(); raftworks.seek(40); await until(() => raftworks.state().event === 40)",
+    ),
+    view(
         "build-syntax-error",
         RUN,
         "await test(1, 'let = ;', 'notice')",

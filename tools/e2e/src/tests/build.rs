@@ -22,12 +22,12 @@ pub(super) const TESTS: &[BrowserTest] = &[
     },
 ];
 
-const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
+pub(super) const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 const HEADLINE: &str = "[data-part=brief] h1";
 /// The editor's shadow root.
 const EDITOR: &str = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
 
-fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
+pub(super) fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
     let script = format!("{OPEN_BUILD} build(...arguments)");
     browser.run_with(&script, &json!([stage, code]))?;
     let has_text = format!("return !!{EDITOR}?.querySelector('.cm-line')");
@@ -41,12 +41,12 @@ fn open_failure(browser: &Browser<'_>) -> TestResult {
     wait_for(browser, "[data-brief=failure] .decisive [aria-current]")
 }
 
-fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
+pub(super) fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
     let script = format!("return !!document.querySelector({})", json!(selector));
     browser.wait(selector, &script).map(drop)
 }
 
-fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
+pub(super) fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
     let (selector, quoted) = (json!(selector), json!(text));
     let script =
         format!("return document.querySelector({selector})?.textContent.includes({quoted})");

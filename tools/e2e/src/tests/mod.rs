@@ -18,6 +18,7 @@ mod loading;
 mod offline;
 mod origins;
 mod panels;
+mod play;
 mod playback;
 mod questions;
 mod reachability;
@@ -89,6 +90,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     sandbox::TESTS,
     steps::TESTS,
     build::TESTS,
+    play::TESTS,
     explore::TESTS,
     panels::TESTS,
     drawing::TESTS,

@@ -1,0 +1,119 @@
+//! Tests "Play with your cluster", which runs the learner's code in Explore.
+
+use serde_json::{Value, json};
+
+use super::build::{RUN, open, wait_for, wait_for_text};
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::learner_code::REPLICATION;
+use crate::server::TestServer;
+
+pub(super) const TESTS: &[BrowserTest] = &[test("build_plays_the_cluster_in_explore", RUN, play)];
+
+const CAPTION: &str = "[data-part=play]";
+
+/// Passing a stage takes seconds, so all checks share one cluster.
+fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.run("raftworks.act('crash 1')")?;
+    let own = digest(browser)?;
+    // In the tests of stage 3, only server 1 gets writes as the leader.
+    let handler = "function onClientRequest(command) {";
+    let trap = format!("{handler} if (me === 5 && role === 'leader') null.x;");
+    open(browser, 3, &REPLICATION.replace(handler, &trap))?;
+    browser.click("[data-command=run-tests]")?;
+    wait_for(browser, "[data-command=play-with-cluster]")?;
+    browser.click("[data-command=play-with-cluster]")?;
+    wait_for_text(browser, CAPTION, "Your code, stage 3")?;
+    browser.run("raftworks.pause()")?;
+
+    // This is beyond the first batch of events.
+    seek(browser, 3_000_000)?;
+    wait_for_text(browser, CAPTION, "is the leader of term 1")?;
+    only_supported_actions(browser)?;
+    undo_and_branches(browser)?;
+    exception(browser)?;
+    violation(browser)?;
+
+    browser.wait("the URL", "return location.hash === '#tab=explore'")?;
+    browser.click("[data-command=back-to-code]")?;
+    wait_for(browser, "[data-brief=pass]")?;
+    browser.click("[data-nav=explore]")?;
+    browser.click("[data-command=close-play]")?;
+    wait_for(browser, "[data-command=add-server]")?;
+    check_eq("the user's run", digest(browser)?, own)
+}
+
+fn digest(browser: &Browser<'_>) -> TestResult<Value> {
+    browser.run("return raftworks.digest()")
+}
+
+fn seek(browser: &Browser<'_>, time_us: u64) -> TestResult {
+    browser.run(&format!("raftworks.seekTime({time_us})"))?;
+    let has_arrived = format!("return raftworks.state().time_us === {time_us}");
+    browser.wait("the seek", &has_arrived).map(drop)
+}
+
+fn act(browser: &Browser<'_>, action: &str) -> TestResult {
+    browser.run(&format!("raftworks.act('{action}')"))?;
+    let is_done = format!("return raftworks.state().last_action === '{action}'");
+    browser.wait(action, &is_done).map(drop)
+}
+
+fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
+    let before = digest(browser)?;
+    let tools = "return [...document.querySelectorAll('.toolbar button')].map(it => it.dataset.command).join(' ')";
+    let expected = json!("write partition undo redo panels");
+    check_eq("the toolbar", browser.run(tools)?, expected)?;
+    for key in ["a", "o", "e"] {
+        browser.press(&[key])?;
+    }
+    for action in ["restart 1", "snapshot 1", "read x index", "disk 1 stuck"] {
+        let error = browser.run(&format!("return raftworks.act('{action}')?.message"))?;
+        let is_refused = error.as_str().is_some_and(|it| it.contains("support"));
+        check(action, is_refused)?;
+    }
+    browser.press(&["2"])?;
+    wait_for_text(browser, "[data-part=verbs]", "Crash")?;
+    let verbs = browser.text("[data-part=verbs]")?;
+    check(&verbs, !verbs.contains("Remove"))?;
+    let opened = "return document.querySelectorAll('dialog[open], [data-panel=options]').length";
+    check_eq("options and editor", browser.run(opened)?, json!(0))?;
+    check_eq("the run", digest(browser)?, before)
+}
+
+fn undo_and_branches(browser: &Browser<'_>) -> TestResult {
+    seek(browser, 1_500_000)?;
+    let untouched = digest(browser)?;
+    seek(browser, 1_000_000)?;
+    act(browser, "crash leader")?;
+    wait_for(browser, "[data-part=branches]")?;
+    seek(browser, 1_500_000)?;
+    wait_for_text(browser, CAPTION, "can restart from stage 7")?;
+    check("the crash has an effect", digest(browser)? != untouched)?;
+    browser.click("[data-command=undo]")?;
+    seek(browser, 1_500_000)?;
+    check_eq("the run after Undo", digest(browser)?, untouched)
+}
+
+fn exception(browser: &Browser<'_>) -> TestResult {
+    act(browser, "campaign 5")?;
+    seek(browser, 1_600_000)?;
+    browser.click("[data-command=write]")?;
+    browser.run("raftworks.play()")?;
+    let headline = "Server 5 threw a TypeError on line";
+    wait_for_text(browser, "[data-part=ending]", headline)?;
+    browser.wait("the pause", "return !raftworks.state().playing")?;
+    Ok(())
+}
+
+/// Elects a server that lacks an entry, which only stage 6 prevents.
+fn violation(browser: &Browser<'_>) -> TestResult {
+    seek(browser, 1_000_000)?;
+    act(browser, "partition 5 | rest")?;
+    act(browser, "write x=1 to leader")?;
+    seek(browser, 1_040_000)?;
+    act(browser, "heal")?;
+    act(browser, "campaign 5")?;
+    browser.run("raftworks.play()")?;
+    wait_for_text(browser, "[data-part=broken]", "safe only from stage 6")
+}
