@@ -75,6 +75,7 @@ fn comment_out(browser: &Browser<'_>, text: &str) -> TestResult {
     let script = format!(
         "const line = [...{EDITOR}.querySelectorAll('.cm-line')].find(it => it.textContent.includes({}));
          line.scrollIntoView({{ block: 'center' }});
+         line.closest('.cm-scroller').scrollLeft = 0;
          const box = line.getBoundingClientRect();
          return [box.left + 4, box.top + box.height / 2]",
         json!(text)
