@@ -23,7 +23,7 @@ pub(super) fn quote(message: Option<&String>) -> Html {
 }
 
 fn property_url(property: Property) -> String {
-    let heading = [property.number(), property.name()].join(" ");
+    let heading = [property.number(), &property.name().replace(',', "")].join(" ");
     let anchor = heading.to_ascii_lowercase().replace(' ', "-");
     format!("book/properties.html#{anchor}")
 }
