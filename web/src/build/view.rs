@@ -185,6 +185,7 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
     // Yew matches children by position, so an absent one would make it create the editor again.
     html! {
         <div class="code">
+            <h1 class="hidden">{ t!("tab-code") }</h1>
             { read_only_notice(frame) }
             <CodeEditor player={frame.ui.player.clone()} {mark} {jump} on_run={on_run.clone()}
                 read_only={state.read_only().map(|it| it.code().source)}

@@ -4,13 +4,15 @@ const english = /(?<![\w-])(the|and|are|with|not|you|your|this|that|from|has|hav
 const skipped = "textarea, pre, kbd, code, script, noscript, [lang]:not(html):not([lang=de]), [data-part=offers]";
 // German engineers use these English nouns. See view/locales/de/README.md.
 const loanwords = /Split Votes?|Torn Write|Writes|Write \w+ =/g;
+// The tasks of the Build tab are plain text, and name parts of the API.
+const apiNames = /answer\(read\)|Array entries/g;
 // The arguments are the names of the properties, which are not translated. One name may contain
 // another, so the longest go first.
 const properties = [...arguments].sort((a, b) => b.length - a.length);
 const withoutProperties = (text) => properties.reduce((rest, name) => rest.replaceAll(name, ""), text);
 const found = new Set();
 const check = (text) => {
-  const match = withoutProperties(text ?? "").replace(/eines von .*/gs, "").replace(loanwords, "").match(english);
+  const match = withoutProperties(text ?? "").replace(/eines von .*/gs, "").replace(loanwords, "").replace(apiNames, "").match(english);
   if (match) found.add(`English: ${match[0]} in ${text.trim().slice(0, 90)}`);
 };
 const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_ELEMENT | NodeFilter.SHOW_TEXT);
