@@ -47,7 +47,7 @@ self.addEventListener("message", (event) => {
   else self.skipWaiting();
 });
 
-// Hands over to a newer version, if there is one: the host no longer has the files of this one.
+// Switches to a newer version, if there is one: the host no longer has the files of this one.
 async function update() {
   await self.registration.update().catch(() => {});
   (self.registration.installing ?? self.registration.waiting)?.postMessage("loaded");

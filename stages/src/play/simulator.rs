@@ -109,7 +109,7 @@ impl Simulator {
         Ok(())
     }
 
-    /// Discards the records of the latest calls, and returns an error if the stream cannot go on.
+    /// Discards the records of the latest calls, and returns an error if the stream cannot continue.
     fn check(&self) -> Result<(), StreamError> {
         self.cluster.take_calls();
         match self.cluster.error() {

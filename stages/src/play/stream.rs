@@ -28,7 +28,7 @@ pub struct Stream {
     ready: ReadyStates,
     cluster: Cluster,
     scenario: Arc<Scenario>,
-    /// The commands that have not been carried out yet, oldest first.
+    /// The commands that have not been executed yet, oldest first.
     commands: VecDeque<Command>,
     /// The run that the worker is simulating, until it responds.
     requested: Option<RunId>,

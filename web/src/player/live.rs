@@ -90,7 +90,7 @@ impl Player {
         self.pause();
     }
 
-    /// Calls `retry` once the run can go on, if it is waiting.
+    /// Calls `retry` once the run can continue, if it is waiting.
     pub(super) fn retry_if_waiting(&self, retry: impl FnOnce(&Player) + 'static) {
         let run = self.0.run.borrow();
         if let Some(live) = self.live().filter(|_| run.is_waiting()) {
