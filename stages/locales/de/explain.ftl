@@ -67,9 +67,9 @@ pass-inconclusive =
     { $count ->
         [one] Ein Lauf endete
        *[other] { $count } Läufe endeten
-    } ohne Urteil, in einer Situation, die dein Code in dieser Stufe nicht beherrschen muss.
-pass-note-vote-timer = Im Szenario „{ $title }“ hat ein Server kurz nach seiner Stimmabgabe eine Wahl gestartet, weil die Stimme seinen Election-Timer nicht neu gestartet hat. Das ist sicher, kann aber die Wahl des Kandidaten stören, für den er gestimmt hat.
-pass-note = Im Szenario „{ $title }“ wurde nicht rechtzeitig ein Leader gewählt. Dort bittet ein Server mit veraltetem Log immer wieder um Stimmen. Wenn eine abgelehnte Anfrage oder ein höherer Term den Election-Timer neu startet, kandidiert der Server, der gewinnen könnte, nie. Das ist sicher, kann aber Wahlen blockieren. Abbildung 2 startet den Timer eines Followers nur bei einer vergebenen Stimme oder einer Anfrage des aktuellen Leaders neu.
+    } ohne Ergebnis, in einer Situation, die dein Code in dieser Stufe nicht beherrschen muss.
+pass-note-vote-timer = Im Szenario „{ $title }“ hat ein Server kurz nach seiner Stimmabgabe eine Wahl begonnen, weil er beim Abstimmen seinen Election-Timer nicht neu gestartet hat. Das ist sicher, kann aber die Wahl des Kandidaten stören, für den er gestimmt hat.
+pass-note = Im Szenario „{ $title }“ wurde nicht rechtzeitig ein Leader gewählt. Dort bittet ein Server mit veraltetem Log immer wieder um Stimmen. Wenn eine abgelehnte Anfrage oder ein höherer Term den Election-Timer neu startet, kandidiert der Server, der gewinnen könnte, nie. Das ist sicher, kann aber Wahlen blockieren. Laut Abbildung 2 startet ein Follower seinen Timer nur bei einer vergebenen Stimme oder einer Anfrage des aktuellen Leaders neu.
 
 pass-1 = Deine Server haben einen Leader gewählt, und nie zwei im selben Term.
     .outlook = Als Nächstes hält der Leader seine Follower mit Heartbeats von neuen Wahlen ab.
@@ -132,10 +132,10 @@ panel-timer-held = Der Test hält den Election-Timer von Server { $server } zur�
 panel-timeout-skipped = Der Test überspringt einen erzwungenen Election-Timeout.
 panel-client-writes = Ein Client sendet einen Befehl.
 panel-client-reads = Ein Client sendet einen Lesezugriff.
-panel-client-gives-up = Der Client wartet nicht länger auf seine Anfrage.
+panel-client-gives-up = Der Client wartet nicht länger auf eine Antwort.
 panel-client-timer = Der Timer des Clients läuft ab.
 panel-client-response = Eine Antwort erreicht den Client.
-panel-reply-dropped = Eine Antwort von Server { $from } wird verworfen, weil Server { $server } seit seiner Anfrage neu gestartet ist.
+panel-reply-dropped = Eine Antwort von Server { $from } wird verworfen, weil Server { $server } seit der Anfrage neu gestartet ist.
 
 ## Messages, as the object of a sentence
 
@@ -260,11 +260,11 @@ fault-cut =
 
 ## Rules, for the second hint
 
-rule-terms = Sieht ein Server in einer Anfrage oder Antwort einen höheren Term, übernimmt er ihn, löscht seine Stimme und wird Follower. Ein gleicher oder niedrigerer Term ändert daran nichts (§5.1).
+rule-terms = Sieht ein Server in einer Anfrage oder Antwort einen höheren Term, übernimmt er ihn, löscht seine Stimme und wird Follower. Ein gleicher oder niedrigerer Term bewirkt nichts davon (§5.1).
 rule-stale-request = Ein Server lehnt jede Anfrage aus einem älteren Term ab und antwortet mit seinem eigenen Term (§5.1).
 rule-first-timer = Jeder Server beginnt als Follower mit laufendem Election-Timer. Dessen Timeout ist zufällig und liegt zwischen `timing.electionMin` und `timing.electionMax` (§5.2).
 rule-timers = Ein Timer läuft einmal ab, und erneutes Setzen ersetzt ihn. Jeder Follower und Kandidat braucht einen laufenden Election-Timer, auch ein ehemaliger Leader (§5.2).
-rule-random-timeout = Jeder Election-Timeout wird neu ausgelost, zwischen `timing.electionMin` und `timing.electionMax` Millisekunden. Dann ist meist ein Server deutlich vor den anderen dran (§5.2).
+rule-random-timeout = Jeder Election-Timeout ist ein neuer Zufallswert zwischen `timing.electionMin` und `timing.electionMax` Millisekunden. So läuft meist ein Timer deutlich vor den anderen ab (§5.2).
 rule-restart-timer = Ein Follower startet seinen Election-Timer nur neu, wenn er eine Stimme vergibt oder AppendEntries vom Leader seines aktuellen Terms erhält (§5.2).
 rule-campaign = Für eine Wahl wird ein Server Kandidat, erhöht seinen Term, stimmt für sich selbst, startet seinen Election-Timer neu und sendet RequestVote an alle anderen Server (§5.2).
 rule-retry = Ein Kandidat startet seinen Election-Timer bei jeder Wahl neu. Läuft dieser ab, bevor es einen Sieger gibt, beginnt er eine neue Wahl im nächsten Term (§5.2).
@@ -279,14 +279,14 @@ rule-heartbeats = Ein neuer Leader sendet sofort AppendEntries an alle anderen S
 rule-follow = AppendEntries aus dem aktuellen Term kommt von dessen Leader. Der Empfänger wird Follower und startet seinen Election-Timer neu, auch wenn die Logs nicht übereinstimmen (§5.2).
 rule-leader-timeout = Nur Follower und Kandidaten beginnen Wahlen. Ein Leader behält seine Rolle, bis er einen höheren Term sieht (§5.2).
 rule-only-leader = Nur der Leader eines Terms sendet AppendEntries. Ein Server hört damit auf, sobald er zurücktritt (§5.2).
-rule-leader-state = Nach jeder Wahl setzt der Leader für jeden Follower `nextIndex` direkt hinter seinen letzten Eintrag und `matchIndex` auf 0, bevor er etwas sendet (Abbildung 2).
+rule-leader-state = Nach jeder Wahl setzt der Leader für jeden Follower `nextIndex` direkt hinter den eigenen letzten Eintrag und `matchIndex` auf 0, bevor er etwas sendet (Abbildung 2).
 rule-command = Ein Leader hängt den Befehl eines Clients in einem Eintrag mit seinem aktuellen Term an sein Log an und gibt `true` zurück. Jeder andere Server gibt `false` zurück und lässt sein Log unverändert (§5.3).
-rule-append-only = Ein Leader hängt an sein Log nur an. Er entfernt oder überschreibt nie eigene Einträge (§5.3).
-rule-consistency = Ein Follower nimmt AppendEntries seines Leaders genau dann an, wenn er bei `prevLogIndex` einen Eintrag mit dem Term `prevLogTerm` hat. Das gilt auch für Heartbeats, und sein Log kann kürzer sein (§5.3).
+rule-append-only = Ein Leader hängt an sein Log nur Einträge an. Er entfernt oder überschreibt sie nie (§5.3).
+rule-consistency = Ein Follower nimmt AppendEntries seines Leaders genau dann an, wenn er bei `prevLogIndex` einen Eintrag mit dem Term `prevLogTerm` hat. Das gilt auch für Heartbeats, und sein Log kann schon vorher enden (§5.3).
 rule-append = Die Einträge einer Anfrage gehören an die Indizes direkt nach `prevLogIndex`. Ein Follower überspringt die, die er schon hat, ersetzt die widersprechenden und hängt den Rest an (§5.3).
 rule-truncate = Ein Follower entfernt Einträge genau dann, wenn einer einem Eintrag der Anfrage widerspricht: gleicher Index, anderer Term. Dann entfernt er diesen Eintrag und alle folgenden (§5.3).
 rule-send-entries = Ein Leader sendet jedem Follower die Einträge ab dessen `nextIndex` und wiederholt sie, bis sie bestätigt sind (§5.3).
-rule-progress = Ein Erfolg aus dem aktuellen Term belegt, dass der Follower das Log bis zum letzten Eintrag dieser Anfrage hat, und nicht mehr. Dieser Index wird sein `matchIndex`, der folgende sein `nextIndex` (§5.3).
+rule-progress = Ein Erfolg aus dem aktuellen Term belegt, dass der Follower das Log bis zum letzten Eintrag dieser Anfrage hat, mehr nicht. Dieser Index wird sein `matchIndex`, der folgende sein `nextIndex` (§5.3).
 rule-back-off = Nach einer Ablehnung senkt der Leader den `nextIndex` dieses Followers und versucht es erneut, bis die Logs übereinstimmen. Eine verspätete oder wiederholte Ablehnung darf ihn nicht weiter senken, und er liegt nie unter 1 (§5.3).
 rule-leader-commit = Ein Leader committet einen Eintrag seines Terms, sobald mehr als die Hälfte aller Server, er selbst eingeschlossen, ihn speichert. Damit sind auch alle früheren Einträge committet (§5.3).
 rule-follower-commit = Nach dem Annehmen einer Anfrage, auch eines Heartbeats, erhöht ein Follower `commitIndex` auf `leaderCommit`, aber nicht über den letzten Index hinaus, den diese Anfrage abdeckt (Abbildung 2).
@@ -294,14 +294,14 @@ rule-own-term = Ein Leader zählt Replikate nur für Einträge aus seinem aktuel
 rule-apply = Wenn `commitIndex` steigt, wendet jeder Server jeden neu committeten Eintrag einmal an, der Reihe nach, mit Index und Befehl. Der erste Eintrag hat den Index 1 (§5.3).
 rule-save = Ein Server speichert `currentTerm`, `votedFor` und `log` nach jeder Änderung, bevor der Handler zurückkehrt. `save` speichert die Werte, die sie in diesem Moment haben (Abbildung 2).
 rule-restore = Nach einem Absturz macht ein Server als Follower mit den gespeicherten Werten von `currentTerm`, `votedFor` und `log` weiter, die `onStart` erhält (Abbildung 2).
-rule-accept-read = Ein Leader nimmt einen Lesezugriff an, indem `onClientRead` `true` zurückgibt. Genau diesen Lesezugriff übergibt er an `answer`, sobald das sicher ist (§8).
-rule-read = Ein Leader nimmt einen Lesezugriff an und beantwortet ihn, sobald eine Mehrheit auf danach gesendete Anfragen geantwortet hat. Außerdem muss er einen Eintrag seines eigenen Terms angewendet haben, und alles, was beim Eintreffen committet war (§8).
-rule-no-op = Ein neuer Leader weiß erst, was committet ist, wenn ein Eintrag seines eigenen Terms committet ist. Clients schreiben vielleicht nie, also hängt er selbst einen No-op-Eintrag an. Danach beantwortet er die Lesezugriffe, die eine Mehrheit bestätigt hat (§8).
+rule-accept-read = Ein Leader nimmt einen Lesezugriff an, indem er `true` aus `onClientRead` zurückgibt. Genau diesen Lesezugriff übergibt er an `answer`, sobald das sicher ist (§8).
+rule-read = Ein Leader nimmt einen Lesezugriff an und beantwortet ihn, sobald eine Mehrheit auf Anfragen geantwortet hat, die nach dessen Eintreffen gesendet wurden. Außerdem muss er einen Eintrag seines Terms und alles beim Eintreffen schon Committete angewendet haben (§8).
+rule-no-op = Ein neuer Leader weiß erst, was committet ist, wenn ein Eintrag seines eigenen Terms committet ist. Clients schreiben vielleicht nie, also hängt er selbst einen No-op-Eintrag an. Danach beantwortet er die Lesezugriffe, die von einer Mehrheit bestätigt wurden (§8).
 rule-liveness = Solange eine Mehrheit verbunden ist, müssen Timer den Cluster in Gang halten: Follower und Kandidaten beginnen Wahlen, und der Leader wiederholt seine Anfragen (§5.2, §5.3).
-rule-flood = Ein Leader sendet bei neuen Einträgen, beim erneuten Versuch nach einer Ablehnung und einmal pro Heartbeat-Intervall. Jede andere Antwort braucht keine neue Anfrage (§5.3).
+rule-flood = Ein Leader sendet bei neuen Einträgen, beim erneuten Versuch nach einer Ablehnung und einmal pro Heartbeat-Intervall. Andere Antworten erfordern keine neue Anfrage (§5.3).
 rule-handlers = Jeder Timer, jede Anfrage, jede Antwort und jede Client-Operation ruft den Handler mit dem passenden Namen auf. Ein Handler muss existieren, auch wenn er noch nichts zu tun hat.
 rule-virtual-time = Ein Handler läuft ohne Warten bis zum Ende. Um später zu handeln, setzt er mit `setTimer` den Election- oder Heartbeat-Timer oder überlässt die Arbeit dem Handler einer Antwort.
-rule-return = Ein Handler erledigt wenig Arbeit und kehrt zurück. Während er läuft, kommt keine Antwort an und vergeht keine Zeit. Er kann also auf beides nicht warten.
+rule-return = Ein Handler erledigt wenig Arbeit und kehrt zurück. Während er läuft, kommt keine Antwort an, und es vergeht keine Zeit. Er kann also auf keins von beiden warten.
 rule-any-input = Ein Handler muss in jeder Rolle und bei jeder Nachricht zurückkehren, auch bei verspäteten und doppelten. Gib die verwendeten Werte aus, um den unerwarteten zu finden.
 rule-variables = Die Tests lesen nach jedem Aufruf `role`, `currentTerm`, `votedFor`, `log` und `commitIndex`. Ein neuer Server ist Follower in Term 0, ohne Stimme, und sein Log enthält nur den Platzhalter bei Index 0 (Abbildung 2).
 rule-send = `send` schickt eine Anfrage an einen Server. Der Empfänger ist ein Element von `peers`, der Liste mit den IDs der anderen Server.
@@ -318,14 +318,14 @@ exception =
     .mark = Exception
     .question = Vergleiche die Meldung mit den Argumenten und dem Zustand vor diesem Aufruf. Welcher Name oder Wert ist anders, als dein Code erwartet?
 
-cause-beyond-log = `prevLogIndex` ist in der Anfrage { $index }, aber das Log von Server { $server } endet bei Index { $last }.
+cause-beyond-log = Der `prevLogIndex` der Anfrage ist { $index }, aber das Log von Server { $server } endet bei Index { $last }.
     .question = Das Log eines Followers kann kürzer sein, als der Leader annimmt. Lehnt dein Code eine solche Anfrage ab, auch einen Heartbeat, bevor er einen fehlenden Eintrag liest?
 
-cause-commit-beyond-log = `leaderCommit` ist in der Anfrage { $commit }, aber der Follower hat nur Einträge bis Index { $last }.
+cause-commit-beyond-log = Der `leaderCommit` der Anfrage ist { $commit }, aber der Follower hat nur Einträge bis Index { $last }.
     .question = Der Leader kann Einträge committet haben, die diesem Follower fehlen. Versucht dein Code, sie anzuwenden?
 
 cause-conflict = Die Anfrage widerspricht dem Log bei Index { $index }.
-    .question = Wie lang ist das Log, nachdem dein Code den Konflikt entfernt hat, und bei welchem Index landet der nächste Eintrag?
+    .question = Wie lang ist das Log, nachdem dein Code den Konflikt beseitigt hat, und bei welchem Index landet der nächste Eintrag?
 
 cause-nothing-saved = Der Server startet zum ersten Mal, also wurde noch nichts gespeichert.
     .question = Verwendet dein Code den gespeicherten Zustand, ohne zu prüfen, ob es einen gibt, oder eine Variable, die noch keinen Wert hat?
@@ -353,15 +353,15 @@ unavailable = Server { $server } hat `{ $name }` verwendet, das nicht verfügbar
 
 endless-loop = `{ $handler }` ist auf Server { $server } nicht zurückgekehrt.
     .details = Der Handler wurde nach { $millions } Millionen Durchläufen oder Aufrufen gestoppt. Prüfe seine Schleifen.
-    .step = Er kehrt nicht zurück.
+    .step = Sein Handler kehrt nicht zurück.
     .mark = Endlosschleife
     .question = Ändert jede Schleife in diesem Handler und in den aufgerufenen Funktionen den Wert, den ihre Bedingung prüft?
 
 out-of-memory = Server { $server } ist in `{ $handler }` der Speicher ausgegangen.
-    .details = Alle Server zusammen dürfen { $limit } MiB belegen. Suche ein Array oder einen String, der immer weiter wächst.
+    .details = Alle Server zusammen dürfen { $limit } MiB belegen. Suche nach Arrays oder Strings, die immer weiter wachsen.
     .step = Ihm geht der Speicher aus.
     .mark = Speicher voll
-    .question = Fügt eine Schleife dem Array etwas hinzu, über das sie gerade läuft?
+    .question = Verlängert eine Schleife das Array, über das sie gerade läuft?
 
 stack-overflow = Server { $server } hatte in `{ $handler }` einen Stapelüberlauf.
     .details = Die Aufrufe waren zu tief verschachtelt. Suche Funktionen, die sich selbst oder einander aufrufen.
@@ -373,10 +373,10 @@ too-much-output = Server { $server } hat in `{ $handler }` zu viel ausgegeben.
     .details = Ein Aufruf hat die API zu oft verwendet, oder seine Nachrichten und sein Zustand waren zu groß. Prüfe seine Schleifen.
     .step = Er überschreitet das Limit für einen Aufruf.
     .mark = zu viel Ausgabe
-    .question = Sendet eine Schleife, wendet sie an oder hängt sie an, ohne je ihr Ende zu erreichen?
+    .question = Wird in einer Schleife endlos gesendet, angewendet oder angehängt?
 
 invalid-value = `{ $path }` ist `{ $found }`, erwartet wird aber { $expected }.
-invalid-undefined = `{ $path }` fehlt oder ist undefiniert, erwartet wird aber { $expected }.
+invalid-undefined = `{ $path }` fehlt oder ist undefined, erwartet wird aber { $expected }.
 invalid-nothing = `{ $path }` fehlt oder ist null oder NaN, erwartet wird aber { $expected }.
 
 expected =
@@ -391,7 +391,7 @@ expected =
     .placeholder = der Platzhalter-Eintrag mit Term 0
     .rpc = der Name eines RPC, etwa `"RequestVote"` oder `"AppendEntries"`
     .timer = `"election"` oder `"heartbeat"`
-    .delay = eine Zahl von Millisekunden, mindestens 1
+    .delay = eine Dauer in Millisekunden, mindestens 1
     .read = das Argument von `onClientRead`
     .index =
         der Index eines Eintrags, und das Log { $count ->
@@ -402,7 +402,7 @@ expected =
 
 invalid-variable = Server { $server } hatte einen ungültigen Wert in `{ $path }`.
     .details = { $problem } Der Simulator hat den Wert nach `{ $handler }` gelesen.
-    .step = Er endet mit einem ungültigen Wert in `{ $path }`.
+    .step = Er hat danach einen ungültigen Wert in `{ $path }`.
     .mark = ungültiger Zustand
     .question = Ist die Variable unter genau diesem Namen deklariert, und was weist dieser Aufruf ihr zu?
 
@@ -437,7 +437,7 @@ invalid-reply = Server { $server } hat aus `{ $handler }` eine ungültige Antwor
     .question = Gibt jeder Weg durch den Handler einen gültigen Wert für `{ $path }` zurück, unter genau diesem Namen?
 
 flood = Server { $server } hat den Cluster überlastet.
-    .details = Der Lauf wurde nach { $time } gestoppt. Auf diesem Server war `{ $handler }` { $calls } Mal gelaufen und hatte { $sent } Anfragen gesendet.
+    .details = Der Lauf wurde nach { $time } gestoppt. Auf diesem Server war `{ $handler }` { $calls }-mal gelaufen und hatte { $sent } Anfragen gesendet.
     .step = Er führt `{ $handler }` ein weiteres Mal aus.
     .mark = Überlast
     .question = Warum läuft dieser Handler so oft? Löst jede Antwort eine neue Anfrage aus, auch wenn es nichts Neues gibt, oder ist ein Timer zu kurz?
@@ -445,7 +445,7 @@ flood = Server { $server } hat den Cluster überlastet.
 ## Terms and messages
 
 term-ignored = Server { $server } hat Term { $higher } ignoriert.
-    .details = Die Nachricht von Server { $peer } hatte Term { $higher }, aber `currentTerm` war nach `{ $handler }` { $term }. Laut Abbildung 2 muss ein Server jeden höheren Term übernehmen.
+    .details = Die Nachricht von Server { $peer } hatte Term { $higher }, aber nach `{ $handler }` war `currentTerm` { $term }. Laut Abbildung 2 muss ein Server jeden höheren Term übernehmen.
     .step = Er bleibt in Term { $term } zurück.
     .mark = in Term { $term }
     .question = Vergleicht `{ $handler }` den Term der Nachricht mit dem eigenen, bevor irgendetwas anderes geschieht?
@@ -471,7 +471,7 @@ wrong-field = Server { $server } hat { $rpc } mit falschem `{ $field }` gesendet
     .mark = falsche Anfrage
     .question =
         { $field ->
-            [term] Ändert sich der Term, nachdem die Anfrage gebaut wurde?
+            [term] Ändert sich der Term, nachdem die Anfrage erstellt wurde?
             [lastLogIndex] Das Log hat einen Platzhalter bei Index 0. Wie hängen seine Länge und sein letzter Index zusammen?
             [prevLogIndex] `prevLogIndex` ist der Index direkt vor `nextIndex`. Kann einer der beiden zu weit hinter das Ende des Logs geraten?
             [lastLogTerm] Ist das der Term im letzten Eintrag oder der aktuelle Term des Servers?
@@ -496,7 +496,7 @@ stale-request = Server { $server } hat eine Anfrage aus einem älteren Term ange
 
 own-vote-missing = Server { $server } hat um Stimmen gebeten, ohne für sich selbst zu stimmen.
     .details = Sein `votedFor` ist `{ $vote }`, also ist seine eigene Stimme in Term { $term } nicht vermerkt. Laut Abbildung 2 stimmt ein Kandidat für sich selbst.
-    .step = Er bittet um Stimmen, während `votedFor` `{ $vote }` ist.
+    .step = Er bittet um Stimmen, während `votedFor` auf `{ $vote }` steht.
     .mark = eigene Stimme fehlt
     .question = Ein Kandidat zählt seine eigene Stimme. Was hindert ihn daran, sie auch einem Rivalen zu geben?
 
@@ -506,23 +506,23 @@ vote-not-recorded = Server { $server } hat eine Stimme vergeben, ohne sie zu ver
     .mark = Stimme nicht vermerkt
     .question = Woher weiß dieser Server, für wen er gestimmt hat, wenn der nächste Kandidat fragt?
 
-two-votes = Server { $server } hat in Term { $term } zweimal gestimmt.
+two-votes = Server { $server } hat in Term { $term } zweimal abgestimmt.
     .details = Er hat für { $first } gestimmt und dann für { $second }.
     .step = Er stimmt für { $second }.
-    .mark = zweimal gestimmt
+    .mark = zweimal abgestimmt
     .question = Merkt sich der Server seine Stimme für den ganzen Term?
 
-cause-vote-cleared = Dazwischen hat `{ $handler }` `votedFor` auf `{ $vote }` gesetzt.
+cause-vote-cleared = `{ $handler }` hat dazwischen `votedFor` auf `{ $vote }` gesetzt.
     .question = Sieh dir den Schritt an, der `votedFor` ändert. Hat dort ein neuer Term begonnen?
 
-cause-vote-overwritten = `votedFor` war noch { $first }, als die zweite Anfrage ankam.
+cause-vote-overwritten = `votedFor` verwies noch auf { $first }, als die zweite Anfrage ankam.
     .question = Prüft der Handler `votedFor`, bevor er eine Stimme vergibt? Könnte er die Stimme löschen, obwohl der Term derselbe ist?
 
 cause-same-term = Er hat eine Wahl begonnen, ohne diesen Term zu verlassen.
-    .question = Der Server hat in diesem Term schon gestimmt. Was muss sich ändern, bevor er für sich selbst stimmen kann?
+    .question = Der Server hat in diesem Term schon abgestimmt. Was muss sich ändern, bevor er für sich selbst stimmen kann?
 
 two-leaders = Server { $server } wurde zum zweiten Leader von Term { $term }.
-    .details = Server { $first } hatte diesen Term schon gewonnen.
+    .details = Server { $first } hatte die Wahl in diesem Term schon gewonnen.
     .step = Er wird ebenfalls Leader von Term { $term }.
     .mark = zweiter Leader
     .question = Welche Server haben in diesem Term für ihn gestimmt, und welche Antworten zählt er als Stimmen?
@@ -532,7 +532,7 @@ no-quorum = Server { $server } wurde mit nur { $count } von { $size } Stimmen Le
         In Term { $term } hatte er { $count ->
             [one] nur seine eigene Stimme
            *[other] die Stimmen von { $voters }
-        }, aber eine Mehrheit sind { $majority }.
+        }, aber die Mehrheit liegt bei { $majority }.
     .step = Er wird Leader.
     .mark = { $count } von { $size } Stimmen
     .question = Wie viele Stimmen verlangt dein Code in einem Cluster aus { $size } Servern? Bedenke, dass `peers` den Server selbst nicht enthält.
@@ -556,12 +556,12 @@ outdated-vote = Server { $server } hat für einen Kandidaten mit veraltetem Log 
     .question =
         { $is_same_term ->
             [true] Beide Logs enden im selben Term. Was entscheidet dann, welches aktueller ist?
-           *[other] Gewinnt dieser Kandidat, überschreibt er den letzten Eintrag des Wählers. Vergleicht dein Code die beiden Logs, und was vergleicht er zuerst?
+           *[other] Gewinnt dieser Kandidat, überschreibt er den letzten Eintrag des Voters. Vergleicht dein Code die beiden Logs, und was vergleicht er zuerst?
         }
 
-leader-lacks = Server { $server } wurde ohne einen committeten Eintrag Leader.
+leader-lacks = Server { $server } wurde Leader, obwohl ihm ein committeter Eintrag fehlte.
     .details = Eintrag { $index } war committet, aber der Leader von Term { $term } hat ihn nicht.
-    .step = Er führt Term { $term } ohne diesen Eintrag.
+    .step = Er ist ohne diesen Eintrag Leader von Term { $term }.
     .mark = Eintrag { $index } fehlt
     .question = Wurde der Eintrag zu früh committet, oder hat ein Server, der ihn hat, für diesen Kandidaten gestimmt?
 
@@ -571,7 +571,7 @@ append-from-non-leader = Server { $server } hat AppendEntries mit der Rolle „{
     .mark = nicht der Leader
     .question = Timer und Antworten kommen auch nach dem Rücktritt eines Leaders noch an. Prüft `{ $handler }` die Rolle vor dem Senden?
 
-leader-of-other-term = Server { $server } trat als Leader von Term { $term } auf, ohne ihn gewonnen zu haben.
+leader-of-other-term = Server { $server } trat als Leader von Term { $term } auf, ohne dafür gewählt zu sein.
     .details = Er wurde in einem früheren Term gewählt und war nach dem Wechsel des Terms immer noch Leader.
     .step = Er tritt als Leader von Term { $term } auf.
     .mark = nicht gewählt
@@ -587,7 +587,7 @@ sent-wrong-entry = Server { $server } hat für Index { $index } den falschen Ein
 
 mismatch-term = Server { $server } hat eine Anfrage angenommen, die nicht zu seinem Log passte.
     .details = Die Anfrage erwartet Eintrag { $index } aus Term { $expected }, aber der des Followers stammt aus Term { $found }. Abbildung 2 verlangt eine Ablehnung.
-    .step = Er nimmt an, obwohl sein Eintrag { $index } abweicht.
+    .step = Er nimmt die Anfrage an, obwohl sein Eintrag { $index } abweicht.
     .mark = Eintrag { $index } weicht ab
     .question =
         { $is_heartbeat ->
@@ -596,8 +596,8 @@ mismatch-term = Server { $server } hat eine Anfrage angenommen, die nicht zu sei
         }
 
 mismatch-gap = Server { $server } hat eine Anfrage angenommen, die nicht zu seinem Log passte.
-    .details = `prevLogIndex` ist in der Anfrage { $index }, aber das Log des Followers endete bei Index { $last }. Abbildung 2 verlangt eine Ablehnung.
-    .step = Er nimmt an, obwohl ihm Eintrag { $index } fehlte.
+    .details = Der `prevLogIndex` der Anfrage ist { $index }, aber das Log des Followers endete bei Index { $last }. Abbildung 2 verlangt eine Ablehnung.
+    .step = Er nimmt die Anfrage an, obwohl ihm Eintrag { $index } fehlte.
     .mark = Eintrag { $index } fehlte
     .question =
         { $is_heartbeat ->
@@ -636,7 +636,7 @@ entry-altered = Server { $server } hat einen Eintrag gespeichert, den der Leader
     .question = Ein Eintrag behält den Term, in dem er entstanden ist. Speicherst du Term und Befehl des jeweiligen Eintrags?
 
 entry-with-wrong-term = Server { $server } hat einen Eintrag mit falschem Term erzeugt.
-    .details = Sein neuer Eintrag { $index } hat Term { $found }, aber er ist Leader von Term { $term }. Ein Eintrag vermerkt den Term, in dem er entstanden ist (§5.3).
+    .details = Sein neuer Eintrag { $index } hat Term { $found }, aber der Server ist Leader von Term { $term }. Ein Eintrag vermerkt den Term, in dem er entstanden ist (§5.3).
     .step = Er erzeugt Eintrag { $index } mit Term { $found }.
     .mark = Eintrag { $index } falsch
     .question = Woher kommt der Term des neuen Eintrags?
@@ -648,7 +648,7 @@ entry-without-leader = Server { $server } hat mit der Rolle „{ $role }“ eine
     .question = `{ $handler }` kann auf jedem Server laufen. Wird die Rolle geprüft, bevor sich das Log ändert?
 
 removed-acknowledged = Server { $server } hat einen Eintrag entfernt, den er bestätigt hatte.
-    .details = Der Leader von Term { $term } darf für einen Commit mit Eintrag { $index } rechnen. Deshalb darf ein Follower laut Abbildung 2 nur widersprechende Einträge entfernen.
+    .details = Der Leader von Term { $term } darf sich beim Commit auf Eintrag { $index } verlassen. Deshalb darf ein Follower laut Abbildung 2 nur widersprechende Einträge entfernen.
     .step = Er entfernt Eintrag { $index }.
     .mark = Eintrag { $index } verloren
     .question = Ab welchem Index entfernt dein Code Einträge, und ist das der erste widersprechende?
@@ -663,7 +663,7 @@ leader-removed = Server { $server } hat als Leader einen Eintrag entfernt.
     .details = `{ $handler }` hat seinen Eintrag { $index } entfernt oder ersetzt.
     .step = Er entfernt Eintrag { $index }.
     .mark = Eintrag { $index } verloren
-    .question = Verändert eine Operation das Log, die es nur lesen sollte, etwa das Herausnehmen der zu sendenden Einträge?
+    .question = Wird das Log von einer Operation verändert, die es nur lesen sollte, etwa beim Holen der zu sendenden Einträge?
 
 cause-no-conflict = Kein Eintrag der Anfrage widersprach seinem Log.
     .question = Anfragen können verspätet oder doppelt ankommen. Enthält diese einen Eintrag, der dem Log des Followers widerspricht?
@@ -691,13 +691,13 @@ cause-sent-but-gone = Der Aufruf hat aber einen Eintrag jenseits des Log-Endes g
     .question = Entfernt die Operation, die die Einträge für eine Anfrage holt, sie auch aus dem Log?
 
 command-not-accepted = Server { $server } hat einen Befehl angehängt, ohne ihn anzunehmen.
-    .details = `{ $handler }` hat { $result } statt `true` zurückgegeben. Dem Client wurde also gesagt, sein Befehl sei abgelehnt.
+    .details = `{ $handler }` hat { $result } statt `true` zurückgegeben. Dem Client wurde also eine Ablehnung gemeldet.
     .step = Er hängt den Befehl an und gibt { $result } zurück.
     .mark = falsches Ergebnis
     .question = Was gibt der Handler zurück, nachdem er den Eintrag angehängt hat?
 
 vote-kept-timer = Server { $server } hat kurz nach seiner Stimmabgabe eine Wahl gestartet.
-    .details = Seine Stimme für Server { $candidate } hat seinen Election-Timer nicht neu gestartet. Das ist sicher, lässt dem Kandidaten aber wenig Zeit zu gewinnen.
+    .details = Bei der Stimmabgabe für Server { $candidate } hat er seinen Election-Timer nicht neu gestartet. Das ist sicher, lässt dem Kandidaten aber wenig Zeit zu gewinnen.
     .step = Er startet eine Wahl.
     .mark = kandidiert zu früh
     .question = Was geschieht mit dem Election-Timer, wenn `onRequestVote` eine Stimme vergibt?
@@ -721,14 +721,14 @@ cause-match-old-term = Die Antwort gehörte zu einer Anfrage aus Term { $term }.
     .question = Die Logs können sich seit diesem Term geändert haben. Prüfst du, aus welchem Term die Anfrage stammt?
 
 cause-match-on-refusal = Die Antwort war eine Ablehnung.
-    .question = Was belegt eine Ablehnung über das Log des Followers?
+    .question = Was sagt eine Ablehnung über das Log des Followers aus?
 
 cause-match-beyond-request = Die bestätigte Anfrage endete bei Index { $index }.
     .question = Antworten können verspätet oder doppelt kommen, und das Log kann inzwischen gewachsen sein. Berechnest du `matchIndex` allein aus der Anfrage?
 
 ## Committing and applying
 
-old-term-commit = Server { $server } hat einen Eintrag aus einem früheren Term durch Zählen committet.
+old-term-commit = Server { $server } hat einen Eintrag aus einem früheren Term durch Zählen der Replikate committet.
     .details = Eintrag { $index } stammt aus Term { $old }, und der Leader ist in Term { $term }. Wie Abbildung 8 zeigt, kann ein solcher Eintrag noch überschrieben werden, selbst wenn eine Mehrheit ihn speichert.
     .step = Er committet Eintrag { $index }.
     .mark = zu früh committet
@@ -739,22 +739,22 @@ minority-commit = Server { $server } hat Eintrag { $index } ohne Mehrheit commit
         Nur { $holders } { $count ->
             [one] hatte
            *[other] hatten
-        } den Eintrag, aber eine Mehrheit von { $size } Servern sind { $majority }.
+        } den Eintrag, aber die Mehrheit liegt bei { $majority } von { $size } Servern.
     .step = Er committet Eintrag { $index }.
     .mark = zu früh committet
     .question = Welche Server zählt dein Code für genau diesen Index, und wie viele verlangt er?
 
 follower-commit = Server { $server } hat Eintrag { $index } zu früh committet.
-    .details = Kein Leader hatte den Eintrag committet, den er an diesem Index hat.
+    .details = Seinen Eintrag an diesem Index hatte kein Leader committet.
     .step = Er committet Eintrag { $index }.
     .mark = zu früh committet
     .question = Wie erfährt ein Server, der nicht Leader ist, was committet ist?
 
 commit-beyond-log = Server { $server } hat einen Eintrag committet, den er nicht hatte.
     .details = Sein `commitIndex` ist { $commit }, aber sein Log endet bei Index { $last }.
-    .step = Er endet mit `commitIndex` { $commit }.
+    .step = Danach ist sein `commitIndex` { $commit }.
     .mark = Eintrag { $commit } fehlt
-    .question = Was hält `commitIndex` innerhalb des Logs?
+    .question = Was begrenzt `commitIndex` auf das Ende des Logs?
 
 applied-differently = Server { $server } hat bei Index { $index } den falschen Eintrag angewendet.
     .details = Server { $other } hatte dort einen anderen angewendet.
@@ -765,7 +765,7 @@ applied-differently = Server { $server } hat bei Index { $index } den falschen E
 cause-commit-on-refusal = Dieser Aufruf hat die Anfrage abgelehnt.
     .question = Wenn die Logs nicht übereinstimmen, bezieht sich `leaderCommit` dann auf die Einträge dieses Followers?
 
-cause-beyond-leader-commit = `leaderCommit` war in der Anfrage erst { $commit }.
+cause-beyond-leader-commit = Der `leaderCommit` der Anfrage war erst { $commit }.
     .question = Ist ein Eintrag committet, sobald dieser Follower ihn speichert?
 
 cause-unverified = Die Anfrage deckte das Log nur bis Index { $index } ab.
@@ -798,7 +798,7 @@ applied-wrong-command = Server { $server } hat für Eintrag { $index } den falsc
 ## Persistence and reads
 
 not-saved = Server { $server } hat `{ $name }` nicht gespeichert.
-    .details = Er hat sich auf einen Wert verlassen, der bei einem Absturz verloren ginge (Speicher: { $memory }; Festplatte: { $disk }). Laut Abbildung 2 muss er vorher gespeichert werden.
+    .details = Er hat sich auf einen Wert verlassen, der bei einem Absturz verloren ginge (Speicher: { $memory }; Festplatte: { $disk }). Laut Abbildung 2 muss er ihn vorher speichern.
     .step = Er handelt, ohne dass `{ $name }` gespeichert ist.
     .mark = nicht gespeichert
     .question = Was würde dieser Server vergessen, wenn er jetzt abstürzte?
@@ -813,13 +813,13 @@ not-restored = Server { $server } hat `{ $name }` nach einem Absturz nicht wiede
     .details = Nach `{ $handler }` weicht der Wert vom gespeicherten ab (Speicher: { $memory }; Festplatte: { $disk }). Laut Abbildung 2 ist er persistent.
     .step = Er stellt `{ $name }` nicht wieder her.
     .mark = nicht wiederhergestellt
-    .question = Ein neu gestarteter Server beginnt mit frischen Variablen. Übernimmt `{ $handler }` `{ $name }` aus dem Argument und belässt es dabei?
+    .question = Ein neu gestarteter Server beginnt mit zurückgesetzten Variablen. Übernimmt `{ $handler }` den Wert für `{ $name }` aus dem Argument und lässt ihn so?
 
 read-not-accepted = Server { $server } hat einen Lesezugriff beantwortet, den er nicht angenommen hatte.
     .details = Er hat { $read } an `answer` übergeben, aber `onClientRead` hatte für einen solchen Lesezugriff nicht `true` zurückgegeben.
     .step = Er beantwortet Lesezugriff { $read }.
     .mark = unerwartete Antwort
-    .question = Gibt `onClientRead` für jeden vorgemerkten Lesezugriff `true` zurück, und übergibst du genau dessen Argument an `answer`?
+    .question = Gibt `onClientRead` für jeden vorgemerkten Lesezugriff `true` zurück, und übergibst du genau das erhaltene Argument an `answer`?
 
 stale-read = Server { $server } hat einen Lesezugriff mit veralteten Daten beantwortet.
     .details = Er hatte das Log bis Index { $applied } angewendet, aber ein Client hatte schon das Ergebnis von Eintrag { $acknowledged } gesehen.
@@ -833,13 +833,13 @@ cause-read-by-follower = Server { $server } war nicht der Leader.
 cause-read-from-old-term = Er hatte den Lesezugriff in Term { $term } angenommen.
     .question = Was geschieht mit wartenden Lesezugriffen, wenn ein Leader zurücktritt und erneut gewählt wird?
 
-cause-read-old-replies = Server { $leader } hatte ihn abgelöst, und eine inzwischen erhaltene Antwort gehörte zu einer Anfrage von vor dem Lesezugriff.
+cause-read-old-replies = Server { $leader } hatte ihn abgelöst, und eine inzwischen erhaltene Antwort gehörte zu einer Anfrage aus der Zeit vor dem Lesezugriff.
     .question = Eine Antwort zeigt, dass der Follower diesen Leader irgendwann zuvor anerkannt hat. Wie erkennst du, ob das nach dem Eintreffen des Lesezugriffs war?
 
 cause-read-unconfirmed = Server { $leader } hatte Server { $server } als Leader abgelöst.
     .question = Ein Leader kann abgelöst worden sein, ohne es zu wissen. Wie findet er das heraus, bevor er antwortet?
 
-cause-read-minority = Server { $leader } hatte ihn abgelöst. Seit dem Lesezugriff hatten ihn nur { $confirmed } als Leader bestätigt, aber eine Mehrheit sind { $majority }.
+cause-read-minority = Server { $leader } hatte ihn abgelöst. Seit dem Lesezugriff hatten ihn nur { $confirmed } als Leader bestätigt, aber die Mehrheit liegt bei { $majority }.
     .question = Wie viele Bestätigungen braucht ein Lesezugriff, und kann ein Follower doppelt zählen?
 
 cause-read-higher-term = Er hat in genau dem Aufruf geantwortet, in dem er von Term { $term } erfuhr.
@@ -848,13 +848,13 @@ cause-read-higher-term = Er hat in genau dem Aufruf geantwortet, in dem er von T
 cause-read-not-applied = Server { $server } war der neueste Leader, hatte aber noch nicht aufgeholt.
     .question = Der `commitIndex` eines neuen Leaders kann zurückliegen. Welchen Eintrag muss er angewendet haben, bevor er antwortet?
 
-violation = Server { $server } hat in `{ $handler }` eine Sicherheitseigenschaft verletzt.
+violation = Server { $server } hat in `{ $handler }` eine Safety-Eigenschaft verletzt.
     .details = { $details }
     .step = Die Prüfung schlägt fehl.
     .mark = Verletzung
     .question = Vergleiche den Zustand vor und nach diesem Aufruf. Welche Änderung erlaubt Abbildung 2 nicht?
 
-violation-without-call = Der Cluster hat eine Sicherheitseigenschaft verletzt.
+violation-without-call = Der Cluster hat eine Safety-Eigenschaft verletzt.
     .question = Gehe zum letzten Aufruf des beteiligten Servers zurück. Welche seiner Wirkungen kam zu früh?
 
 ## Stuck clusters: symptoms
@@ -872,7 +872,7 @@ stuck-replicate = Server { $server } hat nicht innerhalb von { $seconds } Sekund
 stuck-commit = Server { $server } hat den letzten Befehl nicht innerhalb von { $seconds } Sekunden committet.
 stuck-apply = Server { $server } hat den letzten Befehl nicht innerhalb von { $seconds } Sekunden angewendet.
 
-no-pattern = Die Aufrufe zeigen keine einzelne Ursache.
+no-pattern = Die Aufrufe zeigen keine eindeutige Ursache.
     .details = Nach seinem letzten Aufruf hatte Server { $server } die Rolle „{ $role }“ in Term { $term }.
     .step = Er hat die Rolle „{ $role }“ in Term { $term }.
     .mark = kein Fortschritt
@@ -887,7 +887,7 @@ timer-never-set = Server { $server } ist gestartet, hat aber seinen Election-Tim
     .question = Jeder Server beginnt als Follower und wartet. Was bringt einen von ihnen dazu, die erste Wahl zu beginnen?
 
 timer-not-reset = Server { $server } hat seinen Election-Timer nach dem Ablauf nicht wieder gesetzt.
-    .details = Ein Timer läuft nur einmal ab, also hat er nie eine weitere Wahl begonnen.
+    .details = Ein Timer läuft nur einmal ab, also hat der Server nie eine weitere Wahl begonnen.
     .step = Er setzt seinen Election-Timer nicht wieder.
     .mark = kein Timer
     .question = Wenn diese Wahl keinen Sieger hat, was löst die nächste aus?
@@ -899,7 +899,7 @@ leader-timer-not-reset = Server { $server } hatte nach seinem Rücktritt keinen 
     .question = Ein Leader ignoriert seinen Election-Timer, kann aber später Follower werden. Was startet den Timer dann?
 
 timer-restarted = Bei Server { $server } lief der Timer nicht mehr ab: `{ $handler }` hat ihn immer wieder neu gestartet.
-    .details = Das geschah { $count } Mal.
+    .details = Das geschah { $count }-mal.
     .step = Er startet seinen Election-Timer neu.
     .mark = Timer neu gestartet
     .question = Zeigt dieser Aufruf, dass es einen funktionierenden Leader gibt?
@@ -914,15 +914,15 @@ timeout-too-long = Server { $server } hat seinen Election-Timer auf { $delay } g
     .details = Das liegt weit über `timing.electionMax`.
     .step = Er setzt seinen Election-Timer auf { $delay }.
     .mark = Timeout zu lang
-    .question = `setTimer` erwartet eine Dauer in Millisekunden. Was sind der kleinste und der größte Wert deiner Formel?
+    .question = `setTimer` erwartet eine Dauer in Millisekunden. Welche Werte liefert deine Formel mindestens und höchstens?
 
 timeout-too-short = Server { $server } hat seinen Election-Timer auf nur { $delay } gesetzt.
     .details = Das liegt unter `timing.electionMin` und lässt Stimmen und Heartbeats zu wenig Zeit.
     .step = Er setzt seinen Election-Timer auf { $delay }.
     .mark = Timeout zu kurz
-    .question = Was sind der kleinste und der größte Wert, den deine Formel für den Timeout liefern kann?
+    .question = Welche Werte liefert deine Formel für den Timeout mindestens und höchstens?
 
-equal-timeouts = Die Server liefen immer wieder gleichzeitig in den Timeout und teilten die Stimmen auf.
+equal-timeouts = Die Server liefen immer wieder gleichzeitig in den Timeout und erzeugten Split Votes.
     .details =
         Jeder Election-Timeout { $is_equal ->
             [true] betrug { $shortest }
@@ -932,7 +932,7 @@ equal-timeouts = Die Server liefen immer wieder gleichzeitig in den Timeout und 
     .mark = Split Vote
     .question = Jeder Kandidat stimmt für sich selbst. Wie könnte ein Server um Stimmen bitten, bevor bei den anderen der Timer abläuft?
 
-no-new-election = Bei Server { $server } lief als Kandidat der Timer ab, aber er begann keine neue Wahl.
+no-new-election = Server { $server } erreichte als Kandidat seinen Timeout, begann aber keine neue Wahl.
     .details = `{ $handler }` hat ihn in Term { $term } gelassen.
     .step = Er bleibt in Term { $term }.
     .mark = keine neue Wahl
@@ -942,7 +942,7 @@ no-new-term = Bei Server { $server } lief der Timer ab, aber er begann keinen ne
     .details = Nach `{ $handler }` war sein `currentTerm` immer noch { $term }.
     .step = Er bleibt in Term { $term }.
     .mark = keine Wahl
-    .question = Dieser Follower hat von keinem Leader gehört. Was muss er tun, um selbst einer zu werden?
+    .question = Dieser Follower hat nichts von einem Leader gehört. Was muss er tun, um selbst einer zu werden?
 
 no-candidate = Server { $server } begann einen neuen Term, wurde aber nicht Kandidat.
     .details = Nach `{ $handler }` war `role` bei ihm `"{ $role }"`.
@@ -957,10 +957,10 @@ votes-not-requested =
     }.
     .details = `{ $handler }` hat RequestVote nicht an jeden Peer gesendet.
     .step = Er beginnt Term { $term }, ohne jeden Peer zu fragen.
-    .mark = keine Stimmanfrage
+    .mark = Stimmanfrage fehlt
     .question = Wie erfahren die anderen Server von dieser Wahl?
 
-votes-ignored = Server { $server } gewann { $count } von { $size } Stimmen, wurde aber nicht Leader.
+votes-ignored = Server { $server } erhielt { $count } von { $size } Stimmen, wurde aber nicht Leader.
     .details = Mit seiner eigenen Stimme ist das eine Mehrheit in Term { $term }. Nach `{ $handler }` war `role` bei ihm `"{ $role }"`.
     .step = Er hat eine Mehrheit, wird aber nicht Leader.
     .mark = { $count } von { $size } Stimmen
@@ -970,7 +970,7 @@ cause-candidate-quit = `{ $handler }` hatte ihn innerhalb dieses Terms zum Follo
     .question = Die Nachricht hatte den Term des Kandidaten und kam von keinem Leader. Ist das ein Grund zum Rücktritt?
 
 vote-refused = Server { $server } hat eine Stimme verweigert, die er hätte vergeben können.
-    .details = Er hatte in Term { $term } noch nicht gestimmt, und das Log von Server { $candidate } lag nicht hinter seinem zurück.
+    .details = Er hatte in Term { $term } noch nicht abgestimmt, und das Log von Server { $candidate } lag nicht hinter seinem zurück.
     .step = Er verweigert seine Stimme.
     .mark = abgelehnt
     .question = Welche Bedingung in `{ $handler }` führt zu dieser Ablehnung? Prüfe sie anhand der Anfrage und des Zustands.
@@ -997,7 +997,7 @@ no-heartbeats = Server { $server } wurde Leader, sendete aber keine Heartbeats.
     .details = Er hat { $gap } lang kein AppendEntries an Server { $follower } gesendet und seinen Heartbeat-Timer nicht gesetzt.
     .step = Er wird Leader und setzt keinen Heartbeat-Timer.
     .mark = keine Heartbeats
-    .question = Die Election-Timer der Follower laufen weiter. Was sendet die ersten Heartbeats, sobald `role` auf Leader gewechselt hat, und was plant die nächsten?
+    .question = Die Election-Timer der Follower laufen weiter. Was sendet die ersten Heartbeats, sobald `role` auf Leader gesetzt ist, und was plant die nächsten?
 
 heartbeat-timer-not-set = Server { $server } hat als Leader seinen Heartbeat-Timer nicht gesetzt.
     .details = Nach seiner letzten Anfrage hat er { $gap } lang nichts an Server { $follower } gesendet.
@@ -1023,7 +1023,7 @@ heartbeat-too-late = Server { $server } hat seine Heartbeats zu selten gesendet.
     .mark = Heartbeat zu spät
     .question = Kommt der nächste Heartbeat deutlich vor dem Ende des kürzesten Election-Timeouts an?
 
-heartbeat-ignored = Server { $server } hat von Leader { $leader } gehört, aber seinen Election-Timer nicht neu gestartet.
+heartbeat-ignored = Server { $server } hatte Kontakt zu Leader { $leader }, startete aber seinen Election-Timer nicht neu.
     .details = Nur { $gap } später hat er eine Wahl begonnen.
     .step = Er startet seinen Election-Timer nicht neu.
     .mark = Timer läuft weiter
@@ -1032,7 +1032,7 @@ heartbeat-ignored = Server { $server } hat von Leader { $leader } gehört, aber 
 cause-leader-refused = Er hat die Anfrage abgelehnt, die aus dem aktuellen Term stammte.
     .question = Welchen Weg nimmt diese Anfrage durch den Handler? Der Absender ist auch dann der Leader, wenn sie abgelehnt wird.
 
-stays-candidate = Server { $server } hat von Leader { $leader } gehört, behielt aber die Rolle „{ $role }“.
+stays-candidate = Server { $server } hatte Kontakt zu Leader { $leader }, behielt aber die Rolle „{ $role }“.
     .details = Beide waren in Term { $term }, also war diese Wahl entschieden.
     .step = Er behält die Rolle „{ $role }“.
     .mark = kein Follower
@@ -1077,7 +1077,7 @@ entry-not-sent = Leader { $server } hatte Eintrag { $index }, sendete Server { $
     .question = Welche Einträge enthält eine Anfrage? Wenn ein Follower einen Eintrag verpasst hat, was sendet ihn erneut?
 
 no-advance = Leader { $server } ging für Server { $follower } nicht zu Eintrag { $index } weiter.
-    .details = Der Follower hat Eintrag { $acknowledged } bestätigt, aber seine letzten { $count } Anfragen endeten alle vor Eintrag { $index }.
+    .details = Der Follower hat Eintrag { $acknowledged } bestätigt, aber die letzten { $count } Anfragen an ihn endeten alle vor Eintrag { $index }.
     .step = Er geht nicht zu Eintrag { $index } weiter.
     .mark = Eintrag { $index } nicht gesendet
     .question = Welchen Wert hat `nextIndex` für diesen Follower nach der Antwort, und reicht die nächste Anfrage bis zum Ende des Logs?
@@ -1086,13 +1086,13 @@ not-committed = Er war Leader und wusste, dass { $count } von { $size } Servern 
     .details = Das ist eine Mehrheit, aber `{ $handler }` hat `commitIndex` bei { $commit } gelassen.
     .step = Er committet Eintrag { $index } nicht.
     .mark = nicht committet
-    .question = Zählt der Leader nach einer Bestätigung die Server, die jeden Eintrag haben? Berücksichtigt er sich selbst und seinen letzten Eintrag?
+    .question = Zählt der Leader nach einer Bestätigung für jeden Eintrag die Server, die ihn haben? Berücksichtigt er sich selbst und seinen letzten Eintrag?
 
 cause-match-behind = Sein `matchIndex` für Server { $follower } war erst { $found }.
     .question = Bis zu welchem Index belegt diese Antwort, dass der Follower das Log hat, und wo vermerkst du das?
 
 cause-old-entry-first = Der erste nicht committete Eintrag, Eintrag { $index }, stammt aus einem früheren Term.
-    .question = Ein solcher Eintrag wird nur zusammen mit einem späteren committet. Kommt deine Suche an ihm vorbei?
+    .question = Ein solcher Eintrag wird nur zusammen mit einem späteren committet. Geht deine Suche über ihn hinaus?
 
 commit-ignored = Er hat eine Anfrage mit `leaderCommit` { $sent } angenommen.
     .details = `{ $handler }` hat seinen `commitIndex` bei { $own } gelassen.
@@ -1120,14 +1120,14 @@ not-applied = Er hat Eintrag { $index } committet, aber nie angewendet.
     .details = `{ $handler }` hat `commitIndex` auf { $commit } erhöht, ohne `apply` für diesen Eintrag aufzurufen.
     .step = Er committet Eintrag { $index } und wendet ihn nicht an.
     .mark = nicht angewendet
-    .question = Wendet dein Code überall, wo `commitIndex` steigt, die Einträge an, bis einschließlich dieses Index?
+    .question = Wendet dein Code überall, wo `commitIndex` steigt, die Einträge an, einschließlich dieses Index?
 
 read-refused = Server { $server } war Leader, hat aber jeden Lesezugriff abgelehnt.
     .details = `{ $handler }` hat { $result } zurückgegeben.
     .step = Er lehnt den Lesezugriff ab.
     .mark = abgelehnt
     .question =
-        Ein Leader kann nicht sofort antworten. Wie kann er den Lesezugriff vormerken, bis es sicher ist{ $lacks_entry ->
+        Ein Leader kann nicht sofort antworten. Wie kann er den Lesezugriff vormerken, bis die Antwort sicher ist{ $lacks_entry ->
             [true] , auch wenn in seinem Term nie ein Client einen Eintrag schreibt?
            *[other] ?
         }

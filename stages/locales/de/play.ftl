@@ -10,8 +10,8 @@ play-hint-responses = Ohne die Commits aus Stufe 4 erhält der Client keine Antw
 play-hint-elections = Hier kann jeder Server eine Wahl starten, was erst ab Stufe 6 sicher ist.
 play-hint-restarts = Abgestürzte Server können ab Stufe 7 neu starten.
 play-hint-edits = Spätere Änderungen an deinem Code wirken sich nicht auf diesen Cluster aus.
-play-later-stage = Die Ursache kann eine Regel sein, die Stufe { $stage } noch nicht hat: Hier kann jeder Server eine Wahl starten, was erst ab Stufe 6 sicher ist.
-play-share = Ein Link kann diesen Lauf nicht enthalten, weil er deinen Code braucht. Den Code kannst du im Tab „Bauen“ teilen.
+play-later-stage = Die Ursache kann eine Regel sein, die in Stufe { $stage } noch fehlt: Hier kann jeder Server eine Wahl starten, was erst ab Stufe 6 sicher ist.
+play-share = Ein Link kann diesen Lauf nicht enthalten, weil dafür dein Code nötig ist. Den Code kannst du im Tab „Bauen“ teilen.
 
 ## Properties
 
@@ -32,7 +32,7 @@ play-too-long = Der Lauf hat seine Grenze von { $thousands }.000 Ereignissen err
 play-unresponsive = Dein Code reagiert nicht mehr.
     .details = Ein Handler lief etwa zehn Sekunden und wurde beendet. Suche nach einem langsamen Aufruf einer eingebauten Funktion.
 play-unrepeatable = Dein Code lieferte für dieselben Aufrufe verschiedene Ergebnisse.
-    .details = Halte den gesamten Zustand in den Variablen auf oberster Ebene deiner Datei, nicht in eingebauten Objekten wie `Math`.
+    .details = Speichere den gesamten Zustand in Variablen auf oberster Ebene deiner Datei, nicht in eingebauten Objekten wie `Math`.
 play-full = Dieser Cluster hat seine Speichergrenze erreicht.
 play-unavailable = Die JavaScript-Engine konnte nicht geladen werden.
 play-engine = Die JavaScript-Engine ist ausgefallen.

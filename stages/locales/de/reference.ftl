@@ -1,12 +1,12 @@
 ## Handlers
 
-api-on-start = Wird beim Start des Servers aufgerufen, und nach jedem Absturz erneut mit zurückgesetzten Variablen. Stelle den gespeicherten Zustand wieder her und stelle den Election-Timer.
+api-on-start = Wird beim Start des Servers und nach jedem Absturz aufgerufen, mit zurückgesetzten Variablen. Stelle den gespeicherten Zustand wieder her und setze den Election-Timer.
 api-on-election-timeout = Wird aufgerufen, wenn der Election-Timer abläuft. Die Tests können ihn auch vorzeitig auslösen, außer beim Leader.
 api-on-request-vote = Wird aufgerufen, wenn ein Kandidat um deine Stimme bittet. Die Anfrage enthält term, candidateId, lastLogIndex und lastLogTerm. Gib { "{" } term, voteGranted { "}" } zurück.
 api-on-vote-reply = Wird mit der Antwort eines Peers auf RequestVote und der zugehörigen Anfrage aufgerufen. Eine Antwort kann doppelt oder erst nach der Wahl ankommen.
 api-on-heartbeat-timeout = Wird aufgerufen, wenn der Heartbeat-Timer abläuft, auch wenn du nicht mehr Leader bist.
 api-on-append-entries = Wird aufgerufen, wenn ein Leader Einträge oder einen Heartbeat sendet. Die Anfrage enthält term, leaderId, prevLogIndex, prevLogTerm, entries und leaderCommit. Gib { "{" } term, success { "}" } zurück.
-api-on-append-reply = Wird mit der Antwort eines Peers auf AppendEntries und der zugehörigen Anfrage aufgerufen. Antworten können doppelt, vertauscht oder in einem späteren Term ankommen.
+api-on-append-reply = Wird mit der Antwort eines Peers auf AppendEntries und der zugehörigen Anfrage aufgerufen. Antworten können doppelt, in anderer Reihenfolge oder in einem späteren Term ankommen.
 api-on-client-request = Wird aufgerufen, wenn ein Client einen Befehl sendet. Gib true zurück, wenn du ihn an dein Log angehängt hast. Nach false versucht es der Client bei einem anderen Server.
 api-on-client-read = Wird aufgerufen, wenn ein Client lesen will. Gib true zurück, um den Lesezugriff anzunehmen, und rufe answer(read) auf, sobald das sicher ist. Nach false versucht es der Client bei einem anderen Server.
 
@@ -36,11 +36,11 @@ api-peers = Die IDs aller anderen Server. Der Cluster hat peers.length + 1 Serve
 api-timing = Die zu verwendenden Timeouts in Millisekunden.
 api-console = Gibt Werte aus. Beim Durchgehen eines Laufs erscheint die Ausgabe bei dem Aufruf, der sie erzeugt hat.
 api-send = Sendet eine Anfrage namens "RequestVote" oder "AppendEntries" an einen Peer. Die Antwort geht an onRequestVoteReply oder onAppendEntriesReply. Beide können verloren gehen, sich verspäten oder doppelt ankommen. Zusätzliche Felder sind erlaubt.
-api-set-timer = Stellt den Timer "election" oder "heartbeat". Er läuft einmal ab, nach ms Millisekunden. Erneutes Stellen ersetzt den früheren Zeitpunkt.
+api-set-timer = Setzt den Timer "election" oder "heartbeat". Er läuft einmal ab, nach ms Millisekunden. Ein erneuter Aufruf ersetzt den bisherigen Zeitpunkt.
 api-save = Schreibt eine Kopie des persistenten Zustands auf die Festplatte. onStart erhält sie nach einem Absturz. Sie ist persistiert, bevor eine Nachricht desselben Aufrufs den Server verlässt.
 api-apply = Wendet den committeten Eintrag bei index auf die Zustandsmaschine an und antwortet seinem Client. Rufe die Funktion für jeden Eintrag einmal auf, der Reihe nach. Der Befehl null ist ein No-op.
 api-answer = Beantwortet einen von onClientRead angenommenen Lesezugriff anhand der Einträge, die dieser Server bisher angewendet hat.
-api-random = Liefert eine Zahl von 0 bis ausschließlich 1. Sie hängt vom Seed ab, sodass sich jeder Lauf wiederholen lässt.
+api-random = Liefert eine Zahl von 0 bis unter 1. Sie hängt vom Seed ab, sodass sich jeder Lauf wiederholen lässt.
 api-now = Liefert die simulierte Zeit auf der Uhr dieses Servers in Millisekunden. Während eines Aufrufs steht sie still.
 
 ## Fields
@@ -49,7 +49,7 @@ api-election-min = Der kürzeste Election-Timeout in Millisekunden.
 api-election-max = Der längste Election-Timeout in Millisekunden.
 api-heartbeat = Der Abstand zwischen Heartbeats in Millisekunden.
 api-term = In einer Anfrage oder Antwort der currentTerm des Absenders. In einem Log-Eintrag der Term, in dem ein Leader ihn erzeugt hat.
-api-command = Der Befehl eines Clients, etwa "cmd3". Speichere ihn unverändert. Ein No-op-Eintrag hat null.
+api-command = Der Befehl eines Clients, etwa "cmd3". Speichere ihn unverändert. Bei einem No-op-Eintrag ist er null.
 api-candidate-id = RequestVote: die ID des Kandidaten.
 api-last-log-index = RequestVote: der Index des letzten Eintrags des Kandidaten, oder 0, wenn er keinen hat.
 api-last-log-term = RequestVote: der Term des letzten Eintrags des Kandidaten, oder 0, wenn er keinen hat.

@@ -6,7 +6,7 @@ tab-open = Bauen: ein eigenes Raft schreiben
 tab-run = Tests starten
 tab-download = raft.js herunterladen
 tab-keys-title = Tastenkürzel in „Bauen“
-tab-key-run = Strg+Enter
+tab-key-run = Strg+Eingabe
 tab-key-leave = Editor verlassen
 tab-key-next-step = Nächster nummerierter Schritt
 tab-key-previous-step = Vorheriger nummerierter Schritt
@@ -43,7 +43,7 @@ tab-start-stage = Weiter mit Stufe { $stage }: { $title }
 tab-disconnected = Die JavaScript-Engine ließ sich nicht laden. Bitte die Verbindung prüfen. Neuer Versuch läuft …
 tab-unavailable = Die Tests können hier nicht laufen.
     .not-bundled = Dieser Playground wurde ohne die JavaScript-Engine gebaut. Installiere Node.js mit npm und starte dann `cargo xtask serve` oder `cargo xtask build`.
-    .unsupported = Sie brauchen einen neueren Browser, der Web Worker erlaubt.
+    .unsupported = Nötig ist ein neuerer Browser, der Web Worker erlaubt.
 tab-unresponsive = Ein Test hat nicht mehr reagiert.
     .details = Er wurde beendet, bevor er sich aufzeichnen ließ. Suche nach einer sehr langsamen Operation, etwa dem Durchsuchen oder Sortieren eines riesigen Arrays in einer Schleife.
 

@@ -13,15 +13,15 @@ task-election = Leader-Wahl
 task-heartbeats = Heartbeats
     .headline = Halte den Leader im Amt.
     .goal = Noch lösen Follower nach ihrem Timeout einen funktionierenden Leader ab. Sende Heartbeats, damit alle Server dem Leader folgen, solange er erreichbar ist.
-    .announce = Sende sofort die ersten Heartbeats und stelle den Heartbeat-Timer.
-    .send = Solange du Leader bist, sende AppendEntries an alle Peers und stelle den Timer erneut. Gib term, leaderId und ein leeres Array entries an; prevLogIndex, prevLogTerm und leaderCommit sind vorerst 0.
+    .announce = Sende sofort die ersten Heartbeats und setze den Heartbeat-Timer.
+    .send = Solange du Leader bist, sende AppendEntries an alle Peers und setze den Timer erneut. Gib term, leaderId und ein leeres Array entries an; prevLogIndex, prevLogTerm und leaderCommit sind vorerst 0.
     .follow = Lehne ältere Terms ab, ohne den Timer zu ändern. Sonst übernimm den Term, werde Follower, starte den Election-Timer neu und melde Erfolg. Behalte deine Stimme innerhalb eines Terms.
     .term = Auch ein höherer Term in einer Antwort macht dich zum Follower.
     .stay = Ein Leader startet keine Wahl, braucht aber nach seinem Rücktritt einen laufenden Timer.
 
 task-replication = Log-Replikation
     .headline = Repliziere das Log.
-    .goal = Clients senden jetzt Befehle, und jeder muss das Log jedes Servers erreichen. Anfragen und Antworten können doppelt oder vertauscht ankommen. In diesen Läufen wird nur Server 1 Leader.
+    .goal = Clients senden jetzt Befehle, die alle ins Log jedes Servers gelangen müssen. Anfragen und Antworten können doppelt oder in anderer Reihenfolge ankommen. In diesen Läufen wird nur Server 1 Leader.
     .reset = Setze für jeden Peer nextIndex auf deinen letzten Index plus 1 und matchIndex auf 0.
     .append = Ein Leader hängt einen Eintrag mit seinem Term und dem Befehl an und gibt true zurück. Jeder andere Server gibt false zurück.
     .send = Sende jedem Peer die Einträge ab seinem nextIndex. prevLogIndex und prevLogTerm beschreiben den Eintrag direkt davor.
@@ -56,7 +56,7 @@ task-persistence = Persistenz
     .term = Speichere einen neuen Term.
     .campaign = Speichere deinen neuen Term und deine Stimme für dich selbst.
     .vote = Speichere die Stimme, die du vergibst.
-    .append = Speichere den neuen Eintrag, denn du zählst zu seiner Mehrheit.
+    .append = Speichere den neuen Eintrag, denn du zählst bei der Mehrheit mit.
     .store = Speichere das Log, nachdem du Einträge angehängt oder entfernt hast.
 
 task-reads = Linearisierbare Lesezugriffe
