@@ -105,6 +105,15 @@
   delete Error.stackTraceLimit;
   // Only the native build has this.
   delete globalThis.Atomics;
+  // A long chain of these iterators would crash the engine, because they call each other without
+  // checking the stack. A call to a JavaScript function does check it.
+  for (const iterator of [[].values().drop(0), Iterator.from({ next() {} })]) {
+    const prototype = Object.getPrototypeOf(iterator);
+    for (const name of ["next", "return"]) {
+      const method = prototype[name];
+      prototype[name] = function () { return callWith(method, this, []); };
+    }
+  }
   // Servers must not share variables.
   Object.freeze(globalThis);
 

@@ -111,6 +111,17 @@ pub(crate) const LIMITS: &[(&str, Outcome<'_>)] = &[
     ("function onStart() { onStart(); }", Stack),
     ("const f = () => [1, 2].sort(f); f();", Stack),
     ("JSON.parse('['.repeat(1e5));", Stack),
+    (
+        "let a = [1].values(); for (let i = 0; i < 5e4; i++) a = a.drop(0); a.next();",
+        Stack,
+    ),
+    (
+        "let a = Iterator.from({ next() {} });
+         const prototype = { next: a.next };
+         for (let i = 0; i < 1e5; i++) a = Iterator.from(Object.setPrototypeOf(a, prototype));
+         a.next();",
+        Stack,
+    ),
     ("for (;;) log.push({ term: 1 });", Memory),
     ("let a; for (;;) a = { a, b: [a] };", Memory),
     ("new ArrayBuffer(1e9);", Memory),
