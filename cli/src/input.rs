@@ -54,6 +54,18 @@ pub(crate) fn text_up_to(path: &Path, max_bytes: usize) -> Result<String, String
     read_limited(file, &name(path), max_bytes)
 }
 
+/// Reads the first `max_bytes` of a file, or of standard input for `-`. Replaces invalid UTF-8.
+pub(crate) fn lossy_prefix(path: &Path, max_bytes: usize) -> Result<String, String> {
+    let (mut bytes, limit) = (Vec::new(), max_bytes as u64);
+    let read = if path == Path::new(STANDARD_INPUT) {
+        io::stdin().lock().take(limit).read_to_end(&mut bytes)
+    } else {
+        File::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes))
+    };
+    read.map_err(|error| format!("cannot read {}: {error}", name(path)))?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
 /// Returns the name of an input file as it appears in messages.
 pub(crate) fn name(path: &Path) -> String {
     if path == Path::new(STANDARD_INPUT) {

@@ -200,7 +200,7 @@ fn a_file_that_cannot_run_fails_with_a_report() {
     for (source, line, excerpt) in [
         ("let a;\nlet b = ;".to_owned(), json!(2), "2 | let b = ;"),
         ("async function f() {}".to_owned(), json!(1), "1 | async"),
-        (" ".repeat(300_000), Value::Null, "200 kB"),
+        (" ".repeat(21_000_000), Value::Null, "200 kB"),
     ] {
         file("raft.js", source.as_bytes());
         let text = exits_with(1, &run("test --stage 1 raft.js"));
@@ -211,6 +211,15 @@ fn a_file_that_cannot_run_fails_with_a_report() {
             (&json!("not_loaded"), &line)
         );
     }
+}
+
+#[test]
+fn a_file_in_another_encoding_gets_a_report() {
+    let latin_1 = [b"// \xa75.2\n", Stage::Election.solution().as_bytes()].concat();
+    file("raft.js", &latin_1);
+    assert_eq!(report("1 --seed-count 0 raft.js")["status"], "passed");
+    file("raft.js", b"\xff\xfel\0e\0t\0 \0a\0");
+    assert_eq!(report("1 raft.js")["status"], "not_loaded");
 }
 
 #[test]

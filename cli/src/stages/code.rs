@@ -18,9 +18,6 @@ use crate::diagnostic::with_help;
 use crate::input;
 use crate::program::shell_quote;
 
-/// The size up to which a file is read. A file between the two limits fails its test.
-const MAX_FILE_BYTES: usize = 100 * MAX_SOURCE_BYTES;
-
 /// The learner's code, which any thread can launch.
 #[derive(Clone)]
 pub(super) enum Code {
@@ -44,8 +41,9 @@ impl Code {
     /// Reads and compiles a JavaScript file.
     pub(super) fn script(path: &Path, stage: Stage) -> Result<Opened, String> {
         reject_other_language(path, stage)?;
-        let source = input::text_up_to(path, MAX_FILE_BYTES)?;
-        let source = source.trim_start_matches('\u{feff}');
+        // Graders need a report for every file, whatever its size or encoding.
+        let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
+        let source = source.strip_prefix('\u{feff}').unwrap_or(&source);
         let engine = QuickJs::new().map_err(|error| error.0)?;
         let code = Script::load(engine, source).map(|_| Code::Script(source.into()));
         let subject = Subject {
