@@ -379,10 +379,14 @@ fn state_that_python_servers_share_is_reported_as_that() {
 #[test]
 fn a_program_that_stops_working_fails_with_its_standard_error() {
     new_project("python");
-    for (statement, message) in [
-        ("(", "SyntaxError"),
-        ("raise SystemExit('giving up')", "giving up"),
-        ("__import__('time').sleep(60)", "in on_election_timeout"),
+    for (statement, message, has_run) in [
+        ("(", "SyntaxError", false),
+        ("raise SystemExit('giving up')", "giving up", true),
+        (
+            "__import__('time').sleep(60)",
+            "in on_election_timeout",
+            true,
+        ),
     ] {
         let new = format!("\n        {statement}");
         insert(
@@ -394,6 +398,14 @@ fn a_program_that_stops_working_fails_with_its_standard_error() {
         let report = report(&format!("1 --threads 1 --reply-timeout 4s {PYTHON}"));
         assert_eq!(report["status"], "aborted");
         assert_contains(&report["message"].to_string(), &[message]);
+        assert_eq!(report["failure"].is_object(), has_run, "{report:#}");
+        if has_run {
+            assert_eq!(report["failure"]["call"]["handler"], "on_election_timeout");
+            let json = read(report["failure"]["recording"].as_str().unwrap());
+            let recorded = RecordedRun::play(&Recording::parse(&json).unwrap()).unwrap();
+            assert_eq!(report["headline"], recorded.reported.unwrap().headline());
+            assert!(!json.contains(message));
+        }
     }
 }
 

@@ -91,6 +91,9 @@ impl std::error::Error for ProgramError {}
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Transcript(Vec<String>);
 
+/// The reply that stands for a [`ProgramError`] in a transcript.
+const ABORTED: &str = r#"{"failure":{"type":"aborted"}}"#;
+
 /// A program that keeps the replies of another.
 pub(crate) struct Recorder {
     program: Rc<dyn Program>,
@@ -110,9 +113,10 @@ impl Recorder {
 
 impl Program for Recorder {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
-        let reply = self.program.call(invocation)?;
-        self.replies.borrow_mut().push(reply.clone());
-        Ok(reply)
+        let reply = self.program.call(invocation);
+        let text = reply.as_deref().unwrap_or(ABORTED);
+        self.replies.borrow_mut().push(text.to_owned());
+        reply
     }
 
     fn drop_node(&self, node: u64) {

@@ -8,9 +8,11 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::api::{CallError, Crash};
+use crate::check::Problem;
 use crate::program::{Program, ProgramError, Recorder, Transcript};
 use crate::random::Rng;
-use crate::run::{self, Outcome, Verdict};
+use crate::run::{self, Outcome, Replay, Verdict};
 use crate::stage::Stage;
 use crate::trial::{Origin, Plan, Trial};
 
@@ -28,6 +30,8 @@ pub struct Session {
     results: Vec<Option<Result<Summary, ProgramError>>>,
     /// The number of leading trials that have passed.
     passed: usize,
+    /// The jobs whose program has failed.
+    errors: Vec<JobResult>,
     phase: Phase,
 }
 
@@ -158,6 +162,7 @@ impl Session {
             trials: retry.into_iter().chain(Trial::all(stage, seeds)).collect(),
             results: Vec::new(),
             passed: 0,
+            errors: Vec::new(),
             phase: Phase::Testing,
         }
     }
@@ -181,6 +186,9 @@ impl Session {
 
     /// Accepts the result of a job.
     pub fn finish_job(&mut self, result: JobResult) {
+        if result.summary.is_err() {
+            self.errors.push(result.clone());
+        }
         let (Job { task, trial }, transcript) = (result.job, result.transcript);
         self.phase = match (task, result.summary) {
             (Task::Test(position), summary) => return self.finish_trial(position, summary),
@@ -221,6 +229,18 @@ impl Session {
             Phase::Done(report) => Some(report),
             _ => None,
         }
+    }
+
+    /// Returns the run behind a [`Report::Error`], up to the call that got no reply, if that is
+    /// known. The recording is shown as `name`.
+    pub fn aborted_run(&self, name: &str) -> Option<Replay> {
+        let result = self.errors.iter().find(|it| match it.job.task {
+            Task::Test(position) => position == self.passed,
+            _ => true,
+        })?;
+        let replay = Replay::new(result.job.trial.clone(), result.transcript.clone(), name).ok()?;
+        let aborted = Problem::Error(CallError::Crash(Crash::Aborted));
+        (replay.failure()?.problem == aborted).then_some(replay)
     }
 
     /// Performs all jobs on this thread. `launch` starts a program, and is told whether it is for a
@@ -310,15 +330,21 @@ impl Job {
     /// Performs the job.
     pub fn perform(mut self, program: &Rc<dyn Program>) -> JobResult {
         let recorder = Rc::new(Recorder::new(Rc::clone(program)));
+        let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordPass);
         let summary = match self.task {
-            Task::Test(_) => self.test(program, false),
             Task::Shrink => self.shrink(program),
-            Task::RecordFailure | Task::RecordPass => self.test(&(recorder.clone() as _), true),
+            _ => self.test(&(recorder.clone() as _), is_traced),
+        };
+        // A program that has stopped working is not run again, which could take another timeout.
+        let transcript = if is_traced || summary.is_err() {
+            recorder.take_transcript()
+        } else {
+            Transcript::default()
         };
         JobResult {
             job: self,
             summary,
-            transcript: recorder.take_transcript(),
+            transcript,
         }
     }
 

@@ -47,7 +47,7 @@ fn outcome_of(problem: &Problem) -> Outcome<'_> {
                 Limit::Stack => Outcome::Stack,
                 Limit::Output => Outcome::Output,
             },
-            Crash::MissingHandler => panic!("a handler is missing"),
+            Crash::MissingHandler | Crash::Aborted => panic!("unexpected {crash:?}"),
         },
         Problem::Error(CallError::Invalid(invalid)) => Outcome::Invalid(&invalid.path),
         Problem::Flood => Outcome::Flood,

@@ -1,8 +1,11 @@
 //! Checks that the report of a session does not depend on how its jobs are scheduled.
 
+use std::rc::Rc;
+
+use raftworks_stages::program::Invocation;
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{
-    Counterexample, Job, ProgramError, Progress, Report, Session, Stage, Trial,
+    Counterexample, Job, Program, ProgramError, Progress, Report, Session, Stage, Trial,
 };
 
 use crate::common::{load, test};
@@ -69,6 +72,38 @@ fn a_late_error_does_not_replace_an_earlier_failure() {
         session.finish_job(job.fail(ProgramError("stopped".to_owned())));
     }
     assert_eq!(run_backward(session, source), test(STAGE, 0, source));
+}
+
+/// A program that stops working at the first call of a handler.
+struct StopsAt(&'static str, Rc<dyn Program>);
+
+impl Program for StopsAt {
+    fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
+        if invocation.handler == self.0 {
+            return Err(ProgramError("stopped".to_owned()));
+        }
+        self.1.call(invocation)
+    }
+
+    fn drop_node(&self, node: u64) {
+        self.1.drop_node(node);
+    }
+}
+
+#[test]
+fn the_first_aborted_run_is_kept_up_to_its_last_call() {
+    for handler in ["onStart", "onRequestVote"] {
+        let program: Rc<dyn Program> = Rc::new(StopsAt(handler, load(STAGE.solution())));
+        let mut session = Session::new(STAGE, 0, None);
+        for job in take_jobs(&mut session).into_iter().rev() {
+            session.finish_job(job.perform(&program));
+        }
+        assert!(matches!(session.report(), Some(Report::Error(_))));
+        let replay = session.aborted_run("raft.py").unwrap();
+        assert_eq!(replay.trial, Trial::all(STAGE, 0).next().unwrap());
+        let call = &replay.calls[replay.failure().unwrap().call.unwrap()];
+        assert_eq!(call.trigger.handler(), handler);
+    }
 }
 
 #[test]

@@ -43,6 +43,10 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Test
             ..notice("not_repeatable", Notice::not_repeatable(trial))
         },
         Outcome::Aborted(error) => notice("aborted", Notice::program_error(error)),
+        Outcome::AbortedRun(run) => TestReport {
+            status: "aborted",
+            ..failed(run)
+        },
     };
     TestReport {
         stage: stage.number(),
@@ -82,7 +86,7 @@ fn failed(run: &FailedRun) -> TestReport {
         details: explanation.details.to_string(),
         message: explanation.quote.clone(),
         line: mark.and_then(|it| it.line.or(it.handler_lines.as_ref().map(|it| *it.start()))),
-        digest: Some(format!("{:016x}", run.digest)),
+        digest: run.digest.map(|it| format!("{it:016x}")),
         run: run_name(&run.replay.trial),
         failure: json!({
             "property": explanation.property.map(raftworks_sim::Property::name),

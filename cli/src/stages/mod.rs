@@ -25,9 +25,7 @@ use raftworks_sim::external::ReportedFailure;
 use raftworks_stages::explain::Explanation;
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{
-    Counterexample, Pass, ProgramError, Replay, Report, SEEDS, Session, Stage, Trial,
-};
+use raftworks_stages::{Pass, ProgramError, Replay, Report, SEEDS, Session, Stage, Trial};
 
 use crate::output;
 use crate::program::{DEFAULT_OUTPUT_DIR, parse_timeout};
@@ -74,13 +72,16 @@ enum Outcome {
     NotRepeatable(Trial),
     /// The program or the engine stopped working.
     Aborted(ProgramError),
+    /// The program stopped working at the last call of this run.
+    AbortedRun(Box<FailedRun>),
 }
 
 /// A failing run with its explanation.
 struct FailedRun {
     replay: Replay,
     explanation: Explanation,
-    digest: u64,
+    /// The hash of the events, unless the run was aborted.
+    digest: Option<u64>,
     /// The path of the recording, if it could be written.
     recording: Option<PathBuf>,
 }
@@ -120,40 +121,49 @@ fn test(
     code: &Code,
     timeout: Duration,
 ) -> Result<Outcome, String> {
-    let session = Session::new(arguments.stage, arguments.seed_count, None);
+    let mut session = Session::new(arguments.stage, arguments.seed_count, None);
     let threads = arguments
         .threads
         .map_or(Pool::default().threads, usize::from);
-    Ok(match workers::run(session, code, threads, timeout)? {
+    // A recording may be shared, so it does not name the file's directory.
+    let name = subject.name.rsplit(std::path::is_separator).next();
+    let (name, directory) = (name.unwrap_or_default(), &arguments.output_dir);
+    Ok(match workers::run(&mut session, code, threads, timeout)? {
         Report::Passed(pass) => Outcome::Passed(pass),
-        Report::Failed(failure) => Outcome::Failed(Box::new(FailedRun::new(
-            failure,
-            subject,
-            &arguments.output_dir,
-        )?)),
+        Report::Failed(failure) => {
+            let replay = Replay::new(failure.trial, failure.transcript, name);
+            let replay = replay.map_err(|error| format!("cannot replay the failure: {error}"))?;
+            let run = FailedRun::new(replay, Some(failure.digest), subject, directory)?;
+            Outcome::Failed(Box::new(run))
+        }
         Report::NotRepeatable(trial) => Outcome::NotRepeatable(trial),
-        Report::Error(error) => Outcome::Aborted(error),
+        Report::Error(error) => match session.aborted_run(name) {
+            Some(replay) => {
+                let mut run = FailedRun::new(replay, None, subject, directory)?;
+                // The error can contain local paths, so it stays out of the recording.
+                run.explanation.quote = Some(error.0);
+                Outcome::AbortedRun(Box::new(run))
+            }
+            None => Outcome::Aborted(error),
+        },
     })
 }
 
 impl FailedRun {
-    /// Explains `failure`, and writes its recording to `directory`.
+    /// Explains the failure of `replay`, and writes its recording to `directory`.
     fn new(
-        failure: Counterexample,
+        replay: Replay,
+        digest: Option<u64>,
         subject: &Subject,
         directory: &Path,
     ) -> Result<FailedRun, String> {
-        // A recording may be shared, so it does not name the file's directory.
-        let name = subject.name.rsplit(std::path::is_separator).next();
-        let replay = Replay::new(failure.trial, failure.transcript, name.unwrap_or_default());
-        let replay = replay.map_err(|error| format!("cannot replay the failure: {error}"))?;
         let explanation = Explanation::new(&replay, subject.source.as_deref(), subject.language);
         let explanation = explanation.ok_or("the replay of the failure passed")?;
         // A grader's directory may be read-only, and the verdict matters more.
         let recording = save(&replay, &explanation, directory);
         Ok(FailedRun {
             recording: recording.inspect_err(|error| output::warning(error)).ok(),
-            digest: failure.digest,
+            digest,
             replay,
             explanation,
         })

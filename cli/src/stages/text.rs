@@ -25,7 +25,7 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Stri
     );
     let body = match outcome {
         Outcome::Passed(pass) => passed(pass, subject),
-        Outcome::Failed(run) => failed(run, subject),
+        Outcome::Failed(run) | Outcome::AbortedRun(run) => failed(run, subject),
         Outcome::NotLoaded(error) => not_loaded(error, subject),
         Outcome::NotRepeatable(trial) => notice(&Notice::not_repeatable(trial)),
         Outcome::Aborted(error) => notice(&Notice::program_error(error)),
@@ -44,7 +44,9 @@ pub(super) fn verdict(stage: Stage, outcome: &Outcome) -> String {
             let seeds = if pass.seeds == 1 { "seed" } else { "seeds" };
             format!("{} scenarios and {} {seeds}", pass.scenarios, pass.seeds)
         }
-        Outcome::Failed(run) => format!("run \"{}\"", trial_title(&run.replay.trial)),
+        Outcome::Failed(run) | Outcome::AbortedRun(run) => {
+            format!("run \"{}\"", trial_title(&run.replay.trial))
+        }
         Outcome::NotLoaded(_) => "the file cannot run".to_owned(),
         Outcome::NotRepeatable(_) => "the failure is not repeatable".to_owned(),
         Outcome::Aborted(_) => "the tests could not finish".to_owned(),
@@ -82,7 +84,8 @@ fn failed(run: &FailedRun, subject: &Subject) -> Vec<String> {
     paragraphs.push(format!("Hint: {}\nRule: {}", hint.question, hint.rule));
     let path = run.recording.as_ref();
     let recording = path.map_or_else(String::new, |it| format!("Recording: {}\n", it.display()));
-    paragraphs.push(format!("{recording}digest {:016x}", run.digest));
+    let digest = run.digest.map(|it| format!("digest {it:016x}"));
+    paragraphs.push(recording + &digest.unwrap_or_default());
     paragraphs
 }
 

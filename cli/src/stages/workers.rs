@@ -24,7 +24,7 @@ const STACK_BYTES: usize = 8 << 20;
 
 /// Runs `session` on up to `threads` threads. A JavaScript handler may take `timeout`.
 pub(super) fn run(
-    mut session: Session,
+    session: &mut Session,
     code: &Code,
     threads: usize,
     timeout: Duration,

@@ -357,6 +357,12 @@ endless-loop = `{ $handler }` ist auf Server { $server } nicht zurückgekehrt.
     .mark = Endlosschleife
     .question = Ändert jede Schleife in diesem Handler und in den aufgerufenen Funktionen den Wert, den ihre Bedingung prüft?
 
+aborted = `{ $handler }` hat auf Server { $server } kein Ergebnis geliefert.
+    .details = Dein Programm ist bei diesem Aufruf ausgefallen, daher konnte der Lauf nicht weitergehen.
+    .step = Er liefert kein Ergebnis.
+    .mark = kein Ergebnis
+    .question = Endet jede Schleife und jede Rekursion in diesem Handler, und kehrt er zurück, ohne zu warten oder das Programm zu beenden?
+
 out-of-memory = Server { $server } ist in `{ $handler }` der Speicher ausgegangen.
     .details = Alle Server zusammen dürfen { $limit } MiB belegen. Suche nach Arrays oder Strings, die immer weiter wachsen.
     .step = Ihm geht der Speicher aus.

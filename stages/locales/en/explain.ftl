@@ -372,6 +372,13 @@ endless-loop = `{ $handler }` did not return on server { $server }.
     .mark = endless loop
     .question = Does every loop in this handler, and in the functions that it calls, change the value that its condition tests?
 
+# Optional: $handler $server
+aborted = `{ $handler }` gave no result on server { $server }.
+    .details = Your program stopped working at this call, so the run could not continue.
+    .step = It gives no result.
+    .mark = no result
+    .question = Does every loop and recursion in this handler end, and does it return without waiting or exiting?
+
 # Optional: $handler $limit $server
 out-of-memory = Server { $server } ran out of memory in `{ $handler }`.
     .details = All servers together may use { $limit } MiB. Check for an array or string that keeps growing.

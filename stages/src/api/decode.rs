@@ -444,7 +444,7 @@ fn bounded(mut crash: Crash) -> Crash {
     let texts = match &mut crash {
         Crash::Exception { name, message, .. } => [name.as_mut(), Some(message)],
         Crash::Unavailable { name, .. } => [Some(name), None],
-        Crash::MissingHandler | Crash::Limit { .. } => [None, None],
+        Crash::MissingHandler | Crash::Limit { .. } | Crash::Aborted => [None, None],
     };
     for text in texts.into_iter().flatten() {
         *text = printable(text, MAX_TEXT_CHARS);

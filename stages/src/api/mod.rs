@@ -250,6 +250,8 @@ pub enum Crash {
         /// The line at which it was exceeded, if known.
         line: Option<u32>,
     },
+    /// The program stopped working. Only a [`Transcript`](crate::Transcript) has this.
+    Aborted,
 }
 
 /// A limit on one call.
@@ -396,7 +398,7 @@ impl CallError {
     /// Returns the line of the learner's code that caused the error, if known.
     pub fn line(&self) -> Option<u32> {
         match self {
-            CallError::Crash(Crash::MissingHandler) => None,
+            CallError::Crash(Crash::MissingHandler | Crash::Aborted) => None,
             CallError::Invalid(Invalid { line, .. })
             | CallError::Crash(
                 Crash::Exception { line, .. }
@@ -417,6 +419,7 @@ impl fmt::Display for CallError {
                 None => f.write_str(message),
             },
             CallError::Crash(Crash::MissingHandler) => f.write_str("the handler is missing"),
+            CallError::Crash(Crash::Aborted) => f.write_str("the program stopped working"),
             CallError::Crash(Crash::Unavailable { name, .. }) => write!(f, "{name} is unavailable"),
             CallError::Crash(Crash::Limit { limit, .. }) => f.write_str(match limit {
                 Limit::Steps => "the handler did not return",

@@ -37,6 +37,7 @@ pub(super) fn describe(call: &Record, error: &CallError) -> Story {
             line,
         }) => exception(call, name.as_deref(), message, *line),
         CallError::Crash(Crash::MissingHandler) => story!(call, "missing-handler", "rule-handlers"),
+        CallError::Crash(Crash::Aborted) => story!(call, "aborted", "rule-return"),
         CallError::Crash(Crash::Unavailable { name, .. }) => {
             story!(
                 call,

@@ -360,9 +360,10 @@ impl<'a> Claim<'a> {
             "saves its state" => has(&|it| *it == EffectKind::Save),
             "answers read #" | "answers the read without entry #" => answers,
             "has a majority, but does not answer" => !answers,
-            "does not return" | "overflows its stack" | "has no handler for that" => {
-                call.after.is_err()
-            }
+            "does not return"
+            | "gives no result"
+            | "overflows its stack"
+            | "has no handler for that" => call.after.is_err(),
             _ if predicate.contains("unsaved") || predicate.contains("does not save") => !saves_all,
             _ if predicate.starts_with("does not restore") => {
                 !saves_all && call.trigger == Trigger::Start
