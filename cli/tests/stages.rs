@@ -381,7 +381,11 @@ fn a_program_that_stops_working_fails_with_its_standard_error() {
     new_project("python");
     for (statement, message, has_run) in [
         ("(", "SyntaxError", false),
-        ("raise SystemExit('giving up')", "giving up", true),
+        (
+            "raise SystemExit('giving up' + 99 * '\\n.')",
+            "giving up",
+            true,
+        ),
         (
             "__import__('time').sleep(60)",
             "in on_election_timeout",

@@ -13,6 +13,8 @@ use super::lock;
 
 /// The number of lines that are kept.
 const KEPT_LINES: usize = 40;
+/// The number of those that come from the start of a longer output, where Go names a fatal error.
+const FIRST_LINES: usize = 5;
 /// The length at which a line is split.
 const MAX_LINE_BYTES: u64 = 4_096;
 /// The time to wait for the end of the stream. A process that has left its group can keep it open.
@@ -29,6 +31,7 @@ pub(super) struct StderrTail {
 struct Shared {
     lines: Mutex<VecDeque<String>>,
     recent_bytes: AtomicUsize,
+    recent_lines: AtomicUsize,
 }
 
 impl StderrTail {
@@ -50,6 +53,7 @@ impl StderrTail {
 
     pub(super) fn reset_count(&self) {
         self.shared.recent_bytes.store(0, Ordering::Relaxed);
+        self.shared.recent_lines.store(0, Ordering::Relaxed);
     }
 
     /// Waits for the end of the stream, and returns its last lines.
@@ -73,7 +77,11 @@ impl Shared {
                 print(&line);
             }
             let mut lines = lock(&self.lines);
-            if lines.len() == KEPT_LINES {
+            let are_all_recent = self.recent_lines.fetch_add(1, Ordering::Relaxed) >= KEPT_LINES;
+            if lines.len() == KEPT_LINES && are_all_recent {
+                lines.remove(FIRST_LINES);
+                "…".clone_into(&mut lines[FIRST_LINES]);
+            } else if lines.len() == KEPT_LINES {
                 lines.pop_front();
             }
             lines.push_back(line);
