@@ -18,6 +18,10 @@ use crate::trial::{Plan, Trial};
 const MAX_RUN_BYTES: usize = 16 << 20;
 /// The number of calls, several times that of an ordinary run, at which duplicates may be excused.
 const AMPLIFIED_CALLS: usize = 4_000;
+/// The number of calls within [`BURST_US`] that counts as a flood. At this rate, a run would reach
+/// [`MAX_CALLS`] in a tenth of the time that it has for its goal.
+const BURST_CALLS: usize = 5_000;
+const BURST_US: u64 = 100_000;
 /// The number of calls after which shrinking stops. It is counted, not timed, so that every machine
 /// gets the same result.
 const SHRINK_BUDGET_CALLS: usize = 20_000;
@@ -231,10 +235,13 @@ impl Runner<'_> {
         if let Some(error) = self.world.node_error() {
             return Err(ProgramError(error.message.clone()));
         }
-        if (first..self.calls.len()).contains(&AMPLIFIED_CALLS) && self.is_catch_up_amplified() {
+        let earlier = self.calls.iter().nth_back(BURST_CALLS);
+        let is_burst = earlier.is_some_and(|it| time.0 - it.time.0 < BURST_US);
+        let is_busy = is_burst || (first..self.calls.len()).contains(&AMPLIFIED_CALLS);
+        if is_busy && self.is_catch_up_amplified() {
             return Ok(Some(Verdict::Inconclusive));
         }
-        if self.calls.len() > MAX_CALLS || self.cluster.reply_bytes() > MAX_RUN_BYTES {
+        if is_burst || self.calls.len() > MAX_CALLS || self.cluster.reply_bytes() > MAX_RUN_BYTES {
             return Ok(Some(self.fail(Problem::Flood, last, None)));
         }
         Ok(self.check_goal(last))

@@ -4,7 +4,7 @@ mod cases;
 
 use cases::Outcome;
 use raftworks_stages::api::{CallError, Crash, EffectKind, Limit};
-use raftworks_stages::check::Problem;
+use raftworks_stages::check::{MAX_CALLS, Problem};
 use raftworks_stages::javascript::{LoadError, MAX_SOURCE_BYTES, QuickJs, Script};
 use raftworks_stages::{Replay, Report, Stage};
 
@@ -84,6 +84,12 @@ fn runaway_code_is_stopped_at_its_limit() {
 #[test]
 fn a_flood_ends_the_run() {
     check(cases::FLOODS);
+}
+
+#[test]
+fn multiplying_messages_are_stopped_long_before_the_limit_on_calls() {
+    let replay = failure(Stage::Election, &cases::source(cases::FLOODS[0].0));
+    assert!(replay.calls.len() < MAX_CALLS / 4, "{}", replay.calls.len());
 }
 
 #[test]

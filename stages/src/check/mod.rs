@@ -58,7 +58,7 @@ pub enum Problem {
         /// Its term.
         term: u64,
     },
-    /// The run exceeded [`MAX_CALLS`], or the capacity for its messages.
+    /// The run exceeded [`MAX_CALLS`], or the limit on their rate or on its messages.
     Flood,
 }
 
