@@ -414,6 +414,25 @@ fn a_program_that_stops_working_fails_with_its_standard_error() {
 }
 
 #[test]
+fn a_misspelled_field_in_a_reply_is_an_error() {
+    for (fields, name) in [
+        (r#""state":{"matchindex":{}}"#, "`matchindex`"),
+        (
+            r#""failure":{"type":"limit","limit":"stack","row":1}"#,
+            "`row`",
+        ),
+    ] {
+        let script = format!(
+            r#"read input; echo '{{"seq":1,"protocol":1,"api":"handlers","name":"raft.sh"}}'
+            seq=1; while read input; do echo '{{"seq":'$((seq += 1))',{fields}}}'; done"#
+        );
+        file("raft.sh", script.as_bytes());
+        let report = report("1 --threads 1 -- sh raft.sh");
+        assert_contains(&report["message"].to_string(), &["unknown field", name]);
+    }
+}
+
+#[test]
 #[ignore = "needs Go; `cargo xtask test --full` runs it"]
 fn go_starts_and_passes_like_javascript() {
     new_project("go");

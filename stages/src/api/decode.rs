@@ -25,6 +25,15 @@ const MAX_EFFECTS: usize = 1_000;
 const MAX_TEXT_CHARS: usize = 300;
 /// The length at which an invalid value is cut off.
 const MAX_VALUE_CHARS: usize = 60;
+/// The fields of a reply's `state`.
+const VARIABLES: [&str; 6] = [
+    "role",
+    "currentTerm",
+    "votedFor",
+    "log",
+    "commitIndex",
+    "matchIndex",
+];
 
 /// A value that our API does not accept.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -102,6 +111,21 @@ struct Envelope {
     failure: Option<Crash>,
 }
 
+impl Envelope {
+    fn parse(reply: &str) -> Result<Envelope, String> {
+        let envelope: Envelope = serde_json::from_str(reply).map_err(|error| error.to_string())?;
+        let is_unknown = |name: &&String| !VARIABLES.contains(&name.as_str());
+        if let Some(name) = envelope
+            .state
+            .as_object()
+            .and_then(|it| it.keys().find(is_unknown))
+        {
+            return Err(format!("unknown field `{name}` in `state`"));
+        }
+        Ok(envelope)
+    }
+}
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawEffect {
@@ -131,9 +155,8 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
         call.after = Err(too_much);
         return Ok(());
     }
-    let mut envelope: Envelope = serde_json::from_str(reply).map_err(|error| {
-        let (handler, error) = (call.trigger.handler(), error.to_string());
-        let error = printable(&error, MAX_TEXT_CHARS);
+    let mut envelope = Envelope::parse(reply).map_err(|error| {
+        let (handler, error) = (call.trigger.handler(), printable(&error, MAX_TEXT_CHARS));
         ProgramError(format!("the outcome of {handler} cannot be read: {error}"))
     })?;
     if envelope.effects.len() > MAX_EFFECTS {

@@ -223,7 +223,7 @@ pub enum CallError {
 
 /// The reason why a handler did not return. This is the `failure` of a program's reply.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
-#[serde(tag = "type", rename_all = "snake_case")]
+#[serde(tag = "type", rename_all = "snake_case", deny_unknown_fields)]
 pub enum Crash {
     /// The code threw an exception or panicked.
     Exception {
