@@ -335,6 +335,20 @@ fn the_python_solution_passes_like_the_javascript_one() {
 }
 
 #[test]
+fn a_python_reply_or_saved_state_can_be_a_dict() {
+    new_project("python");
+    let classes = "RequestVoteReply = lambda term, vote_granted: locals()
+Saved = lambda current_term, voted_for, log: locals()
+class Raft(";
+    file(
+        "raft.py",
+        PYTHON_SOLUTION.replace("class Raft(", classes).as_bytes(),
+    );
+    let report = report(&format!("7 --seed-count 0 {PYTHON}"));
+    assert_eq!(report["status"], "passed", "{report:#}");
+}
+
+#[test]
 fn a_python_failure_has_its_line_names_and_output() {
     new_project("python");
     let anchor = "def on_request_vote(self, request, peer):";

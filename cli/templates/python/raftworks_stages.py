@@ -123,7 +123,7 @@ class Server:
 
     def save(self, state):
         """Writes a Saved to the disk, before anything that this handler sends leaves the server."""
-        _call.add("save", state)
+        _call.add("save", _object(state))
 
     def apply(self, index, command):
         """Runs a committed command on the state machine, and responds to its client."""
@@ -164,7 +164,14 @@ def _fields(value):
         return value.value
     if not hasattr(value, "__dict__"):
         raise TypeError(f"a {type(value).__name__} cannot be sent, saved or returned")
-    return {_camel_case(name): item for name, item in vars(value).items()}
+    return _object(vars(value))
+
+
+def _object(value):
+    """Renames the keys of a dict that stands for a message or for Saved."""
+    if not isinstance(value, dict):
+        return value
+    return {_camel_case(str(name)): item for name, item in value.items()}
 
 
 _encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, default=_fields).encode
@@ -257,7 +264,7 @@ class _Call(io.TextIOBase):
             return '"failure":{"type":"unavailable","name":"async"}'
         classes = _ARGUMENTS.get(name, []) + [SimpleNamespace] * len(args)
         result = handler(*map(_decode, args, classes))
-        return f'"result":{_encode(result)},"state":{self.state()}'
+        return f'"result":{_encode(_object(result))},"state":{self.state()}'
 
     def state(self):
         server, names = self.node.server, ["role", "current_term", "voted_for", "commit_index"]
