@@ -387,7 +387,7 @@ fn state_that_python_servers_share_is_reported_as_that() {
     );
     let report = report(&format!("3 --threads 1 {PYTHON}"));
     assert_eq!(report["status"], "not_repeatable", "{report:#}");
-    assert_contains(&report["details"].to_string(), &["share"]);
+    assert_contains(&report["details"].to_string(), &["share", "hash map"]);
 }
 
 #[test]

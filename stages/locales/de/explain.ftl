@@ -106,7 +106,7 @@ notice-large = Die Datei ist zu groß oder zu komplex.
     .details = Sie darf bis zu { $limit } kB groß sein und muss sich innerhalb der Limits der Engine kompilieren lassen.
 
 notice-not-repeatable = Ein Fehler ließ sich nicht wiederholen.
-    .details = Der Lauf „{ $title }“ hatte bei der Wiederholung ein anderes Ergebnis. Wahrscheinlich teilen sich deine Server eine Variable, oder sie nutzen eine Uhr oder Zufallszahlen, die nicht von den Tests stammen.
+    .details = Der Lauf „{ $title }“ hatte bei der Wiederholung ein anderes Ergebnis. Wahrscheinlich teilen sich deine Server eine Variable, nutzen eine Uhr oder Zufallszahlen, die nicht von den Tests stammen, oder hängen von der Reihenfolge einer Hashtabelle ab.
 
 notice-error = Die Tests konnten deinen Code nicht ausführen.
 

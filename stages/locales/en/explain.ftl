@@ -112,7 +112,7 @@ notice-large = The file is too large or too complex.
     .details = It may have up to { $limit } kB, and must compile within the engine's limits.
 
 notice-not-repeatable = A failure could not be repeated.
-    .details = The run “{ $title }” had different results when it was repeated. Your servers probably share a variable, or use a clock or random numbers that the tests do not supply.
+    .details = The run “{ $title }” had different results when it was repeated. Your servers probably share a variable, use a clock or random numbers that the tests do not supply, or depend on the order of a hash map.
 
 notice-error = The tests could not run your code.
 
