@@ -272,14 +272,16 @@ fn a_wrong_command_line_is_an_error() {
 
 #[test]
 fn new_writes_nothing_if_a_file_exists() {
-    let _ = std::fs::remove_dir_all(temp_path(""));
-    file("README.md", b"mine");
-    assert_contains(
-        &exits_with(2, &run("new --lang go .")),
-        &["README.md already exists"],
-    );
-    assert_eq!(read("README.md"), "mine");
-    assert_eq!(std::fs::read_dir(temp_path("")).unwrap().count(), 1);
+    for (name, message) in [
+        ("README.md", "README.md already exists"),
+        ("stages", "cannot create"),
+    ] {
+        let _ = std::fs::remove_dir_all(temp_path(""));
+        file(name, b"mine");
+        assert_contains(&exits_with(2, &run("new --lang go .")), &[message]);
+        assert_eq!(read(name), "mine");
+        assert_eq!(std::fs::read_dir(temp_path("")).unwrap().count(), 1);
+    }
 }
 
 #[test]

@@ -139,6 +139,9 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
             "name another directory; nothing was written",
         ));
     }
+    for parent in files.iter().filter_map(|(path, _)| path.parent()) {
+        fs::create_dir_all(parent).map_err(|error| io_error("create", parent, &error))?;
+    }
     for (path, text) in &files {
         create(path, text).map_err(|error| io_error("write", path, &error))?;
         print(&format!("Wrote {}\n", path.display()))?;
@@ -154,7 +157,6 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
 }
 
 fn create(path: &Path, text: &str) -> std::io::Result<()> {
-    fs::create_dir_all(path.parent().unwrap_or(path))?;
     File::create_new(path)?.write_all(text.as_bytes())
 }
 
