@@ -42,16 +42,11 @@ pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
 
 /// Reads a UTF-8 file, or standard input for `-`, up to the size limit for scenarios.
 pub(crate) fn text(path: &Path) -> Result<String, String> {
-    text_up_to(path, MAX_TEXT_BYTES)
-}
-
-/// Reads a UTF-8 file, or standard input for `-`, of at most `max_bytes`.
-pub(crate) fn text_up_to(path: &Path, max_bytes: usize) -> Result<String, String> {
     if path == Path::new(STANDARD_INPUT) {
-        return read_limited(io::stdin().lock(), &name(path), max_bytes);
+        return read_limited(io::stdin().lock(), &name(path), MAX_TEXT_BYTES);
     }
     let file = File::open(path).map_err(|error| io_error("read", path, &error))?;
-    read_limited(file, &name(path), max_bytes)
+    read_limited(file, &name(path), MAX_TEXT_BYTES)
 }
 
 /// Reads the first `max_bytes` of a file, or of standard input for `-`. Replaces invalid UTF-8.

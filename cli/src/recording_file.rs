@@ -1,7 +1,7 @@
 //! Reads, plays and writes a recording of an external implementation.
 
 use std::fs::{self, File};
-use std::io::{ErrorKind, Read, Write as _};
+use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use raftworks_sim::external::{Recording, RecordingError};
@@ -13,8 +13,10 @@ use crate::input::{self, io_error};
 /// Returns whether `path` is a recording, based on its name or its first bytes.
 pub(crate) fn is_recording(path: &Path) -> bool {
     // Reading from a pipe would consume its contents.
-    let start =
-        || read(path, Recording::PREFIX_BYTES).is_ok_and(|text| Recording::is_recording(&text));
+    let start = || {
+        input::lossy_prefix(path, Recording::PREFIX_BYTES)
+            .is_ok_and(|text| Recording::is_recording(&text))
+    };
     path.extension()
         .is_some_and(|it| it == Recording::EXTENSION)
         || (path.is_file() && start())
@@ -22,7 +24,7 @@ pub(crate) fn is_recording(path: &Path) -> bool {
 
 /// Reads, plays and verifies a recording.
 pub(crate) fn play(path: &Path) -> Result<RecordedRun, String> {
-    let text = read(path, Recording::MAX_BYTES + 1)?;
+    let text = input::lossy_prefix(path, Recording::MAX_BYTES + 1)?;
     let played = Recording::parse(&text).and_then(|recording| RecordedRun::play(&recording));
     played.map_err(|error| format_error(&input::name(path), &text, &error))
 }
@@ -49,13 +51,6 @@ pub(crate) fn write_recording(directory: &Path, stem: &str, json: &str) -> Resul
 pub(crate) fn playable(recording: &Recording) -> Option<String> {
     let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
     json.filter(|json| json.len() <= Recording::MAX_BYTES)
-}
-
-fn read(path: &Path, max_bytes: usize) -> Result<String, String> {
-    let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|it| it.take(max_bytes as u64).read_to_end(&mut bytes));
-    read.map_err(|error| io_error("read", path, &error))?;
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 fn format_error(name: &str, text: &str, error: &RecordingError) -> String {
