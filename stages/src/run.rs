@@ -230,7 +230,13 @@ impl Runner<'_> {
         }
         let last = (first..self.calls.len()).last();
         if let Some(violation) = self.world.violations().first() {
-            return Ok(Some(self.verdict_for(violation, last)));
+            // All servers start at moment 0, and one that keeps the initial state violates nothing.
+            let has_changed = |it: &Call| it.after.as_ref() != Ok(&it.before);
+            let call = match moment {
+                0 => self.calls.iter().position(has_changed).or(last),
+                _ => last,
+            };
+            return Ok(Some(self.verdict_for(violation, call)));
         }
         if let Some(error) = self.world.node_error() {
             return Err(ProgramError(error.message.clone()));

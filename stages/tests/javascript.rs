@@ -93,6 +93,14 @@ fn multiplying_messages_are_stopped_long_before_the_limit_on_calls() {
 }
 
 #[test]
+fn a_violation_at_the_first_start_is_blamed_on_its_server() {
+    let source = cases::source("if (me === 2) [role, currentTerm, votedFor] = ['leader', 1, 2];");
+    let replay = failure(Stage::Election, &source);
+    let call = replay.failure().unwrap().call.unwrap();
+    assert_eq!(replay.calls[call].server.0, 2);
+}
+
+#[test]
 fn malformed_values_are_named() {
     check(cases::MALFORMED);
 }
