@@ -1,7 +1,12 @@
 //! Runs code through the tests of the Build tab, and measures how long they take.
 
+#[expect(dead_code, reason = "the tests of the stages use the rest")]
+#[path = "../../../stages/tests/variants/mod.rs"]
+mod variants;
+
 use std::path::Path;
 
+use raftworks_stages::Stage;
 use serde_json::{Value, json};
 
 use crate::benchmarks::print_result;
@@ -24,35 +29,30 @@ pub(crate) fn run_tests(browser: &Browser<'_>, stage: u64, code: &str) -> TestRe
     browser.run_with(include_str!("scripts/run_tests.js"), &json!([stage, code]))
 }
 
-/// Prints the time from "Run tests" to the result, for the bugs and solutions in the JSON file
-/// `files`, which `stages/examples/files.rs` writes.
-pub(crate) fn print_benchmarks(dist: &Path, files: &Path) -> TestResult {
-    let files = std::fs::read(files).map_err(|error| format!("{}: {error}", files.display()))?;
-    let files: Value = serde_json::from_slice(&files).map_err(|error| error.to_string())?;
+/// Prints the time from "Run tests" to the result, for the typical bugs and the solutions.
+pub(crate) fn print_benchmarks(dist: &Path) -> TestResult {
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
     browser.navigate(&server.url(BUILD))?;
-    let failures = run_all(&browser, &files["bugs"], "failure")?;
-    let passes = run_all(&browser, &files["solutions"], "pass")?;
+    let run = |name: &str, stage: Stage, source: &str, expected: &str| -> TestResult<Value> {
+        let result = run_tests(&browser, stage.number().into(), source)?;
+        check_eq(name, &result["kind"], &json!(expected))?;
+        Ok(result)
+    };
+    let (mut failures, mut passes) = (Vec::new(), Vec::new());
+    for bug in variants::bugs() {
+        failures.push(run(bug.name, bug.stage, &bug.source, "failure")?);
+    }
+    for stage in Stage::ALL {
+        passes.push(run("the solution", stage, stage.solution(), "pass")?);
+    }
     let is_shrunk = |it: &&Value| it["label"].as_str().is_some_and(|it| it.contains("shrunk"));
     print_times("first failure, cold", failures.iter().take(1), 1.0);
     print_times("failure", failures.iter(), 1.0);
     print_times("shrunk failure", failures.iter().filter(is_shrunk), 1.0);
     print_times("passed stage", passes.iter(), 5.0);
     Ok(())
-}
-
-/// Tests each file, and checks that the result is of the `expected` kind.
-fn run_all(browser: &Browser<'_>, files: &Value, expected: &str) -> TestResult<Vec<Value>> {
-    let run = |file: &Value| {
-        let (stage, source) = (file["stage"].as_u64(), file["source"].as_str());
-        let (stage, source) = stage.zip(source).ok_or("expected a stage and a source")?;
-        let result = run_tests(browser, stage, source)?;
-        check_eq(&file["name"].to_string(), &result["kind"], &json!(expected))?;
-        Ok(result)
-    };
-    files.as_array().into_iter().flatten().map(run).collect()
 }
 
 fn print_times<'a>(name: &str, results: impl Iterator<Item = &'a Value>, target_s: f64) {

@@ -72,10 +72,7 @@ enum Command {
         stepping: Option<PathBuf>,
     },
     /// Measure how long the tests of the Build tab take
-    BuildTab {
-        /// Output of `cargo run -p raftworks-stages --example files`
-        files: PathBuf,
-    },
+    BuildTab,
 }
 
 fn main() -> ExitCode {
@@ -98,7 +95,7 @@ fn main() -> ExitCode {
             screenshots::take(&arguments.dist, into, filter, language, *width)
         }
         Command::Figures { stepping } => benchmarks::print(&arguments.dist, stepping.as_deref()),
-        Command::BuildTab { files } => build_tab::print_benchmarks(&arguments.dist, files),
+        Command::BuildTab => build_tab::print_benchmarks(&arguments.dist),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

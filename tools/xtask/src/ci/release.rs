@@ -38,10 +38,9 @@ pub(crate) fn check_packages() -> TaskResult {
     package.args(["--no-verify", "--color", "never"]);
     let packaged = package.output().map_err(|error| error.to_string())?;
     let messages = String::from_utf8_lossy(&packaged.stderr);
-    // Cargo also warns about each test or example that a manifest excludes on purpose.
-    let excluded = ["warning: ignoring test `", "warning: ignoring example `"];
+    // Cargo also warns about each test that a manifest excludes on purpose.
     let is_problem =
-        |line: &str| line.starts_with("warning") && !excluded.iter().any(|it| line.starts_with(it));
+        |line: &str| line.starts_with("warning") && !line.starts_with("warning: ignoring test `");
     if !packaged.status.success() || messages.lines().any(is_problem) {
         return Err(format!("failed: {}\n{messages}", format_command(&package)));
     }

@@ -11,7 +11,7 @@ use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::ci::adapters;
 use crate::install::tools::WASM;
-use crate::process::{cargo, output, run as run_command};
+use crate::process::{cargo, run as run_command};
 
 /// Flag that increases inlining for WebAssembly, where passing large values between functions is
 /// unusually expensive.
@@ -84,12 +84,7 @@ fn run_benchmarks() -> TaskResult {
 
 /// Measures how long the Build tab takes to fail each typical bug, and to pass each solution.
 fn build_tab() -> TaskResult {
-    const FILES: &str = "target/stage-files.json";
-    let mut example = cargo(&["run", "--package", "raftworks-stages"]);
-    let files = output(example.args(["--example", "files"]));
-    let files = files.ok_or("failed: cargo run --package raftworks-stages --example files")?;
-    std::fs::write(FILES, files).map_err(|error| format!("{FILES}: {error}"))?;
-    run_command(&mut playground::end_to_end(&["build-tab", FILES])?)
+    run_command(&mut playground::end_to_end(&["build-tab"])?)
 }
 
 /// Compares the core with other Raft libraries, and the simulator with other simulators.
