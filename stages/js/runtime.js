@@ -18,7 +18,7 @@
   const evaluate = globalThis.eval;
 
   let nodes = { __proto__: null };
-  let create, lineCount, mayThrowNull;
+  let create, sourceLines, mayThrowNull;
   // The state of the current call. `failure` survives even if the code catches the exception.
   let input, node, effects, effectCount, prints, draws, failure;
 
@@ -28,7 +28,7 @@
   // `JSON.parse`, `eval` or `Function` has the same file name, so its frames are skipped.
   function lineOf(error) {
     const line = Number(/ at (?!<eval>|anonymous ).* \(<input>:(\d+)/.exec(error?.stack)?.[1]);
-    return line >= 1 && line <= lineCount ? line : undefined;
+    return line >= 1 && line <= sourceLines.length ? line : undefined;
   }
 
   function fail(reason) {
@@ -158,7 +158,7 @@
   }
 
   function load(source) {
-    lineCount = source.split("\n").length;
+    sourceLines = source.split("\n");
     const syntax = findSyntaxError(source.trimEnd());
     if (syntax) return stringify({ type: "syntax", ...syntax });
     // The replacement breaks the syntax unless the keyword is in a comment or string.
@@ -241,10 +241,21 @@
     return error instanceof InternalError && error.message === "out of memory";
   }
 
+  // QuickJS has no position for destructuring or for an assignment to a constant, and reports a
+  // nearby line instead. Returns `line` unless it cannot have caused `message`.
+  function checkedLine(line, message) {
+    const text = sourceLines[line - 1] ?? "";
+    const constant = /^'(.+)' is read-only$/.exec(message)?.[1];
+    if (constant) return text.includes(constant) ? line : undefined;
+    const unpacks = /^(Cannot convert undefined or null to object|value is not iterable)$/;
+    const canUnpack = /[}\]]\s*=[^=]|\(\s*[{[]|\.\.\.|\b(of|new|Object)\b/;
+    return unpacks.test(message) && !canUnpack.test(text) ? undefined : line;
+  }
+
   function describe(error) {
     if (!(error instanceof Error)) return { type: "exception", message: clip(format(error)) };
-    const line = lineOf(error);
     const message = clip(String(error.message));
+    const line = checkedLine(lineOf(error), message);
     if (message === "Maximum call stack size exceeded") return { type: "limit", limit: "stack", line };
     return { type: "exception", name: clip(String(error.name)), message, line };
   }
