@@ -5,14 +5,16 @@ mod claims;
 use std::sync::LazyLock;
 
 use claims::{false_claims, pattern};
-use raftworks_sim::{Property, World};
+use raftworks_sim::{Index, Property, ServerId, ViolationDetail, World};
+use raftworks_stages::api::{CallError, Crash};
+use raftworks_stages::check::{Failure, Problem, Unmet};
 use raftworks_stages::explain::{
     Explanation, MAX_VISIBLE_STEPS, Notice, PassSummary, SourceLanguage, Span, Step, Text,
     call_panel, event_caption, progress_text, trial_title,
 };
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial};
+use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial, Verdict};
 use raftworks_view::i18n::{Language, with_language};
 
 use crate::common::{failure, test};
@@ -25,12 +27,36 @@ struct Case {
     replay: Replay,
 }
 
+/// Bugs in `ticks.js`, which has no election timer. Each has a name, a stage and an edit.
+const TICK_BUGS: [(&str, Stage, &str, &str); 3] = [
+    (
+        "fixed-ticks",
+        Stage::Election,
+        " + Math.floor(Math.random() * ELECTION_TICKS)",
+        "",
+    ),
+    ("ticks-not-counted", Stage::Election, "elapsed += 1;", ""),
+    (
+        "heartbeat-keeps-ticks",
+        Stage::Heartbeats,
+        "m.term);\n  elapsed = 0;",
+        "m.term);",
+    ),
+];
+
 /// The failures of all starting files, bugs and slips. Other tests require that bugs are caught.
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     let starts = Stage::ALL.map(|it| (format!("{it}-start"), it, it.starting_file().to_owned()));
     let variants = bugs().into_iter().chain(slips());
     let variants = variants.map(|it| (it.name.to_owned(), it.stage, it.source));
-    let files = starts.into_iter().chain(variants);
+    let ticks = TICK_BUGS.map(|(name, stage, old, new)| {
+        (
+            name.to_owned(),
+            stage,
+            named("ticks").source.replace(old, new),
+        )
+    });
+    let files = starts.into_iter().chain(variants).chain(ticks);
     let cases = files.filter_map(|(name, stage, source)| {
         let Report::Failed(it) = test(stage, SEEDS / 5, &source) else {
             return None;
@@ -141,13 +167,125 @@ fn every_known_bug_has_a_specific_diagnosis() {
     check_all(|case| {
         let text = |it: Explanation| format!("{} {}", it.headline, it.details);
         let text = text(case.explain());
-        let fallbacks = [
-            "no single cause",
-            "a safety property",
-            "The last refusal that",
-        ];
+        let fallbacks = ["no single cause", "a safety property"];
         Vec::from_iter(fallbacks.iter().any(|it| text.contains(it)).then_some(text))
     });
+}
+
+/// Returns the parts of a message's value and details that are outside all placeables.
+fn literal_parts(message: &str) -> Vec<String> {
+    let (_, text) = message.split_once(" =").unwrap();
+    let attributes = text.split("\n    .").enumerate();
+    let texts = attributes.filter_map(|(index, it)| match index {
+        0 => Some(it),
+        _ => it.strip_prefix("details ="),
+    });
+    let mut parts = Vec::new();
+    for text in texts {
+        let mut depth = 0;
+        for part in text.split_inclusive(['{', '}']) {
+            parts.extend((depth == 0).then(|| part.trim_end_matches('{').trim().to_owned()));
+            depth += i32::from(part.ends_with('{')) - i32::from(part.ends_with('}'));
+        }
+    }
+    parts
+}
+
+#[test]
+fn every_diagnosis_and_cause_has_an_example() {
+    let examples = CASES.iter().map(Case::explain).chain(simulated());
+    let examples = examples.map(|it| format!("{} {}", marked(&it.headline), marked(&it.details)));
+    let examples: Vec<_> = examples.collect();
+    let catalog = include_str!("../locales/en/explain.ftl").split("\n\n");
+    let messages = catalog.filter(|it| it.contains(".question ="));
+    let missing = messages.filter(|message| {
+        let parts = literal_parts(message);
+        !examples
+            .iter()
+            .any(|it| parts.iter().all(|part| it.contains(part)))
+    });
+    assert_eq!(missing.collect::<Vec<_>>(), [""; 0]);
+}
+
+/// Explains a run as if it had failed in ways that no JavaScript file causes: with a violation and
+/// a missed goal that fit no diagnosis, and with a program that stops working.
+fn simulated() -> [Explanation; 3] {
+    let failure = |name| Case::named(name).replay.failure().unwrap().clone();
+    let Problem::Violation(mut violation) = failure("vote-forgotten").problem else {
+        panic!("a second vote is a violation");
+    };
+    let (server, index) = (ServerId(1), Index(1));
+    violation.property = Property::StateMachineSafety;
+    violation.detail = ViolationDetail::StatesDiffer { server, index };
+    let (servers, unmet) = (vec![server], Unmet::Append { leader: server });
+    let problems = [
+        (Problem::Violation(violation), None),
+        (Problem::Stuck { servers, unmet }, None),
+        (Problem::Error(CallError::Crash(Crash::Aborted)), Some(0)),
+    ];
+    let name = "follower-does-not-apply";
+    problems.map(|(problem, call)| {
+        let mut replay = Case::named(name).replay.clone();
+        replay.verdict = Verdict::Failed(Failure {
+            call,
+            problem,
+            ..failure(name)
+        });
+        Explanation::new(&replay, None, SourceLanguage::JavaScript).unwrap()
+    })
+}
+
+#[test]
+fn a_failure_without_a_diagnosis_reports_what_was_observed() {
+    let [violation, stuck, _] = simulated();
+    assert_eq!(
+        violation.headline.to_string(),
+        "The cluster violated a safety property."
+    );
+    assert!(
+        violation
+            .details
+            .to_string()
+            .ends_with("This violates State Machine Safety.")
+    );
+    assert_eq!(
+        violation.steps.last().unwrap().text.to_string(),
+        "The check fails."
+    );
+    assert_eq!(violation.mark, None);
+    assert_eq!(
+        stuck.headline.to_string(),
+        "The cluster did not recover within 6 seconds."
+    );
+    assert!(
+        stuck
+            .details
+            .to_string()
+            .ends_with("server 1 was a leader in term 1.")
+    );
+}
+
+#[test]
+fn the_marked_line_has_the_wrong_value() {
+    for (name, expected) in [
+        ("last-index-off-by-one", Some("lastLogIndex:")),
+        ("entries-off-by-one", Some("entries:")),
+        ("peers-by-key", Some("send(peer,")),
+        ("applies-the-entry", Some("apply(")),
+        ("prev-beyond-the-end", Some("if (log[prevLogIndex].term")),
+        // Here `send` only shows the symptom.
+        ("no-vote-for-self", None),
+        ("candidacy-not-saved", None),
+        ("next-index-stays", None),
+    ] {
+        let case = Case::named(name);
+        let line = case.explain().mark.unwrap().line;
+        let text = line.map(|it| case.source.lines().nth(it as usize - 1).unwrap().trim());
+        let is_expected = text
+            .zip(expected)
+            .map_or(text == expected, |(a, b)| a.starts_with(b));
+        assert!(is_expected, "{name}: {text:?}");
+    }
 }
 
 #[test]
@@ -182,7 +320,7 @@ fn steps_are_in_order_and_end_at_the_marked_handler() {
                 "highlight",
                 steps.last().unwrap().highlights.servers[0].0 == panel.server,
             ),
-            ("line", mark.line == failure.line),
+            ("line", mark.line.is_none_or(|it| Some(it) <= failure.line)),
             (
                 "handler",
                 first_line

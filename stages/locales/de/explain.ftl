@@ -222,6 +222,7 @@ outcome-appends = Er hängt { $entries } an.
 outcome-truncates = Er kürzt sein Log ab Index { $index }.
 outcome-retries = Er versucht es erneut mit `prevLogIndex` { $index }.
 outcome-steps-down = Er tritt zurück.
+outcome-leads = Er ist noch immer Leader.
 outcome-commits = Er committet bis Eintrag { $index }.
 outcome-adopts = Er wechselt in Term { $term }.
 outcome-refuses = Er lehnt ab.
@@ -303,6 +304,7 @@ rule-handlers = Jeder Timer, jede Anfrage, jede Antwort und jede Client-Operatio
 rule-virtual-time = Ein Handler läuft ohne Warten bis zum Ende. Um später zu handeln, setzt er mit `setTimer` den Election- oder Heartbeat-Timer oder überlässt die Arbeit dem Handler einer Antwort.
 rule-return = Ein Handler erledigt wenig Arbeit und kehrt zurück. Während er läuft, kommt keine Antwort an, und es vergeht keine Zeit. Er kann also auf keins von beiden warten.
 rule-any-input = Ein Handler muss in jeder Rolle und bei jeder Nachricht zurückkehren, auch bei verspäteten und doppelten. Gib die verwendeten Werte aus, um den unerwarteten zu finden.
+rule-declarations = Dein Code läuft im Strict Mode, also muss jede Variable deklariert sein. Deklariere sie auf oberster Ebene, wenn mehrere Handler sie verwenden.
 rule-variables = Die Tests lesen nach jedem Aufruf `role`, `currentTerm`, `votedFor`, `log` und `commitIndex`. Ein neuer Server ist Follower in Term 0, ohne Stimme, und sein Log enthält nur den Platzhalter bei Index 0 (Abbildung 2).
 rule-send = `send` schickt eine Anfrage an einen Server. Der Empfänger ist ein Element von `peers`, der Liste mit den IDs der anderen Server.
 
@@ -316,7 +318,9 @@ exception =
     .details = `{ $handler }` wurde nicht zu Ende ausgeführt.
     .step = Er löst { $exception } aus.
     .mark = Exception
-    .question = Vergleiche die Meldung mit den Argumenten und dem Zustand vor diesem Aufruf. Welcher Name oder Wert ist anders, als dein Code erwartet?
+    .question = Vergleiche die Fehlermeldung mit den Argumenten und dem Zustand vor diesem Aufruf. Welcher Name oder Wert ist anders, als dein Code erwartet?
+
+question-undeclared = Ist der Name in der Fehlermeldung richtig geschrieben und deklariert, bevor diese Zeile läuft?
 
 cause-beyond-log = Der `prevLogIndex` der Anfrage ist { $index }, aber das Log von Server { $server } endet bei Index { $last }.
     .question = Das Log eines Followers kann kürzer sein, als der Leader annimmt. Lehnt dein Code eine solche Anfrage ab, auch einen Heartbeat, bevor er einen fehlenden Eintrag liest?
@@ -330,6 +334,9 @@ cause-conflict = Die Anfrage widerspricht dem Log bei Index { $index }.
 cause-nothing-saved = Der Server startet zum ersten Mal, also wurde noch nichts gespeichert.
     .question = Verwendet dein Code den gespeicherten Zustand, ohne zu prüfen, ob es einen gibt, oder eine Variable, die noch keinen Wert hat?
 
+cause-restarted-as-leader = Der Server war als Leader neu gestartet.
+    .question = Welche Variablen sind laut Abbildung 2 persistent, und welche Rolle hat ein Server nach einem Absturz?
+
 cause-new-leader = Mit dieser Antwort hatte der Kandidat die Stimmen einer Mehrheit.
     .question = Welche Werte braucht der erste Heartbeat? Sind sie vorher für jeden Peer gesetzt, und zeigen sie ins Log?
 
@@ -339,11 +346,29 @@ cause-outdated-refusal = Die Ablehnung von `prevLogIndex` { $index } durch Serve
 cause-refusal = Server { $peer } hatte `prevLogIndex` { $index } abgelehnt, und das Log des Leaders endet bei Index { $last }.
     .question = Welchen Wert hat `nextIndex` nach dieser Ablehnung? Steht der Eintrag direkt davor im Log?
 
+cause-large-hint = Server { $peer } hatte mit `{ $hint }` abgelehnt, aber das Log des Leaders endet bei Index { $last }.
+    .question = Das Log eines Followers kann länger sein als das des Leaders. Kann dieses Feld `nextIndex` vor- statt zurücksetzen?
+
+cause-not-the-leader = Server { $server } war nicht Leader.
+    .question = Dieser Handler kann in jeder Rolle laufen. Verwendet er einen Wert, den nur ein Leader hat, ohne vorher `role` zu prüfen?
+
+cause-higher-term = Die Antwort hatte Term { $higher }, also einen höheren als der Leader.
+    .question = Eine Ablehnung kann auch bedeuten, dass dieser Leader abgelöst wurde. Tritt er zurück, bevor dein Code die Antwort weiter verarbeitet?
+
+cause-wrong-refusal = Zuvor hatte Server { $peer } eine Anfrage abgelehnt, die zu seinem Log passte.
+    .question = Nach einer Ablehnung geht der Leader in seinem Log zurück. Welche Bedingung in `onAppendEntries` hat eine Anfrage abgelehnt, die angenommen werden musste?
+
+cause-last-reply = Seit der letzten Antwort von Server { $peer } hatte der Leader ihm keine Anfrage gesendet.
+    .question = Welchen Wert hat `nextIndex` für diesen Follower nach `onAppendEntriesReply`? Ist er eine Zahl, und steht der Eintrag direkt davor im Log?
+
 missing-handler = Server { $server } hatte keinen Handler `{ $handler }`.
     .details = Der Simulator musste `{ $handler }` aufrufen, aber dein Code definiert diesen Handler nicht.
     .step = Er hat dafür keinen Handler.
     .mark = kein Handler
     .question = Ist `{ $handler }` genau so geschrieben und neben den anderen Handlern definiert?
+
+cause-custom-rpc = Server { $from } hatte den Namen `"{ $rpc }"` an `send` übergeben.
+    .question = Ist dieser Name richtig geschrieben? Falls es ein eigener RPC ist: Wo ist sein Handler?
 
 unavailable = Server { $server } hat `{ $name }` verwendet, das nicht verfügbar ist.
     .details = Der Cluster läuft in virtueller Zeit, also kann zwischen zwei Handler-Aufrufen nichts laufen. Verwende `setTimer`, um später zu handeln.
@@ -410,13 +435,20 @@ invalid-variable = Server { $server } hatte einen ungültigen Wert in `{ $path }
     .details = { $problem } Der Simulator hat den Wert nach `{ $handler }` gelesen.
     .step = Er hat danach einen ungültigen Wert in `{ $path }`.
     .mark = ungültiger Zustand
-    .question = Ist die Variable unter genau diesem Namen deklariert, und was weist dieser Aufruf ihr zu?
+    .question =
+        { $is_start ->
+            [true] Ist die Variable unter genau diesem Namen deklariert, und was weist dieser Aufruf ihr zu?
+           *[other] Was weist dieser Aufruf `{ $path }` zu? Ist jedes Feld, aus dem der Wert stammt, richtig geschrieben?
+        }
 
 invalid-argument = Server { $server } hat `{ $function }` einen ungültigen Wert übergeben.
     .details = { $problem }
     .step = Er ruft `{ $function }` mit einem ungültigen Wert für `{ $path }` auf.
     .mark = ungültiger Aufruf
-    .question = Stimmt die Reihenfolge der Argumente, und woher kommt der Wert für `{ $path }`?
+    .question = Stehen die Argumente in der richtigen Reihenfolge? Woher kommt der Wert von `{ $path }`, und ist dort alles richtig geschrieben?
+
+cause-reply-sent = Ein Handler antwortet mit seinem Rückgabewert, nicht mit `send`.
+    .question = Was gibt der Handler auf diesem Pfad zurück?
 
 cause-placeholder = Index 0 ist nur ein Platzhalter.
     .question = `lastApplied` ist der letzte Eintrag, der schon angewendet wurde. Welcher Index ist als Nächstes dran?
@@ -452,9 +484,17 @@ flood = Server { $server } hat den Cluster überlastet.
 
 term-ignored = Server { $server } hat Term { $higher } ignoriert.
     .details = Die Nachricht von Server { $peer } hatte Term { $higher }, aber nach `{ $handler }` war `currentTerm` { $term }. Laut Abbildung 2 muss ein Server jeden höheren Term übernehmen.
-    .step = Er bleibt in Term { $term } zurück.
+    .step =
+        Er { $has_moved ->
+            [true] ist danach
+           *[other] bleibt
+        } in Term { $term }.
     .mark = in Term { $term }
-    .question = Vergleicht `{ $handler }` den Term der Nachricht mit dem eigenen, bevor irgendetwas anderes geschieht?
+    .question =
+        { $has_moved ->
+            [true] Der Term hat sich geändert. Ein Server kann mehrere Terms zurückliegen: Welchen Wert muss `currentTerm` also erhalten?
+           *[other] Vergleicht `{ $handler }` den Term der Nachricht mit dem eigenen, bevor irgendetwas anderes geschieht?
+        }
 
 term-decreased = Server { $server } ist von Term { $before } auf Term { $term } zurückgegangen.
     .details = `{ $handler }` hat `currentTerm` gesenkt.
@@ -533,15 +573,23 @@ two-leaders = Server { $server } wurde zum zweiten Leader von Term { $term }.
     .mark = zweiter Leader
     .question = Welche Server haben in diesem Term für ihn gestimmt, und welche Antworten zählt er als Stimmen?
 
-no-quorum = Server { $server } wurde mit nur { $count } von { $size } Stimmen Leader.
+no-quorum =
+    Server { $server } wurde { $count ->
+        [0] ohne
+       *[other] mit nur { $count } von { $size }
+    } Stimmen Leader.
     .details =
         In Term { $term } hatte er { $count ->
+            [0] nicht einmal seine eigene Stimme
             [one] nur seine eigene Stimme
            *[other] die Stimmen von { $voters }
         }, aber die Mehrheit liegt bei { $majority }.
     .step = Er wird Leader.
     .mark = { $count } von { $size } Stimmen
     .question = Wie viele Stimmen verlangt dein Code in einem Cluster aus { $size } Servern? Bedenke, dass `peers` den Server selbst nicht enthält.
+
+cause-not-a-candidate = Vor diesem Aufruf war er Follower.
+    .question = Nur ein Kandidat kann eine Wahl gewinnen. Warum macht dieser Aufruf einen Follower zum Leader?
 
 cause-duplicate-vote = Eine dieser Stimmen kam mehrfach an.
     .question = Das Netzwerk kann eine Nachricht duplizieren. Zählst du Antworten oder die Server, die sie gesendet haben?
@@ -552,7 +600,7 @@ cause-late-vote = Außerdem hatte er eine verspätete Stimme für einen frühere
 cause-refusal-counted = Die letzte Antwort war eine Ablehnung.
     .question = Ist jede Antwort eine Stimme?
 
-cause-earlier-votes = Ein weiterer Server hatte nur in einem früheren Term für ihn gestimmt.
+cause-earlier-votes = In einem früheren Term hatte er die Stimme eines weiteren Servers erhalten.
     .question = Was geschieht mit den gesammelten Stimmen eines Kandidaten, wenn er eine neue Wahl beginnt?
 
 outdated-vote = Server { $server } hat für einen Kandidaten mit veraltetem Log gestimmt.
@@ -564,12 +612,6 @@ outdated-vote = Server { $server } hat für einen Kandidaten mit veraltetem Log 
             [true] Beide Logs enden im selben Term. Was entscheidet dann, welches aktueller ist?
            *[other] Gewinnt dieser Kandidat, überschreibt er den letzten Eintrag des Voters. Vergleicht dein Code die beiden Logs, und was vergleicht er zuerst?
         }
-
-leader-lacks = Server { $server } wurde Leader, obwohl ihm ein committeter Eintrag fehlte.
-    .details = Eintrag { $index } war committet, aber der Leader von Term { $term } hat ihn nicht.
-    .step = Er ist ohne diesen Eintrag Leader von Term { $term }.
-    .mark = Eintrag { $index } fehlt
-    .question = Wurde der Eintrag zu früh committet, oder hat ein Server, der ihn hat, für diesen Kandidaten gestimmt?
 
 append-from-non-leader = Server { $server } hat AppendEntries mit der Rolle „{ $role }“ gesendet.
     .details = Er ist nicht der Leader von Term { $term }, aber `{ $handler }` hat in diesem Term die Anfrage eines Leaders gesendet.
@@ -611,14 +653,20 @@ mismatch-gap = Server { $server } hat eine Anfrage angenommen, die nicht zu sein
            *[other] Was tut dein Code, wenn das Log bei `prevLogIndex` keinen Eintrag hat?
         }
 
+mismatch-stored = Server { $server } hat Einträge aus einer Anfrage übernommen, die nicht zu seinem Log passte.
+    .details = Er hat die Anfrage abgelehnt, sein Log aber trotzdem geändert. Laut Abbildung 2 werden zuerst `prevLogIndex` und `prevLogTerm` geprüft.
+    .step = Er ändert sein Log und lehnt ab.
+    .mark = Log geändert
+    .question = Übernimmt dein Code die Einträge, bevor er entschieden hat, die Anfrage anzunehmen?
+
 conflict-kept = Server { $server } hat einen widersprechenden Eintrag behalten.
     .details = Er hat Erfolg gemeldet, aber sein Eintrag { $index } stammt aus Term { $found } und der des Leaders aus Term { $expected }. Laut Abbildung 2 ersetzt ihn der Eintrag des Leaders.
     .step = Er behält seinen eigenen Eintrag { $index }.
     .mark = Eintrag { $index } behalten
     .question = Der Follower hat an diesem Index schon einen Eintrag. Prüfst du, ob es derselbe ist?
 
-entry-not-stored = Server { $server } hat einen Eintrag bestätigt, den er nicht gespeichert hatte.
-    .details = Er hat Erfolg gemeldet, aber Eintrag { $index } der Anfrage steht nicht in seinem Log. Laut Abbildung 2 hängt ein Follower jeden fehlenden Eintrag an.
+entry-not-stored = Server { $server } hat einen Eintrag bestätigt, der nicht in seinem Log stand.
+    .details = Er hat Erfolg gemeldet, hatte nach dem Aufruf aber keinen Eintrag { $index }. Laut Abbildung 2 hängt ein Follower jeden fehlenden Eintrag an.
     .step = Er meldet Erfolg ohne Eintrag { $index }.
     .mark = Eintrag { $index } fehlt
     .question = An welchen Index gehört jeder Eintrag der Anfrage, und speichert dein Code sie alle?
@@ -640,6 +688,9 @@ entry-altered = Server { $server } hat einen Eintrag gespeichert, den der Leader
     .step = Er speichert einen anderen Eintrag { $index }.
     .mark = Eintrag { $index } falsch
     .question = Ein Eintrag behält den Term, in dem er entstanden ist. Speicherst du Term und Befehl des jeweiligen Eintrags?
+
+cause-entry-moved = Vor diesem Aufruf stand dieser Eintrag in seinem eigenen Log bei Index { $old }.
+    .question = Wird ein einzelnes Element entfernt oder eingefügt, verschiebt sich der Rest des Arrays. Was soll mit den Einträgen nach einem Konflikt geschehen?
 
 entry-with-wrong-term = Server { $server } hat einen Eintrag mit falschem Term erzeugt.
     .details = Sein neuer Eintrag { $index } hat Term { $found }, aber der Server ist Leader von Term { $term }. Ein Eintrag vermerkt den Term, in dem er entstanden ist (§5.3).
@@ -674,14 +725,14 @@ leader-removed = Server { $server } hat als Leader einen Eintrag entfernt.
 cause-no-conflict = Kein Eintrag der Anfrage widersprach seinem Log.
     .question = Anfragen können verspätet oder doppelt ankommen. Enthält diese einen Eintrag, der dem Log des Followers widerspricht?
 
-cause-removed-on-refusal = Das geschah bei einer Anfrage mit `prevLogIndex` { $index }, die er abgelehnt hat.
+cause-removed-on-refusal = Er hat den Eintrag entfernt, als er eine Anfrage mit `prevLogIndex` { $index } ablehnte.
     .question = Ändert dein Code das Log, bevor er entschieden hat, die Anfrage anzunehmen?
 
-logs-differ = Server { $server } hatte am Ende ein inkonsistentes Log.
-    .details = Ein anderes Log hatte ebenfalls einen Eintrag { $index } aus Term { $term }, aber die beiden unterscheiden sich dort oder davor.
-    .step = Sein Log weicht jetzt bei oder vor Eintrag { $index } ab.
-    .mark = inkonsistentes Log
-    .question = Wenn du einen widersprechenden Eintrag ersetzt, was geschieht mit den Einträgen danach?
+tail-kept = Server { $server } hat Einträge behalten, die auf einen Eintrag mit Konflikt folgten.
+    .details = Er hat Eintrag { $conflict } ersetzt, hat aber noch seinen alten Eintrag { $index } aus Term { $term }.
+    .step = Er ersetzt Eintrag { $conflict }, behält aber Eintrag { $index }.
+    .mark = Eintrag { $index } behalten
+    .question = Was geschieht mit den folgenden Einträgen, wenn du einen Eintrag wegen eines Konflikts ersetzt?
 
 command-not-appended = Server { $server } hat einen Befehl angenommen, ohne ihn anzuhängen.
     .details = `{ $handler }` hat `true` zurückgegeben, aber kein Eintrag im Log enthält diesen Befehl.
@@ -702,12 +753,6 @@ command-not-accepted = Server { $server } hat einen Befehl angehängt, ohne ihn 
     .mark = falsches Ergebnis
     .question = Was gibt der Handler zurück, nachdem er den Eintrag angehängt hat?
 
-vote-kept-timer = Server { $server } hat kurz nach seiner Stimmabgabe eine Wahl gestartet.
-    .details = Bei der Stimmabgabe für Server { $candidate } hat er seinen Election-Timer nicht neu gestartet. Das ist sicher, lässt dem Kandidaten aber wenig Zeit zu gewinnen.
-    .step = Er startet eine Wahl.
-    .mark = kandidiert zu früh
-    .question = Was geschieht mit dem Election-Timer, wenn `onRequestVote` eine Stimme vergibt?
-
 entry-resent = Server { $server } hat einen bestätigten Eintrag immer wieder gesendet.
     .details = Server { $follower } hatte Eintrag { $index } längst bestätigt. Laut Abbildung 2 erhöht ein Erfolg `nextIndex`, sodass jede Anfrage nur enthält, was dem Follower fehlt.
     .step = Er sendet Eintrag { $index } erneut an Server { $follower }.
@@ -716,14 +761,14 @@ entry-resent = Server { $server } hat einen bestätigten Eintrag immer wieder ge
 
 wrong-match = Server { $server } hat einen Eintrag gezählt, den Server { $follower } nicht hatte.
     .details = Sein `matchIndex` für Server { $follower } ist { $index }, aber dieser Server hat nie einen solchen Eintrag aus diesem Log gespeichert.
-    .step = Er setzt `matchIndex` für Server { $follower } auf { $index }.
+    .step = Er hat danach `matchIndex` { $index } für Server { $follower }.
     .mark = matchIndex falsch
     .question = Was belegt, dass der Follower diesen Eintrag hat?
 
 cause-match-at-election = Er war gerade erst gewählt worden.
     .question = Was weiß ein neuer Leader über die Logs seiner Follower? Wird `matchIndex` nach jeder Wahl zurückgesetzt?
 
-cause-match-old-term = Die Antwort gehörte zu einer Anfrage aus Term { $term }.
+cause-match-old-term = Die Antwort gehörte zu einer Anfrage aus Term { $old }, aber der Server war schon in Term { $term }.
     .question = Die Logs können sich seit diesem Term geändert haben. Prüfst du, aus welchem Term die Anfrage stammt?
 
 cause-match-on-refusal = Die Antwort war eine Ablehnung.
@@ -749,6 +794,9 @@ minority-commit = Server { $server } hat Eintrag { $index } ohne Mehrheit commit
     .step = Er committet Eintrag { $index }.
     .mark = zu früh committet
     .question = Welche Server zählt dein Code für genau diesen Index, und wie viele verlangt er?
+
+cause-text-sort = Dieses Ergebnis entstünde, wenn seine `matchIndex`-Werte und sein letzter Index ({ $indexes }) als Strings sortiert würden.
+    .question = Sortiert dein Code diese Indizes als Zahlen? Ohne Vergleichsfunktion stellt `sort` 10 vor 9.
 
 follower-commit = Server { $server } hat Eintrag { $index } zu früh committet.
     .details = Seinen Eintrag an diesem Index hatte kein Leader committet.
@@ -805,14 +853,19 @@ applied-wrong-command = Server { $server } hat für Eintrag { $index } den falsc
 
 not-saved = Server { $server } hat `{ $name }` nicht gespeichert.
     .details = Er hat sich auf einen Wert verlassen, der bei einem Absturz verloren ginge (Speicher: { $memory }; Festplatte: { $disk }). Laut Abbildung 2 muss er ihn vorher speichern.
-    .step = Er handelt, ohne dass `{ $name }` gespeichert ist.
+    .step =
+        Er { $action ->
+            [reply] antwortet
+            [commit] committet einen Eintrag
+           *[other] sendet eine Anfrage
+        }, bevor er `{ $name }` gespeichert hat.
     .mark = nicht gespeichert
     .question = Was würde dieser Server vergessen, wenn er jetzt abstürzte?
 
 cause-never-saved = `{ $handler }` hat `{ $name }` geändert, ohne `save` aufzurufen.
     .question = Was würde dieser Server vergessen, wenn er jetzt abstürzte? Folgt auf jede Änderung ein Aufruf von `save`?
 
-cause-saved-too-early = `{ $handler }` hat `save` aufgerufen, aber nicht mit dem neuen Wert von `{ $name }`.
+cause-saved-too-early = `{ $handler }` hat `save` aufgerufen, aber nicht mit dem aktuellen Wert von `{ $name }`.
     .question = Läuft `save` nach der letzten Änderung noch einmal, und übergibst du alle drei Variablen?
 
 not-restored = Server { $server } hat `{ $name }` nach einem Absturz nicht wiederhergestellt.
@@ -851,24 +904,29 @@ cause-read-minority = Server { $leader } hatte ihn abgelöst. Seit dem Lesezugri
 cause-read-higher-term = Er hat in genau dem Aufruf geantwortet, in dem er von Term { $term } erfuhr.
     .question = Bestätigt eine Antwort mit höherem Term diesen Leader? Was muss dein Code zuerst prüfen?
 
-cause-read-not-applied = Server { $server } war der neueste Leader, hatte aber noch nicht aufgeholt.
+cause-read-not-applied =
+    Server { $server } war beim Eintreffen des Lesezugriffs nicht abgelöst, { $is_new ->
+        [true] hatte aber noch keinen Eintrag aus seinem eigenen Term committet
+       *[other] hatte aber noch nicht aufgeholt
+    }.
     .question = Der `commitIndex` eines neuen Leaders kann zurückliegen. Welchen Eintrag muss er angewendet haben, bevor er antwortet?
 
-violation = Server { $server } hat in `{ $handler }` eine Safety-Eigenschaft verletzt.
-    .details = { $details }
+violation = Der Cluster hat eine Safety-Eigenschaft verletzt.
     .step = Die Prüfung schlägt fehl.
-    .mark = Verletzung
-    .question = Vergleiche den Zustand vor und nach diesem Aufruf. Welche Änderung erlaubt Abbildung 2 nicht?
+    .label = Verletzung
+    .question = Gehe die letzten Aufrufe des beteiligten Servers zurück. Welche Änderung erlaubt Abbildung 2 nicht?
 
-violation-without-call = Der Cluster hat eine Safety-Eigenschaft verletzt.
-    .question = Gehe zum letzten Aufruf des beteiligten Servers zurück. Welche seiner Wirkungen kam zu früh?
+wrong-start = Server { $server } ist mit einem falschen Wert in `{ $name }` gestartet.
+    .details = Nach `{ $handler }` war der Wert `{ $value }`. Laut Abbildung 2 ist ein neuer Server ein Follower, der nichts committet hat.
+    .step = Er hat einen falschen Wert in `{ $name }`.
+    .mark = falscher Zustand
+    .question = Mit welchem Wert wird `{ $name }` deklariert, und ändert `{ $handler }` ihn?
 
 ## Stuck clusters: symptoms
 
 stuck-no-election = Innerhalb von { $seconds } Sekunden wurde kein Leader gewählt.
 stuck-no-successor = Innerhalb von { $seconds } Sekunden wurde kein neuer Leader gewählt.
 stuck-no-recovery = Der Cluster hat sich nicht innerhalb von { $seconds } Sekunden erholt.
-stuck-no-leader = Der Cluster hatte nach { $seconds } Sekunden keinen aktuellen Leader.
 stuck-unstable = Kein Leader blieb im Amt: In { $seconds } Sekunden wurden { $count } gewählt.
 stuck-challenged = Server { $leader } konnte nicht Leader bleiben, obwohl nichts ausfiel.
 stuck-follower = Server { $server } folgte Leader { $leader } nicht innerhalb von { $seconds } Sekunden.
@@ -891,6 +949,9 @@ timer-never-set = Server { $server } ist gestartet, hat aber seinen Election-Tim
     .step = Er setzt seinen Election-Timer nicht.
     .mark = kein Timer
     .question = Jeder Server beginnt als Follower und wartet. Was bringt einen von ihnen dazu, die erste Wahl zu beginnen?
+
+cause-heartbeat-timer = Er hat nur seinen Heartbeat-Timer gesetzt.
+    .question = Welcher Timer soll eine Wahl auslösen? Falls es der Heartbeat-Timer ist: Setzt `onHeartbeatTimeout` ihn jedes Mal neu, und wird der Timeout je erreicht?
 
 timer-not-reset = Server { $server } hat seinen Election-Timer nach dem Ablauf nicht wieder gesetzt.
     .details = Ein Timer läuft nur einmal ab, also hat der Server nie eine weitere Wahl begonnen.
@@ -934,7 +995,7 @@ equal-timeouts = Die Server liefen immer wieder gleichzeitig in den Timeout und 
             [true] betrug { $shortest }
            *[other] lag zwischen { $shortest } und { $longest }
         }.
-    .step = Er kandidiert ebenfalls in Term { $term }, mit einem Timeout von { $delay }.
+    .step = Er wird ebenfalls Kandidat in Term { $term }.
     .mark = Split Vote
     .question = Jeder Kandidat stimmt für sich selbst. Wie könnte ein Server um Stimmen bitten, bevor bei den anderen der Timer abläuft?
 
@@ -970,10 +1031,10 @@ votes-ignored = Server { $server } erhielt { $count } von { $size } Stimmen, wur
     .details = Mit seiner eigenen Stimme ist das eine Mehrheit in Term { $term }. Nach `{ $handler }` war `role` bei ihm `"{ $role }"`.
     .step = Er hat eine Mehrheit, wird aber nicht Leader.
     .mark = { $count } von { $size } Stimmen
-    .question = Zählt dein Code diese Stimme und die eigene des Kandidaten? Wie viele Stimmen verlangt er bei { $size } Servern?
+    .question = Gib aus, wie viele Stimmen dein Code nach dieser Antwort gezählt hat und wie viele er bei { $size } Servern verlangt. Zählt er diese Stimme und die eigene des Kandidaten?
 
 cause-candidate-quit = `{ $handler }` hatte ihn innerhalb dieses Terms zum Follower gemacht.
-    .question = Die Nachricht hatte den Term des Kandidaten und kam von keinem Leader. Ist das ein Grund zum Rücktritt?
+    .question = Dieser Aufruf sah weder einen höheren Term noch eine Anfrage eines Leaders. Warum ist der Kandidat zurückgetreten?
 
 vote-refused = Server { $server } hat eine Stimme verweigert, die er hätte vergeben können.
     .details = Er hatte in Term { $term } noch nicht abgestimmt, und das Log von Server { $candidate } lag nicht hinter seinem zurück.
@@ -981,21 +1042,17 @@ vote-refused = Server { $server } hat eine Stimme verweigert, die er hätte verg
     .mark = abgelehnt
     .question = Welche Bedingung in `{ $handler }` führt zu dieser Ablehnung? Prüfe sie anhand der Anfrage und des Zustands.
 
-cause-old-vote = Sein `votedFor` war noch `{ $vote }`, aus Term { $term }.
+cause-old-vote = Sein `votedFor` war noch `{ $vote }`, aus einem früheren Term.
     .question = Eine Stimme gilt für einen Term. Was geschieht mit `votedFor`, wenn der Server in einen höheren Term wechselt?
 
 cause-logs = Sein eigenes Log { $own }, und das des Kandidaten { $theirs }.
-    .question = Probiere deinen Vergleich an den letzten Einträgen dieser beiden Logs aus. Akzeptiert er ein gleiches Log und ein kürzeres, das in einem späteren Term endet?
+    .question = Welche Bedingung führt zu dieser Ablehnung? Falls es der Vergleich der Logs ist: Akzeptiert er ein gleiches Log und ein kürzeres, das in einem späteren Term endet?
 
-elections-lost =
-    Die Server haben { $count ->
-        [one] eine Wahl
-       *[other] { $count } Wahlen
-    } begonnen.
-    .details = Die letzte Ablehnung, die ein Kandidat erhielt, kam von Server { $server } und galt Server { $candidate }.
-    .step = Er verweigert seine Stimme.
-    .mark = abgelehnt
-    .question = Warum wird diese Stimme verweigert? Welcher Server könnte eine Wahl gewinnen, und warum beginnt er nicht rechtzeitig eine?
+no-campaign = Bei Server { $server } lief der Timer ab, aber es folgte keine Wahl.
+    .details = `{ $handler }` hat { $rpc } gesendet, und danach wurde kein Server Kandidat.
+    .step = Er wird nicht Kandidat.
+    .mark = keine Wahl
+    .question = Gehe von hier aus vorwärts. Was antworten die anderen Server, und welche Antworten braucht dein Code, bevor er eine Wahl beginnt?
 
 ## Stuck clusters: heartbeats
 
@@ -1058,7 +1115,7 @@ leader-resigns = Server { $server } ist in `{ $handler }` ohne Grund zurückgetr
 
 ## Stuck clusters: commands and reads
 
-command-refused = Er war Leader, hat den Befehl des Clients aber abgelehnt.
+command-refused = Leader { $server } hat den Befehl des Clients abgelehnt.
     .details = `{ $handler }` hat { $result } zurückgegeben und nichts angehängt.
     .step = Er lehnt den Befehl ab.
     .mark = abgelehnt
@@ -1076,19 +1133,22 @@ no-back-off = Leader { $server } ging in seinem Log nie weit genug zurück.
     .mark = geht nicht zurück
     .question = Dieselbe Anfrage wird wieder abgelehnt werden. Was soll der Leader nach einer Ablehnung für diesen Follower ändern?
 
+cause-unacknowledged = Der Follower hatte Eintrag { $index } nie bestätigt.
+    .question = Beginnt jede Anfrage beim `nextIndex` dieses Followers, und wächst `nextIndex` erst nach einem Erfolg?
+
 entry-not-sent = Leader { $server } hatte Eintrag { $index }, sendete Server { $follower } aber immer wieder Anfragen ohne ihn.
     .details = Die letzten { $count } Anfragen, die der Follower erhielt, endeten alle vor diesem Eintrag.
     .step = Er sendet Server { $follower } eine Anfrage ohne Einträge.
     .mark = Eintrag { $index } nicht gesendet
     .question = Welche Einträge enthält eine Anfrage? Wenn ein Follower einen Eintrag verpasst hat, was sendet ihn erneut?
 
-no-advance = Leader { $server } ging für Server { $follower } nicht zu Eintrag { $index } weiter.
+no-advance = Leader { $server } hatte Eintrag { $index }, sendete Server { $follower } aber immer wieder Anfragen ohne ihn.
     .details = Der Follower hat Eintrag { $acknowledged } bestätigt, aber die letzten { $count } Anfragen an ihn endeten alle vor Eintrag { $index }.
-    .step = Er geht nicht zu Eintrag { $index } weiter.
+    .step = Er sendet Eintrag { $index } weiterhin nicht.
     .mark = Eintrag { $index } nicht gesendet
     .question = Welchen Wert hat `nextIndex` für diesen Follower nach der Antwort, und reicht die nächste Anfrage bis zum Ende des Logs?
 
-not-committed = Er war Leader und wusste, dass { $count } von { $size } Servern Eintrag { $index } hatten.
+not-committed = Leader { $server } wusste, dass { $count } von { $size } Servern Eintrag { $index } hatten.
     .details = Das ist eine Mehrheit, aber `{ $handler }` hat `commitIndex` bei { $commit } gelassen.
     .step = Er committet Eintrag { $index } nicht.
     .mark = nicht committet

@@ -157,7 +157,7 @@ message-entries = { $entries }
     .old = the old request
     .label = AppendEntries
 
-message-request = a { $rpc } request
+message-request = a request named { $rpc }
     .old = the old request
     .label = request
 
@@ -173,7 +173,7 @@ message-ack = an acknowledgment of entry { $index }
     .old = the old acknowledgment
     .label = acknowledgment
 
-message-reply = a { $rpc } reply
+message-reply = a reply to { $rpc }
     .old = the old reply
     .label = reply
 
@@ -233,15 +233,16 @@ outcome-appends = It appends { $entries }.
 outcome-truncates = It truncates its log at index { $index }.
 outcome-retries = It retries with `prevLogIndex` { $index }.
 outcome-steps-down = It steps down.
+outcome-leads = It is still the leader.
 outcome-commits = It commits up to entry { $index }.
 outcome-adopts = It moves to term { $term }.
 outcome-refuses = It refuses.
-outcome-refuses-conflict = It refuses, and its entry { $index } is from term { $term }.
-outcome-refuses-gap = It refuses, and it has no entry { $index }.
+outcome-refuses-conflict = It has entry { $index } from term { $term } and refuses.
+outcome-refuses-gap = It has no entry { $index } and refuses.
 outcome-applies = It applies entry { $index }.
 outcome-applies-other = It applies another entry { $index }.
 outcome-saves = It saves its state.
-outcome-unsaved = It changes `{ $name }`, and does not save the new value.
+outcome-unsaved = It changes `{ $name }` without saving the new value.
 outcome-clears-vote = It sets `votedFor` to `{ $vote }`.
 outcome-sends = It sends server { $follower } a request that ends at index { $index }.
 fault-crash =
@@ -249,7 +250,7 @@ fault-crash =
         [one] crashes
        *[other] crash
     }{ $is_over ->
-        [true] , for a downtime of { $time }.
+        [true] , with a restart after { $time }.
        *[other] .
     }
 fault-partition =
@@ -293,10 +294,10 @@ rule-only-leader = Only the leader of a term sends AppendEntries. A server stops
 rule-leader-state = After every election, the leader sets each follower's `nextIndex` to just after its own last entry, and `matchIndex` to 0, before it sends anything (Figure 2).
 rule-command = A leader appends a client's command to its log, in an entry with its current term, and returns `true`. Any other server returns `false` and leaves its log unchanged (§5.3).
 rule-append-only = A leader only appends to its log. It never removes or overwrites its entries (§5.3).
-rule-consistency = A follower accepts AppendEntries from its leader exactly if it has an entry at `prevLogIndex` whose term is `prevLogTerm`. This holds for heartbeats too, and its log may be shorter than that (§5.3).
+rule-consistency = A follower accepts AppendEntries from its leader if and only if it has an entry at `prevLogIndex` whose term is `prevLogTerm`. This holds for heartbeats too, and its log may be shorter than that (§5.3).
 rule-append = The entries of a request belong at the indexes right after `prevLogIndex`. A follower skips those that it already has, replaces those that conflict, and appends the rest (§5.3).
-rule-truncate = A follower removes entries exactly if one conflicts with an entry in the request: same index, different term. It then removes that entry and all that follow (§5.3).
-rule-send-entries = A leader sends each follower the entries from that follower's `nextIndex` on, and repeats them until they are acknowledged (§5.3).
+rule-truncate = A follower removes entries if and only if one conflicts with an entry in the request: same index, different term. It then removes that entry and all that follow (§5.3).
+rule-send-entries = A leader sends each follower the entries that start at that follower's `nextIndex`, and repeats them until they are acknowledged (§5.3).
 rule-progress = A success from the current term proves that the follower has the log up to the last entry of that request, and no more. That index becomes its `matchIndex`, and the next one its `nextIndex` (§5.3).
 rule-back-off = After a refusal, the leader moves that follower's `nextIndex` back and retries, until the logs match. A late or repeated refusal must not move it again, and it is never below 1 (§5.3).
 rule-leader-commit = A leader commits an entry of its term once more than half of all servers, including itself, store it. That also commits all earlier entries (§5.3).
@@ -314,6 +315,7 @@ rule-handlers = Each timer, request, reply and client operation calls the handle
 rule-virtual-time = A handler runs to its end without waiting. To act later, it sets the election or heartbeat timer with `setTimer`, or leaves the work to the handler of a reply.
 rule-return = A handler does a small amount of work and returns. No reply arrives and no time passes while it runs, so it cannot wait for either.
 rule-any-input = A handler must return in every role and for every message, including late and duplicated ones. Print the values that it uses to see which one is unexpected.
+rule-declarations = Your code runs in strict mode, so every variable must be declared. Declare it at the top level if several handlers use it.
 rule-variables = The tests read `role`, `currentTerm`, `votedFor`, `log` and `commitIndex` after every call. A new server is a follower in term 0, without a vote, and its log has only the placeholder at index 0 (Figure 2).
 rule-send = `send` delivers one request to one server. The recipient is an element of `peers`, which lists the IDs of the other servers.
 
@@ -328,7 +330,9 @@ exception =
     .details = `{ $handler }` did not finish.
     .step = It throws { $exception }.
     .mark = exception
-    .question = Compare the message with the arguments and the state before this call. Which name or value is not what your code expects?
+    .question = Compare the error message with the arguments and the state before this call. Which name or value is not what your code expects?
+
+question-undeclared = Is the name in the error message spelled correctly, and declared before this line runs?
 
 cause-beyond-log = The request's `prevLogIndex` is { $index }, but the log of server { $server } ends at index { $last }.
     .question = A follower's log can be shorter than the leader assumes. Does your code refuse such a request, even a heartbeat, before it reads an entry that is not there?
@@ -342,21 +346,42 @@ cause-conflict = The request conflicts with the log at index { $index }.
 cause-nothing-saved = This is the server's first start, so nothing has been saved yet.
     .question = Does your code use the saved state without checking that there is one, or a variable that has no value yet?
 
+cause-restarted-as-leader = The server had restarted as a leader.
+    .question = Which variables does Figure 2 call persistent, and which role does a server have after a crash?
+
 cause-new-leader = With this reply, the candidate had the votes of a majority.
     .question = Which values does the first heartbeat need? Are they set for every peer before it is sent, and do they point into the log?
 
-cause-outdated-refusal = Server { $peer }'s refusal of `prevLogIndex` { $index } was outdated: an earlier reply had already settled that index.
+cause-outdated-refusal = Server { $peer }'s refusal of `prevLogIndex` { $index } was outdated: an earlier reply had already covered that index.
     .question = Several requests can be refused for the same reason. Does each refusal move `nextIndex` back? How low can it get?
 
 cause-refusal = Server { $peer } had refused `prevLogIndex` { $index }, and the leader's log ends at index { $last }.
     .question = What is `nextIndex` after this refusal? Is the entry just before it in the log?
 
+cause-large-hint = Server { $peer } had refused with `{ $hint }`, but the leader's log ends at index { $last }.
+    .question = A follower's log can be longer than the leader's. Can this field move `nextIndex` forward instead of back?
+
+cause-not-the-leader = Server { $server } was not the leader.
+    .question = This handler can run in any role. Does it use a value that only a leader has, without checking `role` first?
+
+cause-higher-term = The reply had term { $higher }, which was higher than the leader's.
+    .question = A refusal can also mean that this leader has been replaced. Does your code step down before it does anything else with the reply?
+
+cause-wrong-refusal = Earlier, server { $peer } had refused a request that matched its log.
+    .question = A refusal makes the leader go back in its log. Which condition in `onAppendEntries` refused a request that it should have accepted?
+
+cause-last-reply = The leader had not sent server { $peer } a request since handling that server's last reply.
+    .question = What is `nextIndex` for that follower after `onAppendEntriesReply`? Is it a number, and is the entry just before it in the log?
+
 # Optional: $handler $server
 missing-handler = Server { $server } had no handler `{ $handler }`.
     .details = The simulator needed to call `{ $handler }`, but your code does not define it.
-    .step = It has no handler for that.
+    .step = It has no handler for this event.
     .mark = no handler
     .question = Is `{ $handler }` spelled exactly like this, and defined beside the other handlers?
+
+cause-custom-rpc = Server { $from } had passed the name `"{ $rpc }"` to `send`.
+    .question = Is that name spelled correctly? If it is an RPC of your own, where is its handler?
 
 # Optional: $handler $name $server
 unavailable = Server { $server } used `{ $name }`, which is not available.
@@ -405,7 +430,7 @@ invalid-undefined = `{ $path }` is missing or undefined, but must be { $expected
 invalid-nothing = `{ $path }` is missing, null or NaN, but must be { $expected }.
 
 expected =
-    .number = a whole number that is not negative
+    .number = a non-negative integer
     .boolean = `true` or `false`
     .object = an object
     .array = an array
@@ -419,25 +444,32 @@ expected =
     .delay = a number of milliseconds that is at least 1
     .read = the argument of `onClientRead`
     .index =
-        the index of an entry, and the log { $count ->
+        the index of an entry in the log, which { $count ->
             [0] is empty
             [1] has only entry 1
            *[other] has entries 1 to { $count }
         }
 
-# Optional: $handler $path $problem $server
+# Optional: $handler $is_start $path $problem $server
 invalid-variable = Server { $server } was left with an invalid `{ $path }`.
     .details = { $problem } The simulator read it after `{ $handler }`.
     .step = It ends with an invalid `{ $path }`.
     .mark = invalid state
-    .question = Is the variable declared under exactly this name, and what does this call assign to it?
+    .question =
+        { $is_start ->
+            [true] Is the variable declared under exactly this name, and what does this call assign to it?
+           *[other] What does this call assign to `{ $path }`? Is every field that the value comes from spelled correctly?
+        }
 
 # Optional: $function $handler $path $problem $server
 invalid-argument = Server { $server } passed an invalid value to `{ $function }`.
     .details = { $problem }
     .step = It calls `{ $function }` with an invalid `{ $path }`.
     .mark = invalid call
-    .question = Are the arguments in the right order, and where does the value for `{ $path }` come from?
+    .question = Are the arguments in the right order? Where does the value of `{ $path }` come from, and is everything there spelled correctly?
+
+cause-reply-sent = A handler replies by returning a value, not by calling `send`.
+    .question = What does the handler return on this path?
 
 cause-placeholder = Index 0 is only a placeholder.
     .question = `lastApplied` is the last entry that has already been applied. Which index is next?
@@ -475,12 +507,20 @@ flood = Server { $server } overloaded the cluster.
 
 ## Terms and messages
 
-# Optional: $handler $higher $peer $server $term
+# Optional: $handler $has_moved $higher $peer $server $term
 term-ignored = Server { $server } ignored term { $higher }.
     .details = The message from server { $peer } had term { $higher }, but `currentTerm` was { $term } after `{ $handler }`. Figure 2 requires a server to adopt any higher term.
-    .step = It stays behind in term { $term }.
+    .step =
+        It { $has_moved ->
+            [true] ends up
+           *[other] stays
+        } in term { $term }.
     .mark = in term { $term }
-    .question = Does `{ $handler }` compare the message's term with its own before it does anything else?
+    .question =
+        { $has_moved ->
+            [true] The term did change. A server can be several terms behind, so which value must `currentTerm` get?
+           *[other] Does `{ $handler }` compare the message's term with its own before it does anything else?
+        }
 
 # Optional: $before $handler $server $term
 term-decreased = Server { $server } went back from term { $before } to term { $term }.
@@ -540,7 +580,7 @@ own-vote-missing = Server { $server } requested votes without voting for itself.
 # Optional: $candidate $handler $server $vote
 vote-not-recorded = Server { $server } granted a vote without recording it.
     .details = It voted for server { $candidate }, but its `votedFor` is `{ $vote }`. By Figure 2, that variable names the candidate that has its vote.
-    .step = It grants its vote, and `votedFor` is `{ $vote }`.
+    .step = It grants its vote while `votedFor` is `{ $vote }`.
     .mark = vote not recorded
     .question = How will this server know whom it has voted for when the next candidate asks?
 
@@ -568,15 +608,23 @@ two-leaders = Server { $server } became the second leader of term { $term }.
     .question = Which servers have voted for it in this term, and which replies does it count as votes?
 
 # Optional: $count $handler $majority $server $size $term $voters
-no-quorum = Server { $server } became leader with only { $count } of { $size } votes.
+no-quorum =
+    Server { $server } became leader { $count ->
+        [0] without any
+       *[other] with only { $count } of { $size }
+    } votes.
     .details =
         In term { $term }, it had { $count ->
+            [0] no vote, not even its own
             [one] only its own vote
            *[other] the votes of { $voters }
         }, but a majority is { $majority }.
     .step = It becomes leader.
     .mark = { $count } of { $size } votes
     .question = How many votes does your code require in a cluster of { $size } servers? Remember that `peers` does not include the server itself.
+
+cause-not-a-candidate = Before this call, it was a follower.
+    .question = Only a candidate can win an election. Why does this call make a follower the leader?
 
 cause-duplicate-vote = One of those votes arrived more than once.
     .question = The network can duplicate a message. Do you count replies, or the servers that sent them?
@@ -587,26 +635,19 @@ cause-late-vote = It had also received a late vote for an earlier term.
 cause-refusal-counted = The last reply was a refusal.
     .question = Is every reply a vote?
 
-cause-earlier-votes = Another server had voted for it only in an earlier term.
+cause-earlier-votes = In an earlier term, it had received another server's vote.
     .question = What happens to the votes that a candidate has collected when it starts a new election?
 
 # Optional: $candidate $handler $is_same_term $own $server $theirs
 outdated-vote = Server { $server } voted for a candidate with an outdated log.
-    .details = Its own log { $own }, but that of server { $candidate } { $theirs }.
+    .details = Its own log { $own }, but server { $candidate }'s log { $theirs }.
     .step = It grants its vote.
     .mark = has a newer log
     .question =
         { $is_same_term ->
             [true] Both logs end in the same term. What decides then which one is more up to date?
-           *[other] If this candidate wins, it overwrites the voter's last entry. Does your code compare the two logs, and what does it compare first?
+           *[other] If this candidate wins, it can overwrite the voter's last entry. Does your code compare the two logs, and what does it compare first?
         }
-
-# Optional: $handler $index $server $term
-leader-lacks = Server { $server } became leader without a committed entry.
-    .details = Entry { $index } was committed, but the leader of term { $term } does not have it.
-    .step = It leads term { $term } without that entry.
-    .mark = lacks entry { $index }
-    .question = Was the entry committed too early, or did a server that has it vote for this candidate?
 
 # Optional: $handler $role $server $term
 append-from-non-leader = Server { $server } sent AppendEntries as a { $role }.
@@ -653,6 +694,13 @@ mismatch-gap = Server { $server } accepted a request that did not match its log.
            *[other] What does your code do if the log has no entry at `prevLogIndex`?
         }
 
+# Optional: $handler $server
+mismatch-stored = Server { $server } stored entries from a request that did not match its log.
+    .details = It refused the request, but changed its log anyway. By Figure 2, the check of `prevLogIndex` and `prevLogTerm` comes first.
+    .step = It changes its log and refuses.
+    .mark = log changed
+    .question = Does your code store the entries before it has decided to accept the request?
+
 # Optional: $expected $found $handler $index $server
 conflict-kept = Server { $server } kept a conflicting entry.
     .details = It reported success, but its entry { $index } is from term { $found } and the leader's is from term { $expected }. By Figure 2, the leader's entry replaces it.
@@ -661,8 +709,8 @@ conflict-kept = Server { $server } kept a conflicting entry.
     .question = The follower already has an entry at this index. Do you check whether it is the same one?
 
 # Optional: $handler $index $server
-entry-not-stored = Server { $server } acknowledged an entry that it had not stored.
-    .details = It reported success, but the request's entry { $index } is not in its log. By Figure 2, a follower appends every entry that it lacks.
+entry-not-stored = Server { $server } acknowledged an entry that was not in its log.
+    .details = It reported success, but had no entry { $index } after the call. By Figure 2, a follower appends every entry that it lacks.
     .step = It reports success without entry { $index }.
     .mark = lacks entry { $index }
     .question = At which index does each entry of the request belong, and does your code store all of them?
@@ -688,6 +736,9 @@ entry-altered = Server { $server } stored an entry that the leader had not sent.
     .mark = wrong entry { $index }
     .question = An entry keeps the term in which it was created. Do you store each entry's own term and command?
 
+cause-entry-moved = Before this call, that entry was at index { $old } of its own log.
+    .question = Removing or inserting a single element shifts the rest of an array. What should happen to the entries after a conflict?
+
 # Optional: $found $handler $index $server $term
 entry-with-wrong-term = Server { $server } created an entry with the wrong term.
     .details = Its new entry { $index } has term { $found }, but it is the leader of term { $term }. An entry records the term in which it was created (§5.3).
@@ -707,14 +758,14 @@ removed-acknowledged = Server { $server } removed an entry that it had acknowled
     .details = The leader of term { $term } may count on entry { $index } for a commit, so Figure 2 lets a follower remove only conflicting entries.
     .step = It removes entry { $index }.
     .mark = lost entry { $index }
-    .question = From which index on does your code remove entries, and is that the first one that conflicts?
+    .question = At which index does your code truncate the log, and is that the first entry that conflicts?
 
 # Optional: $handler $index $server
 removed-committed = Server { $server } removed a committed entry.
     .details = Entry { $index } was committed, so it must stay in the log.
     .step = It removes entry { $index }.
     .mark = lost entry { $index }
-    .question = From which index on does your code remove entries, and is that the first one that conflicts?
+    .question = At which index does your code truncate the log, and is that the first entry that conflicts?
 
 # Optional: $handler $index $server
 leader-removed = Server { $server } removed an entry while it was the leader.
@@ -726,14 +777,14 @@ leader-removed = Server { $server } removed an entry while it was the leader.
 cause-no-conflict = No entry in the request conflicted with its log.
     .question = Requests can arrive late or twice. Does this one contain an entry that conflicts with the follower's log?
 
-cause-removed-on-refusal = It did so for a request with `prevLogIndex` { $index } that it refused.
+cause-removed-on-refusal = It removed the entry while refusing a request with `prevLogIndex` { $index }.
     .question = Does your code change the log before it has decided to accept the request?
 
-# Optional: $handler $index $server $term
-logs-differ = Server { $server } ended up with an inconsistent log.
-    .details = Another log has also had an entry { $index } from term { $term }, but the two differ at or before it.
-    .step = Its log now differs at or before entry { $index }.
-    .mark = inconsistent log
+# Optional: $conflict $handler $index $server $term
+tail-kept = Server { $server } kept entries that followed a conflicting entry.
+    .details = It replaced entry { $conflict }, but still has its old entry { $index } from term { $term }.
+    .step = It replaces entry { $conflict }, but keeps entry { $index }.
+    .mark = kept entry { $index }
     .question = When you replace a conflicting entry, what happens to the entries after it?
 
 # Optional: $handler $has_grown $server
@@ -757,13 +808,6 @@ command-not-accepted = Server { $server } appended a command without accepting i
     .mark = wrong result
     .question = What does the handler return after it has appended the entry?
 
-# Optional: $candidate $handler $server
-vote-kept-timer = Server { $server } started an election soon after it had voted.
-    .details = Its vote for server { $candidate } did not restart its election timer. That is safe, but it leaves the candidate little time to win.
-    .step = It starts an election.
-    .mark = times out early
-    .question = What happens to the election timer when `onRequestVote` grants a vote?
-
 # Optional: $follower $handler $index $server
 entry-resent = Server { $server } kept sending an acknowledged entry.
     .details = Server { $follower } had acknowledged entry { $index } long before. By Figure 2, a success advances `nextIndex`, so that each request has only what the follower lacks.
@@ -774,14 +818,14 @@ entry-resent = Server { $server } kept sending an acknowledged entry.
 # Optional: $follower $handler $index $server
 wrong-match = Server { $server } counted an entry that server { $follower } did not have.
     .details = Its `matchIndex` for server { $follower } is { $index }, but that server has never stored such an entry from this log.
-    .step = It sets `matchIndex` for server { $follower } to { $index }.
+    .step = It ends with `matchIndex` { $index } for server { $follower }.
     .mark = wrong matchIndex
     .question = What proves that the follower has this entry?
 
 cause-match-at-election = It had only just been elected.
     .question = What does a new leader know about its followers' logs? Is `matchIndex` reset after every election?
 
-cause-match-old-term = The reply answered a request from term { $term }.
+cause-match-old-term = The reply answered a request from term { $old }, but the server was already in term { $term }.
     .question = The logs may have changed since that term. Do you check which term the request is from?
 
 cause-match-on-refusal = The reply was a refusal.
@@ -805,6 +849,9 @@ minority-commit = Server { $server } committed entry { $index } without a majori
     .step = It commits entry { $index }.
     .mark = committed too early
     .question = Which servers does your code count for exactly this index, and how many does it require?
+
+cause-text-sort = Sorting its `matchIndex` values and its last index ({ $indexes }) as strings would give this result.
+    .question = Does your code sort these indexes as numbers? Without a comparison function, `sort` puts 10 before 9.
 
 # Optional: $handler $index $server
 follower-commit = Server { $server } committed entry { $index } too early.
@@ -866,17 +913,22 @@ applied-wrong-command = Server { $server } applied the wrong command for entry {
 
 ## Persistence and reads
 
-# Optional: $disk $handler $memory $name $server
+# Optional: $action $disk $handler $memory $name $server
 not-saved = Server { $server } did not save `{ $name }`.
     .details = It relied on a value that a crash would lose (memory: { $memory }; disk: { $disk }). Figure 2 requires it to be saved first.
-    .step = It acts on its unsaved `{ $name }`.
+    .step =
+        It { $action ->
+            [reply] replies
+            [commit] commits an entry
+           *[other] sends a request
+        } before it has saved `{ $name }`.
     .mark = not saved
     .question = What would this server forget if it crashed now?
 
 cause-never-saved = `{ $handler }` changed `{ $name }` without calling `save`.
     .question = What would this server forget if it crashed now? Does a call to `save` follow every change?
 
-cause-saved-too-early = `{ $handler }` called `save`, but not with the new `{ $name }`.
+cause-saved-too-early = `{ $handler }` called `save`, but not with the current `{ $name }`.
     .question = Does `save` run again after the last change, and do you pass it all three variables?
 
 # Optional: $disk $handler $memory $name $server
@@ -906,7 +958,7 @@ cause-read-by-follower = Server { $server } was not the leader.
 cause-read-from-old-term = It had accepted the read in term { $term }.
     .question = What happens to waiting reads when a leader steps down and is elected again?
 
-cause-read-old-replies = Server { $leader } had replaced it, and a reply that it received meanwhile belonged to a request from before the read.
+cause-read-old-replies = Server { $leader } had replaced it. While the read was waiting, it received a reply to a request from before the read.
     .question = A reply shows that the follower accepted this leader at some earlier time. How can you tell whether that was after the read arrived?
 
 cause-read-unconfirmed = Server { $leader } had replaced server { $server } as leader.
@@ -915,28 +967,33 @@ cause-read-unconfirmed = Server { $leader } had replaced server { $server } as l
 cause-read-minority = Server { $leader } had replaced it. Only { $confirmed } had confirmed its leadership since the read, but a majority is { $majority }.
     .question = How many confirmations does a read need, and can one follower count twice?
 
-cause-read-higher-term = It answered in the very call that told it of term { $term }.
+cause-read-higher-term = It answered in the same call in which it learned of term { $term }.
     .question = Does a reply with a higher term confirm this leader? What must your code check first?
 
-cause-read-not-applied = Server { $server } was the latest leader, but had not caught up yet.
+cause-read-not-applied =
+    Server { $server } had not been replaced when the read arrived, but { $is_new ->
+        [true] it had not yet committed an entry from its own term
+       *[other] it had not caught up yet
+    }.
     .question = A new leader's `commitIndex` can be behind. Which entry must it have applied before it answers?
 
-# Optional: $details $handler $server
-violation = Server { $server } violated a safety property in `{ $handler }`.
-    .details = { $details }
+violation = The cluster violated a safety property.
     .step = The check fails.
-    .mark = violation
-    .question = Compare the state before and after this call. Which change does Figure 2 not allow?
+    .label = violation
+    .question = Step back through the last calls of the server involved. Which change does Figure 2 not allow?
 
-violation-without-call = The cluster violated a safety property.
-    .question = Step back to the last call of the server involved. Which of its effects came too early?
+# Optional: $handler $name $server $value
+wrong-start = Server { $server } started with the wrong `{ $name }`.
+    .details = After `{ $handler }`, it was `{ $value }`. By Figure 2, a new server is a follower that has committed nothing.
+    .step = It has the wrong `{ $name }`.
+    .mark = wrong state
+    .question = Which value is `{ $name }` declared with, and does `{ $handler }` change it?
 
 ## Stuck clusters: symptoms
 
 stuck-no-election = No leader was elected within { $seconds } seconds.
 stuck-no-successor = No new leader was elected within { $seconds } seconds.
 stuck-no-recovery = The cluster did not recover within { $seconds } seconds.
-stuck-no-leader = The cluster had no current leader after { $seconds } seconds.
 stuck-unstable = No leader lasted: { $count } were elected in { $seconds } seconds.
 stuck-challenged = Server { $leader } could not stay leader, although nothing failed.
 stuck-follower = Server { $server } did not follow leader { $leader } within { $seconds } seconds.
@@ -962,6 +1019,9 @@ timer-never-set = Server { $server } started, but never set its election timer.
     .mark = no timer
     .question = Every server starts as a follower and waits. What makes one of them start the first election?
 
+cause-heartbeat-timer = It set only its heartbeat timer.
+    .question = Which timer should start an election? If it is the heartbeat timer, does `onHeartbeatTimeout` set it again each time, and ever reach the timeout?
+
 # Optional: $handler $server
 timer-not-reset = Server { $server } did not set its election timer again after it fired.
     .details = A timer fires only once, so it never started another election.
@@ -986,7 +1046,7 @@ timer-restarted = Server { $server } stopped timing out: `{ $handler }` kept res
 cause-old-leader = The request shown is from server { $peer } in term { $old }, but the current term is { $term }.
     .question = The sender is no longer the leader. Do you check the request's term before or after you restart the timer?
 
-cause-refused-candidate = Each time, it refused its vote.
+cause-refused-candidate = Each time, it refused to grant its vote.
     .question = Should a candidate that does not get this vote keep the server from starting its own election?
 
 # Optional: $delay $handler $server
@@ -1003,14 +1063,14 @@ timeout-too-short = Server { $server } set its election timer to only { $delay }
     .mark = timeout too short
     .question = What are the smallest and largest values that your formula for the timeout can give?
 
-# Optional: $delay $handler $is_equal $longest $server $shortest $term
+# Optional: $handler $is_equal $longest $server $shortest $term
 equal-timeouts = The servers kept timing out together and splitting the vote.
     .details =
         Every election timeout was { $is_equal ->
             [true] { $shortest }
            *[other] between { $shortest } and { $longest }
         }.
-    .step = It also campaigns in term { $term }, with a timeout of { $delay }.
+    .step = It also becomes a candidate in term { $term }.
     .mark = split vote
     .question = Each candidate votes for itself. What would let one server ask for votes before the others time out?
 
@@ -1019,7 +1079,7 @@ no-new-election = Server { $server } timed out as a candidate, but started no ne
     .details = `{ $handler }` left it in term { $term }.
     .step = It stays in term { $term }.
     .mark = no new election
-    .question = The votes of this term are spent. What does your handler do if the server is already a candidate?
+    .question = The servers may all have voted in this term. What does your handler do if the server is already a candidate?
 
 # Optional: $handler $server $term
 no-new-term = Server { $server } timed out, but started no new term.
@@ -1051,48 +1111,44 @@ votes-ignored = Server { $server } won { $count } of { $size } votes, but did no
     .details = With its own vote, that is a majority in term { $term }. After `{ $handler }`, its `role` was `"{ $role }"`.
     .step = It has a majority, but does not become leader.
     .mark = { $count } of { $size } votes
-    .question = Does your code count this vote and the candidate's own? How many votes does it require among { $size } servers?
+    .question = Print how many votes your code has counted after this reply, and how many it requires among { $size } servers. Does it count this vote and the candidate's own?
 
 cause-candidate-quit = `{ $handler }` had made it a follower within that term.
-    .question = The message had the candidate's own term, and was not from a leader. Is that a reason to step down?
+    .question = That call saw neither a higher term nor a request from a leader. Why did the candidate step down?
 
 # Optional: $candidate $handler $server $term
 vote-refused = Server { $server } refused a vote that it could have granted.
     .details = It had not voted in term { $term }, and the log of server { $candidate } was not behind its own.
-    .step = It refuses its vote.
+    .step = It refuses to grant its vote.
     .mark = refused
     .question = Which condition in `{ $handler }` leads to this refusal? Check it against the request and the state.
 
-cause-old-vote = Its `votedFor` was still `{ $vote }`, from term { $term }.
+cause-old-vote = Its `votedFor` was still `{ $vote }`, from an earlier term.
     .question = A vote is valid for one term. What happens to `votedFor` when the server moves to a higher term?
 
 cause-logs = Its own log { $own }, and the candidate's { $theirs }.
-    .question = Try your comparison on the last entries of these two logs. Does it accept an equal log, and a shorter one that ends in a later term?
+    .question = Which condition leads to this refusal? If it is the comparison of the logs, does that accept an equal log, and a shorter one that ends in a later term?
 
-# Optional: $candidate $count $handler $server
-elections-lost =
-    The servers started { $count ->
-        [one] one election
-       *[other] { $count } elections
-    }.
-    .details = The last refusal that a candidate received came from server { $server }, for server { $candidate }.
-    .step = It refuses its vote.
-    .mark = refused
-    .question = Why is this vote refused? Which server could win an election, and why does it not start one in time?
+# Optional: $handler $rpc $server
+no-campaign = Server { $server } timed out, but no election followed.
+    .details = `{ $handler }` sent { $rpc }, and no server became a candidate afterwards.
+    .step = It does not become a candidate.
+    .mark = no election
+    .question = Step forward from here. What do the other servers reply, and which replies does your code need before it starts an election?
 
 ## Stuck clusters: heartbeats
 
 # Optional: $follower $gap $handler $server
 no-heartbeats = Server { $server } became leader, but sent no heartbeats.
     .details = It sent server { $follower } no AppendEntries for { $gap }, and did not set its heartbeat timer.
-    .step = It becomes leader, and sets no heartbeat timer.
+    .step = It becomes leader without setting its heartbeat timer.
     .mark = no heartbeats
     .question = The followers' election timers keep running. Once `role` has changed to leader, what sends the first heartbeats, and what schedules the next ones?
 
 # Optional: $follower $gap $handler $server
 heartbeat-timer-not-set = Server { $server } did not set its heartbeat timer as leader.
     .details = After its last request, it sent server { $follower } nothing for { $gap }.
-    .step = It becomes leader, and sets no heartbeat timer.
+    .step = It becomes leader without setting its heartbeat timer.
     .mark = no heartbeat timer
     .question = One heartbeat delays an election only briefly. What causes `onHeartbeatTimeout` to run?
 
@@ -1143,7 +1199,7 @@ leader-times-out = Server { $server } gave up its leadership when its own electi
 
 # Optional: $handler $server $term
 leader-resigns = Server { $server } stepped down in `{ $handler }` without a reason.
-    .details = It was the leader of term { $term }, and this call showed it no higher term.
+    .details = It was the leader of term { $term }, and saw no higher term in this call.
     .step = It gives up its leadership.
     .mark = stepped down
     .question = Under which condition does your code change `role`? Is it also true for a term that is equal or lower?
@@ -1151,7 +1207,7 @@ leader-resigns = Server { $server } stepped down in `{ $handler }` without a rea
 ## Stuck clusters: commands and reads
 
 # Optional: $handler $result $server
-command-refused = It was the leader, but refused the client's command.
+command-refused = Leader { $server } refused the client's command.
     .details = `{ $handler }` returned { $result } and appended nothing.
     .step = It refuses the command.
     .mark = refused
@@ -1171,6 +1227,9 @@ no-back-off = Leader { $server } never went back far enough in its log.
     .mark = does not go back
     .question = The same request will be refused again. What should the leader change for this follower after a refusal?
 
+cause-unacknowledged = The follower had never acknowledged entry { $index }.
+    .question = Does each request start at `nextIndex` for that follower, and does `nextIndex` advance only after a success?
+
 # Optional: $count $follower $handler $index $server
 entry-not-sent = Leader { $server } had entry { $index }, but kept sending server { $follower } requests without it.
     .details = The last { $count } requests that the follower received all ended before that entry.
@@ -1179,21 +1238,21 @@ entry-not-sent = Leader { $server } had entry { $index }, but kept sending serve
     .question = Which entries does a request contain? If a follower has missed an entry, what sends it again?
 
 # Optional: $acknowledged $count $follower $handler $index $server
-no-advance = Leader { $server } did not move on to entry { $index } for server { $follower }.
-    .details = The follower acknowledged entry { $acknowledged }, but its last { $count } requests all ended before entry { $index }.
-    .step = It does not go on to entry { $index }.
+no-advance = Leader { $server } had entry { $index }, but kept sending server { $follower } requests without it.
+    .details = The follower acknowledged entry { $acknowledged }, but the last { $count } requests that it received all ended before entry { $index }.
+    .step = It still does not send entry { $index }.
     .mark = entry { $index } not sent
     .question = What is `nextIndex` for this follower after the reply, and does the next request reach the end of the log?
 
 # Optional: $commit $count $handler $index $server $size
-not-committed = It was the leader, and knew that { $count } of { $size } servers had entry { $index }.
+not-committed = Leader { $server } knew that { $count } of { $size } servers had entry { $index }.
     .details = That is a majority, but `{ $handler }` left `commitIndex` at { $commit }.
     .step = It does not commit entry { $index }.
     .mark = not committed
     .question = After an acknowledgment, does the leader count the servers that have each entry? Does it include itself, and its last entry?
 
 cause-match-behind = Its `matchIndex` for server { $follower } was only { $found }.
-    .question = Up to which index does this reply prove that the follower has the log, and where do you record that?
+    .question = Up to which index does the acknowledgment prove that the follower has the log, and where do you record that?
 
 cause-old-entry-first = The first uncommitted entry, entry { $index }, is from an earlier term.
     .question = Such an entry is committed only along with a later one. Does your search get past it?
@@ -1226,7 +1285,7 @@ commit-not-covered = Leader { $server } had committed entry { $index }, but its 
 # Optional: $commit $handler $index $server
 not-applied = It committed entry { $index }, but never applied it.
     .details = `{ $handler }` raised `commitIndex` to { $commit } without calling `apply` for that entry.
-    .step = It commits entry { $index }, and does not apply it.
+    .step = It commits entry { $index } without applying it.
     .mark = not applied
     .question = Does your code apply entries wherever `commitIndex` grows, up to and including that index?
 

@@ -2,28 +2,39 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::Role;
+use raftworks_sim::{Role, ServerId};
 use raftworks_view::i18n::duration;
 
 use super::history::{History, Record};
 use super::reports::grouped;
-use super::story::{Cause, Story, cause, story};
+use super::story::{Cause, Story, Target, cause, story};
 use super::stuck;
 use super::text::escape;
-use crate::api::{CallError, Crash, Expected, Invalid, Limit, Source, Trigger};
+use crate::api::{CallError, Crash, Expected, Invalid, Limit, Rpc, Source, Trigger};
 use crate::javascript::{MAX_MEMORY_BYTES, MAX_STEPS};
 use crate::t;
 
 pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -> Story {
     let story = describe(call, error);
-    let CallError::Crash(Crash::Exception { name, message, .. }) = error else {
-        return story;
-    };
-    let symptoms = ["undefined", "null", "None", "nil ", "out of range"];
-    if name.as_deref() == Some("KeyError") || symptoms.iter().any(|it| message.contains(it)) {
-        missing_value(history, call, story)
-    } else {
-        story
+    match (error, &call.trigger) {
+        (CallError::Crash(Crash::Exception { name, message, .. }), _) => {
+            let has_any = |symptoms: &[&str]| {
+                name.as_deref() == Some("KeyError")
+                    || symptoms.iter().any(|it| message.contains(it))
+            };
+            if has_any(&["undefined", "null", "None", "nil ", "out of range"]) {
+                missing_value(history, call, story, has_any(&["'term'", "out of range"]))
+            } else {
+                story
+            }
+        }
+        (CallError::Crash(Crash::MissingHandler), Trigger::Request { from, request })
+            if request.rpc == Rpc::Custom =>
+        {
+            let story = story.because(cause!("cause-custom-rpc", from, rpc = request.name));
+            story.after(history.sender(call))
+        }
+        _ => story,
     }
 }
 
@@ -60,7 +71,9 @@ pub(super) fn describe(call: &Record, error: &CallError) -> Story {
                 limit = MAX_MEMORY_BYTES >> 20
             ),
             Limit::Stack => story!(call, "stack-overflow", "rule-return"),
-            Limit::Output => story!(call, "too-much-output", "rule-return"),
+            Limit::Output => {
+                story!(call, "too-much-output", "rule-return").marking(Target::Handler)
+            }
         },
     }
 }
@@ -88,12 +101,17 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
         has_line,
         line
     );
+    if name == Some("ReferenceError") {
+        t!("question-undeclared").clone_into(&mut story.question);
+        story.rule = t!("rule-declarations");
+    }
     story.quote = Some(message.to_owned()).filter(|it| !it.is_empty());
     story
 }
 
 /// Adds the unusual circumstance of a call that has accessed a missing value, if there is one.
-fn missing_value(history: &History<'_>, call: &Record, story: Story) -> Story {
+/// `is_entry` tells whether that value seems to be a log entry.
+fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: bool) -> Story {
     let (server, last) = (call.server, call.before.log.last_index());
     if let Some((_, request)) = call.append_request() {
         let (index, commit) = (request.prev_log_index, request.leader_commit);
@@ -114,27 +132,102 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story) -> Story {
     if call.trigger == Trigger::Start && call.before.saved.is_none() {
         return story.because(cause!("cause-nothing-saved"));
     }
+    let start = history.up_to(call).find(|it| it.trigger == Trigger::Start);
+    if let Some(start) = start.filter(|it| it.after.role == Role::Leader) {
+        let story = story.because(cause!("cause-restarted-as-leader"));
+        let story = story.with_rule(t!("rule-restore"));
+        return story.after_outcome(start, t!("outcome-leads"));
+    }
     let (calls, term) = (history.in_term(call), call.before.term);
     let votes = history.quorum(calls.iter().copied().filter(|it| it.receives_vote(term)));
-    if call.before.role == Role::Candidate && votes.is_some() {
+    if call.before.role == Role::Candidate && call.receives_vote(term) && votes.is_some() {
         let story = story.because(cause!("cause-new-leader"));
         return story.with_rule(t!("rule-leader-state"));
     }
     if let Some((_, old, _)) = call.append_reply().filter(|it| it.1.term < term) {
-        let story = story.because(cause!("cause-match-old-term", term = old.term));
+        let story = story.because(cause!("cause-match-old-term", old = old.term, term));
         return story.with_rule(t!("rule-back-off")).with_context();
     }
-    match (outdated_refusal(&calls), call.append_reply()) {
-        (Some((cause, steps)), _) => story.because(cause).after(steps).with_context(),
-        (None, Some((peer, request, false))) => story.because(cause!(
-            "cause-refusal",
-            peer,
-            index = request.prev_log_index,
-            last
-        )),
-        _ => return story,
+    let is_client = matches!(
+        call.trigger,
+        Trigger::ClientRequest(_) | Trigger::ClientRead(_)
+    );
+    if !is_client && !call.is_tick() && call.append_reply().is_none() {
+        story
+    } else if call.before.role != Role::Leader {
+        story.because(cause!("cause-not-the-leader", server))
+    } else if let Some(higher) = call.message_term().filter(|&it| it > term) {
+        let story = story.because(cause!("cause-higher-term", higher));
+        story.with_rule(t!("rule-terms")).with_context()
+    } else if is_entry {
+        wrong_next_index(history, &calls, call, story)
+    } else {
+        story
     }
-    .with_rule(t!("rule-back-off"))
+}
+
+/// Adds the reply that may have moved `nextIndex` out of the log. `calls` are those of the leader's
+/// term, up to the failing `call`.
+fn wrong_next_index(
+    history: &History<'_>,
+    calls: &[&Record],
+    call: &Record,
+    story: Story,
+) -> Story {
+    let mut answers = calls.iter().rev().filter_map(|it| history.sender(it));
+    if let Some(refusal) = answers.find(|it| it.refuses_match()) {
+        return story
+            .because(cause!("cause-wrong-refusal", peer = refusal.server))
+            .with_rule(t!("rule-consistency"))
+            .after_outcome(refusal, t!("outcome-refuses"));
+    }
+    if let Some((cause, steps)) = outdated_refusal(calls) {
+        let story = story.because(cause).with_rule(t!("rule-back-off"));
+        return story.after(steps).with_context();
+    }
+    match (call.append_reply(), pending_reply(calls)) {
+        (Some((peer, request, false)), _) => {
+            let (index, last) = (request.prev_log_index, call.before.log.last_index());
+            let cause = match large_hint(history, call) {
+                Some(hint) => cause!("cause-large-hint", peer, hint, last),
+                None => cause!("cause-refusal", peer, index, last),
+            };
+            story
+                .because(cause)
+                .with_rule(t!("rule-back-off"))
+                .after(history.sender(call))
+        }
+        (None, Some((reply, peer))) => story
+            .because(cause!("cause-last-reply", peer))
+            .with_rule(t!("rule-progress"))
+            .after([reply]),
+        _ => story,
+    }
+}
+
+/// Returns an extra field of the reply that `call` handles, if it could be a `nextIndex` in the
+/// follower's log, but not in the leader's.
+fn large_hint(history: &History<'_>, call: &Record) -> Option<String> {
+    let end = |call: &Record| call.before.log.last_index() + 1;
+    let beyond = end(call) + 1..=end(history.sender(call)?);
+    let Trigger::Reply { reply, .. } = &call.trigger else {
+        return None;
+    };
+    reply.json.as_object()?.iter().find_map(|(name, value)| {
+        let is_name = name.len() <= 40 && name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+        let is_index = is_name && !name.to_lowercase().contains("term");
+        (is_index && beyond.contains(&value.as_u64()?)).then(|| format!("{name}: {value}"))
+    })
+}
+
+/// Returns the last reply from the first follower that has not been sent a request since then.
+fn pending_reply<'r>(calls: &[&'r Record]) -> Option<(&'r Record, ServerId)> {
+    let mut pending = BTreeMap::new();
+    for &call in calls {
+        pending.extend(call.append_reply().map(|(peer, ..)| (peer, call)));
+        pending.retain(|&peer, _| call.append_to(peer).is_none());
+    }
+    pending.pop_first().map(|(peer, call)| (call, peer))
 }
 
 /// Looks for a refusal that told the leader nothing new, and after which it has not sent that
@@ -171,7 +264,17 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
         None => t!("invalid-nothing", path, expected),
     };
     let story = match &invalid.source {
-        Source::Variable => story!(call, "invalid-variable", "rule-variables", path, problem),
+        Source::Variable => {
+            let is_start = call.trigger == Trigger::Start;
+            story!(
+                call,
+                "invalid-variable",
+                "rule-variables",
+                path,
+                problem,
+                is_start
+            )
+        }
         Source::Argument(function) => {
             let story = story!(
                 call,
@@ -208,11 +311,16 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
         }
         Source::Reply => story!(call, "invalid-reply", "rule-replies", path, problem),
     };
+    let story = match invalid.source {
+        Source::Argument("send") | Source::Request(_) => story.marking(Target::Sent(path.clone())),
+        _ => story,
+    };
     match (invalid.expected, invalid.found.as_deref()) {
+        (Expected::RpcName, Some(name)) if name.ends_with("Reply\"") => story
+            .because(cause!("cause-reply-sent"))
+            .with_rule(t!("rule-replies")),
         (Expected::LogIndex(_), Some("0")) => story.because(cause!("cause-placeholder")),
-        _ if path.contains('[') && invalid.expected != Expected::Placeholder => {
-            story.because(cause!("cause-not-an-entry"))
-        }
+        (Expected::Entry, _) => story.because(cause!("cause-not-an-entry")),
         _ => story,
     }
 }
@@ -255,7 +363,11 @@ pub(super) fn flood(history: &History<'_>) -> Story {
     let Some((calls, sent, call)) = totals.into_values().max_by_key(weight) else {
         return Story::default();
     };
-    let (calls, sent, time) = (grouped(calls), grouped(sent), duration(call.time.0));
+    let (calls, sent, time) = (
+        grouped(calls),
+        grouped(sent),
+        duration(history.failure.time.0),
+    );
     let story = story!(call, "flood", "rule-flood", calls, sent, time);
     let refusals = match call.append_reply() {
         Some((peer, _, false)) => stuck::endless_refusals(history, call.server, peer),

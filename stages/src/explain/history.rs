@@ -179,6 +179,20 @@ impl<'a> History<'a> {
         servers.filter(has_entry).collect()
     }
 
+    /// Returns whether the code measures its election timeout itself, with a timer that only wakes
+    /// it up. The delays that it passes to `setTimer` are then not its timeouts.
+    pub(super) fn polls_timeout(&self) -> bool {
+        let mut idle = BTreeSet::new();
+        self.calls.iter().any(|it| {
+            let state = (it.server, it.before.term, it.before.role == Role::Candidate);
+            let is_idle = it.before == it.after && it.sent().next().is_none();
+            if it.is_timeout() && is_idle && it.before.role != Role::Leader {
+                idle.insert(state);
+            }
+            it.is_campaign() && (it.is_tick() || (it.is_timeout() && idle.contains(&state)))
+        })
+    }
+
     /// Returns the first of `replies` from each server, until those servers and the receiver are a
     /// majority. Returns `None` if they never are.
     pub(super) fn quorum<'r>(
@@ -402,6 +416,14 @@ impl Record {
         self.reply.as_ref().is_some_and(|it| it.is_positive)
     }
 
+    /// Returns whether the call refuses AppendEntries that Figure 2 requires it to accept.
+    pub(super) fn refuses_match(&self) -> bool {
+        matches!(self.append_request(), Some((_, request))
+            if !self.agrees()
+                && request.term >= self.before.term
+                && self.before.log.term_at(request.prev_log_index) == Some(request.prev_log_term))
+    }
+
     pub(super) fn is_elected(&self) -> bool {
         self.after.role == Role::Leader && self.before.role != Role::Leader
     }
@@ -415,6 +437,15 @@ impl Record {
 
     pub(super) fn is_timeout(&self) -> bool {
         matches!(self.trigger, Trigger::ElectionTimeout { .. })
+    }
+
+    /// Returns whether the heartbeat timer causes the call.
+    pub(super) fn is_tick(&self) -> bool {
+        self.trigger == Trigger::HeartbeatTimeout
+    }
+
+    pub(super) fn saves(&self) -> bool {
+        self.effects.iter().any(|it| it.kind == EffectKind::Save)
     }
 
     pub(super) fn sets(&self, timer: Timer) -> bool {

@@ -1,14 +1,15 @@
 //! Explains calls that break a rule of Figure 2 or of the API.
 
-use raftworks_sim::Role;
+use raftworks_sim::{Role, ServerId};
 use raftworks_view::describe::servers;
 
 use super::history::{History, Record};
 use super::narrate::entries;
 use super::panel::{role_value, vote_value};
-use super::story::{Story, cause, story};
+use super::story::{Story, Target, cause, story};
+use super::stuck;
 use super::text::escape;
-use crate::api::{AppendEntries, EffectKind, State, Trigger, command_text};
+use crate::api::{AppendEntries, State, Trigger, command_text};
 use crate::check::{Mistake, Persistent};
 use crate::t;
 
@@ -19,10 +20,19 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             let adoption = history
                 .sender(call)
                 .and_then(|it| history.adoption(it, higher));
-            story!(call, "term-ignored", "rule-terms", higher, term, peer)
-                .flagging("currentTerm")
-                .after(adoption)
-                .with_context()
+            let has_moved = term != call.before.term;
+            story!(
+                call,
+                "term-ignored",
+                "rule-terms",
+                higher,
+                term,
+                peer,
+                has_moved
+            )
+            .flagging("currentTerm")
+            .after(adoption)
+            .with_context()
         }
         Mistake::WrongField {
             rpc,
@@ -38,7 +48,8 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
                 field,
                 found,
                 expected
-            );
+            )
+            .marking(Target::Sent(field.to_owned()));
             match rpc {
                 "RequestVote" => story.with_rule(t!("rule-vote-fields")),
                 _ => story,
@@ -46,6 +57,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         }
         Mistake::SentWrongEntry(index) => {
             story!(call, "sent-wrong-entry", "rule-append-fields", index)
+                .marking(Target::Sent("entries".to_owned()))
         }
         Mistake::WrongReplyTerm(found) => {
             story!(call, "wrong-reply-term", "rule-replies", found, term).with_context()
@@ -70,7 +82,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             } else {
                 story!(call, "vote-not-recorded", "rule-one-vote", vote, candidate)
             };
-            story.flagging("votedFor")
+            story.flagging("votedFor").marking(Target::Handler)
         }
         Mistake::MismatchAccepted => mismatch(history, call),
         Mistake::EntryNotStored(index) => not_stored(history, call, index),
@@ -138,16 +150,9 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             "rule-command",
             result = result(call)
         ),
-        Mistake::VoteKeptTimer(candidate) => {
-            let mut calls = history.up_to(call);
-            let vote = calls.find(|it| it.vote_request().is_some() && it.agrees());
-            story!(call, "vote-kept-timer", "rule-restart-timer", candidate).after(vote)
-        }
-        Mistake::EntryResent { follower, index } => {
-            let mut calls = history.in_term(call).into_iter();
-            let ack = calls.find(|it| it.peer() == Some(follower) && it.receives_ack(index));
-            story!(call, "entry-resent", "rule-progress", follower, index).after(ack)
-        }
+        // This never fails a stage, and its note has a text of its own.
+        Mistake::VoteKeptTimer(_) => stuck::observation(history, &[call.server]),
+        Mistake::EntryResent { follower, index } => resent(history, call, follower, index),
         Mistake::NotSaved(variable) => not_saved(history, call, variable),
         Mistake::NotRestored(variable) => not_restored(history, call, variable),
         Mistake::ReadNotAccepted(read) => {
@@ -186,7 +191,9 @@ fn mismatch(history: &History<'_>, call: &Record) -> Story {
         &call.before.log,
     );
     let is_heartbeat = request.entries.is_empty();
-    let story = if let Some(found) = log.term_at(index) {
+    let story = if !call.agrees() {
+        story!(call, "mismatch-stored", "rule-consistency").flagging("log")
+    } else if let Some(found) = log.term_at(index) {
         story!(
             call,
             "mismatch-term",
@@ -238,7 +245,11 @@ fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
     let request = call.append_request().map(|(_, it)| it);
     let mut sent = request.into_iter().flat_map(AppendEntries::indexed_entries);
     let story = match sent.find(|&(_, it)| Some(it) == entry) {
-        Some((proper, _)) if call.before.log.get(proper) == entry => {
+        Some((proper, _))
+            if [&call.before, &call.after]
+                .iter()
+                .all(|it| it.log.get(proper) == entry) =>
+        {
             story!(call, "entry-duplicated", "rule-append", index, proper)
                 .after_entry(history, proper, entry)
         }
@@ -248,7 +259,16 @@ fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
                 .after_entry(history, proper, own)
                 .after_entry(history, proper, entry)
         }
-        None => story!(call, "entry-altered", "rule-append", index),
+        None => {
+            let story = story!(call, "entry-altered", "rule-append", index);
+            let log = &call.before.log;
+            match (1..=log.last_index()).find(|&it| log.get(it) == entry) {
+                Some(old) => story
+                    .because(cause!("cause-entry-moved", old))
+                    .with_rule(t!("rule-truncate")),
+                None => story,
+            }
+        }
     };
     story.flagging("log").with_context()
 }
@@ -284,6 +304,19 @@ pub(super) fn old_term_commit(history: &History<'_>, call: &Record, index: u64) 
         .after(election)
         .flagging("commitIndex")
         .with_context()
+}
+
+fn resent(history: &History<'_>, call: &Record, follower: ServerId, index: u64) -> Story {
+    let mut calls = history.in_term(call).into_iter();
+    let ack = calls.find(|it| it.peer() == Some(follower) && it.receives_ack(index));
+    let story = story!(call, "entry-resent", "rule-progress", follower, index)
+        .after(ack)
+        .marking(Target::Handler);
+    let mut matches = call.after.match_index.iter();
+    match matches.find(|&&(id, found)| id == follower && found < index) {
+        Some((_, found)) => story.because(cause!("cause-match-behind", follower, found)),
+        None => story,
+    }
 }
 
 fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
@@ -333,33 +366,44 @@ fn persistent(variable: Persistent, state: &State) -> (&'static str, String, Str
 
 fn not_saved(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
     let (name, memory, disk) = persistent(variable, &call.after);
-    let changes = |it: &&Record| match variable {
+    let changes = |it: &Record| match variable {
         Persistent::Term => it.before.term != it.after.term,
         Persistent::Vote => {
             it.before.voted_for != it.after.voted_for || it.before.term != it.after.term
         }
         Persistent::Log(index) => it.before.log.get(index) != it.after.log.get(index),
     };
-    let change = history.up_to(call).find(changes).unwrap_or(call);
-    let handler = change.handler();
-    let cause = if change.effects.iter().any(|it| it.kind == EffectKind::Save) {
+    let culprit = history.up_to(call).find(|it| changes(it) || it.saves());
+    let culprit = culprit.unwrap_or(call);
+    let handler = culprit.handler();
+    let cause = if culprit.saves() {
         cause!("cause-saved-too-early", handler, name)
     } else {
         cause!("cause-never-saved", handler, name)
     };
-    story!(call, "not-saved", "rule-save", name, memory, disk)
+    let outcome = if changes(culprit) {
+        t!("outcome-unsaved", name)
+    } else {
+        t!("outcome-saves").to_owned()
+    };
+    let action = match variable {
+        _ if call.reply.is_some() && call.message_term().is_some() => "reply",
+        Persistent::Log(_) => "commit",
+        _ => "request",
+    };
+    story!(call, "not-saved", "rule-save", name, memory, disk, action)
         .because(cause)
-        .after_outcome(change, t!("outcome-unsaved", name))
+        .after_outcome(culprit, outcome)
         .flagging(name)
+        .marking(Target::Handler)
 }
 
 fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
     let mut state = State::clone(&call.after);
     state.saved.clone_from(&call.before.saved);
     let (name, memory, disk) = persistent(variable, &state);
-    let saves = |it: &&Record| it.effects.iter().any(|it| it.kind == EffectKind::Save);
     let mut story = story!(call, "not-restored", "rule-restore", name, memory, disk);
-    if let Some(save) = history.up_to(call).skip(1).find(saves) {
+    if let Some(save) = history.up_to(call).skip(1).find(|it| it.saves()) {
         story = story.after_outcome(save, t!("outcome-saves"));
     }
     story.flagging(name).with_context()
@@ -397,7 +441,10 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
             cause!("cause-read-minority", leader, confirmed, majority)
         }
         (Some(_), None) => cause!("cause-read-unconfirmed", leader, server),
-        (None, _) => cause!("cause-read-not-applied", server),
+        (None, _) => {
+            let is_new = call.after.log.term_at(call.after.commit_index) != Some(term);
+            cause!("cause-read-not-applied", server, is_new)
+        }
     };
     let mut story = story.because(cause).after(successor).after([arrival]);
     let mut earlier = history.calls.iter().take(arrival.position);

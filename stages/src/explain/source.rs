@@ -100,8 +100,29 @@ pub fn handler_lines(source: &str, handler: &str) -> Option<RangeInclusive<u32>>
     Some(first as u32 + 1..=(first + length) as u32)
 }
 
+/// Returns the line that starts with `name` in the JavaScript call to `send` that includes `line`,
+/// or else the first line of that call. QuickJS itself reports the line of the last argument.
+pub(super) fn argument_line(source: &str, line: u32, name: &str) -> u32 {
+    let code = blank_out_text(source, false);
+    let lines: Vec<&str> = code.split('\n').collect();
+    let line = (line as usize).min(lines.len());
+    let first = lines[..line].iter().rposition(|it| it.contains("send("));
+    let call = first.map(|first| first..first + bracketed_block(&lines[first..]));
+    let Some(call) = call.filter(|it| line <= it.end) else {
+        return line as u32;
+    };
+    let has_name = |&index: &usize| {
+        let rest = lines[index].trim_start().strip_prefix(name);
+        rest.is_some_and(|it| !it.starts_with(is_word))
+    };
+    call.clone().find(has_name).unwrap_or(call.start) as u32 + 1
+}
+
+fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_' || c == '$'
+}
+
 fn defines(line: &str, name: &str) -> bool {
-    let is_word = |c: char| c.is_alphanumeric() || c == '_' || c == '$';
     line.match_indices(name).any(|(at, _)| {
         let (before, after) = (&line[..at], &line[at + name.len()..]);
         let keyword = before.trim_end().rsplit(|c| !is_word(c)).next();
@@ -226,6 +247,14 @@ mod tests {
         ] {
             assert_eq!(handler_lines(source, "onStart"), expected, "{source}");
         }
+    }
+
+    #[test]
+    fn finds_an_argument_only_within_its_call() {
+        let source = "send(a, b, {\n terms: 1,\n term: 2,\n last: 3,\n});\npost({\n term,\n});";
+        assert_eq!(argument_line(source, 4, "term"), 3);
+        assert_eq!(argument_line(source, 4, "missing"), 1);
+        assert_eq!(argument_line(source, 7, "term"), 7);
     }
 
     #[test]

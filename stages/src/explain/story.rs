@@ -9,6 +9,7 @@ use raftworks_sim::{Property, ServerId, Time};
 use raftworks_view::describe::{capitalize, servers};
 
 use super::history::{History, Record};
+use super::source::{SourceLanguage, argument_line};
 use super::{
     Explanation, Highlights, Hint, MAX_VISIBLE_STEPS, Mark, RunLabel, Step, Text, handler_lines,
     narrate,
@@ -75,8 +76,21 @@ pub(super) struct Story {
     pub(super) quote: Option<String>,
     pub(super) property: Option<Property>,
     pub(super) variable: Option<&'static str>,
+    pub(super) target: Target,
     pub(super) key_steps: Vec<KeyStep>,
     pub(super) has_context: bool,
+}
+
+/// The code to mark. Without a line from the program, this is always the handler.
+#[derive(Default)]
+pub(super) enum Target {
+    /// The line that threw or called our API.
+    #[default]
+    Line,
+    /// The argument or field with this name, in the call to `send` on that line.
+    Sent(String),
+    /// The handler, because that line only shows the symptom.
+    Handler,
 }
 
 /// Evidence that narrows a diagnosis down.
@@ -152,6 +166,10 @@ impl Story {
         Story { variable, ..self }
     }
 
+    pub(super) fn marking(self, target: Target) -> Story {
+        Story { target, ..self }
+    }
+
     /// Adds the elections and faults, and the delay of the failing call's message.
     pub(super) fn with_context(mut self) -> Story {
         self.has_context = true;
@@ -219,7 +237,7 @@ impl Story {
                 rule: text(self.rule),
             },
             label,
-            mark: call.map(|it| mark(history, it, source)),
+            mark: call.map(|it| mark(history, it, &self.target, source)),
             variable: self.variable,
             language,
         }
@@ -372,14 +390,23 @@ fn highlights(call: &Record, label: &str, is_old: bool) -> Highlights {
     }
 }
 
-fn mark(history: &History<'_>, call: &Record, source: Option<&str>) -> Mark {
+fn mark(history: &History<'_>, call: &Record, target: &Target, source: Option<&str>) -> Mark {
     let handler = history.language.name(&call.handler());
     let is_failing = history.failure.call == Some(call.position);
     // The line comes from the program, so it may be anything.
     let lines = source.map_or(u32::MAX, |it| it.lines().count() as u32);
     let line = history.failure.line;
+    let line = line.filter(|it| is_failing && (1..=lines).contains(it));
     Mark {
-        line: line.filter(|it| is_failing && (1..=lines).contains(it)),
+        line: match (target, source) {
+            (Target::Handler, _) => None,
+            (Target::Sent(name), Some(source))
+                if history.language == SourceLanguage::JavaScript =>
+            {
+                line.map(|it| argument_line(source, it, name))
+            }
+            _ => line,
+        },
         handler_lines: source.and_then(|it| handler_lines(it, &handler)),
         handler,
     }

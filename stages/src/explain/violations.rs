@@ -2,41 +2,51 @@
 
 use raftworks_sim::{Property, Role, ServerId, Violation, ViolationDetail};
 use raftworks_view::describe::{self, capitalize, servers};
+use raftworks_view::i18n::join;
 
 use super::history::{History, Record};
 use super::mistakes::{old_term_commit, removal};
 use super::panel::{role_value, vote_value};
-use super::story::{Story, cause, story};
+use super::story::{Cause, Story, cause, story};
 use crate::api::Trigger;
 use crate::t;
 
 pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
     let call = history.failing_call();
-    let story = call.and_then(|call| diagnose(history, call, violation.detail));
+    let story = wrong_start(history)
+        .or_else(|| diagnose(history, call?, violation.detail))
+        .unwrap_or_else(|| observation(call, violation));
     Story {
-        property: Some(violation.property),
-        ..story
-            .unwrap_or_else(|| observation(call, violation))
-            .with_context()
+        property: story.property.or(Some(violation.property)),
+        ..story.with_context()
     }
 }
 
 /// Reports what the checker saw. The rules of Figure 2 catch nearly all of these cases earlier.
 fn observation(call: Option<&Record>, violation: &Violation) -> Story {
     let details = capitalize(&describe::detail(&violation.detail)) + ".";
-    let story = match call {
-        Some(call) => story!(call, "violation", "rule-save", details),
-        None => Story {
-            headline: t!("violation-without-call").to_owned(),
-            question: t!("violation-without-call.question").to_owned(),
-            step: details.clone(),
-            details,
-            ..Story::default()
-        },
-    };
-    story.with_rule(match violation.property {
-        Property::VoteDurable | Property::TermMonotonicity => t!("rule-save"),
-        property => describe::property_text(property).meaning,
+    Story {
+        call: call.map(|it| it.position),
+        headline: t!("violation").to_owned(),
+        step: t!("violation.step").to_owned(),
+        mark: t!("violation.label").to_owned(),
+        question: t!("violation.question").to_owned(),
+        rule: describe::property_text(violation.property).meaning,
+        details,
+        ..Story::default()
+    }
+}
+
+/// Finds a server that is a leader, or has committed entries, before the first event.
+fn wrong_start(history: &History<'_>) -> Option<Story> {
+    let mut starts = history.calls.iter().take_while(|it| it.moment == 0);
+    starts.find_map(|call| {
+        let (name, value) = match (call.after.role, call.after.commit_index) {
+            (Role::Leader, _) => ("role", "\"leader\"".to_owned()),
+            (_, 0) => return None,
+            (_, index) => ("commitIndex", index.to_string()),
+        };
+        Some(story!(call, "wrong-start", "rule-variables", name, value).flagging(name))
     })
 }
 
@@ -49,7 +59,21 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             second,
         } => {
             of(second)?;
-            story!(call, "two-leaders", "rule-majority", term, first).flagging("role")
+            let election = history
+                .of(first)
+                .find(|it| it.is_elected() && it.after.term == term.0);
+            story!(call, "two-leaders", "rule-majority", term, first)
+                .after(election)
+                .flagging("role")
+        }
+        // The checker counts taking the lead as a vote for oneself.
+        ViolationDetail::TwoVotes { .. }
+            if call.is_elected() && call.after.voted_for != Some(call.server) =>
+        {
+            Story {
+                property: Some(Property::LeadershipQuorum),
+                ..no_quorum(history, call)
+            }
         }
         ViolationDetail::TwoVotes {
             voter,
@@ -114,28 +138,9 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             let story = story!(call, "removed-committed", "rule-truncate", index);
             removal(history, call, index.0, story)
         }
-        ViolationDetail::LogsDiffer {
-            server,
-            index,
-            term,
-        } => {
+        ViolationDetail::LogsDiffer { server, .. } => {
             of(server)?;
-            story!(call, "logs-differ", "rule-truncate", index, term).flagging("log")
-        }
-        ViolationDetail::LeaderLacks {
-            leader,
-            term,
-            index,
-            ..
-        } => {
-            of(leader)?;
-            let commit = history
-                .calls
-                .iter()
-                .find(|it| it.after.commit_index >= index.0)?;
-            story!(call, "leader-lacks", "rule-up-to-date", term, index)
-                .after_entry(history, index.0, commit.after.log.get(index.0))
-                .after([commit])
+            tail_kept(history, call)?
         }
         ViolationDetail::AppliedDifferently { server, index } => {
             of(server)?;
@@ -167,14 +172,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             ..
         } if commit > last => {
             of(server)?;
-            let story = story!(
-                call,
-                "commit-beyond-log",
-                "rule-leader-commit",
-                commit,
-                last
-            );
-            follower_commit(call, story).flagging("commitIndex")
+            commit_beyond_log(call)
         }
         ViolationDetail::MatchNotStored {
             leader,
@@ -239,7 +237,7 @@ fn two_votes(
     )
     .after(vote);
     let story = match history.up_to(call).skip(1).find(forgets) {
-        _ if call.is_timeout() => story
+        _ if second == call.server => story
             .because(cause!("cause-same-term"))
             .with_rule(t!("rule-campaign")),
         Some(earlier) => {
@@ -266,7 +264,13 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     };
     let is_old = |it: &Record| matches!(it.vote_reply(), Some((_, old, true)) if old.term < term);
     let (votes, late) = (select(&|it| it.receives_vote(term)), select(&is_old));
-    let voters = call.with_peers(votes.iter().copied());
+    let mut voters = call.with_peers(votes.iter().copied());
+    if calls
+        .iter()
+        .all(|it| it.after.voted_for != Some(call.server))
+    {
+        voters.retain(|&it| it != call.server);
+    }
     let (count, size) = (voters.len(), history.size());
     let story = story!(
         call,
@@ -287,7 +291,8 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
             && it.peer().is_some_and(|it| !voters.contains(&it))
     });
     match (call.vote_reply(), late.last(), earlier) {
-        _ if votes.len() + 1 > count => story.because(cause!("cause-duplicate-vote")),
+        _ if call.before.role == Role::Follower => story.because(cause!("cause-not-a-candidate")),
+        _ if count > 0 && votes.len() >= count => story.because(cause!("cause-duplicate-vote")),
         (_, Some(&vote), _) => story.because(cause!("cause-late-vote")).after([vote]),
         (Some((_, _, false)), ..) => story.because(cause!("cause-refusal-counted")),
         (_, _, Some(vote)) => story.because(cause!("cause-earlier-votes")).after([vote]),
@@ -295,8 +300,42 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     }
 }
 
-fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
+/// Explains a follower that has replaced a conflicting entry, but not the entries after it.
+fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
+    let (conflict, index) = (call.conflict()?, call.append_request()?.1.last_index() + 1);
     let entry = call.after.log.get(index)?;
+    let story = story!(
+        call,
+        "tail-kept",
+        "rule-truncate",
+        conflict,
+        index,
+        term = entry.term
+    );
+    Some(
+        story
+            .after_entry(history, index, Some(entry))
+            .flagging("log"),
+    )
+}
+
+/// Checks whether a leader would commit `index` if it sorted its servers' indexes as strings.
+fn text_sort(history: &History<'_>, call: &Record, index: u64) -> Option<Cause> {
+    let matches = call.after.match_index.iter().map(|&(_, it)| it);
+    let mut all: Vec<u64> = matches.chain([call.after.log.last_index()]).collect();
+    all.sort_unstable();
+    let position = history.size() - history.majority();
+    let mut as_text = all.clone();
+    as_text.sort_by_key(u64::to_string);
+    let is_cause =
+        all.len() == history.size() && as_text[position] == index && all[position] < index;
+    is_cause.then(|| cause!("cause-text-sort", indexes = join(&all, ", ")))
+}
+
+fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
+    let Some(entry) = call.after.log.get(index) else {
+        return Some(commit_beyond_log(call));
+    };
     let (holders, majority) = (history.holders(call, index, entry), history.majority());
     if call.after.role != Role::Leader {
         let story = story!(call, "follower-commit", "rule-follower-commit", index);
@@ -317,11 +356,30 @@ fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Stor
     );
     let story = match call.append_reply() {
         Some((_, old, _)) if old.term != call.after.term => story
-            .because(cause!("cause-match-old-term", term = old.term))
+            .because(cause!(
+                "cause-match-old-term",
+                old = old.term,
+                term = call.after.term
+            ))
             .with_rule(t!("rule-progress")),
-        _ => story,
+        _ => match text_sort(history, call, index) {
+            Some(cause) => story.because(cause),
+            None => story,
+        },
     };
     Some(story.after_entry(history, index, Some(entry)))
+}
+
+fn commit_beyond_log(call: &Record) -> Story {
+    let (commit, last) = (call.after.commit_index, call.after.log.last_index());
+    let story = story!(
+        call,
+        "commit-beyond-log",
+        "rule-leader-commit",
+        commit,
+        last
+    );
+    follower_commit(call, story).flagging("commitIndex")
 }
 
 /// Adds the part of the request that does not justify the new `commitIndex`.
@@ -355,9 +413,11 @@ fn wrong_match(history: &History<'_>, call: &Record, follower: ServerId, index: 
         _ if call.is_elected() => story
             .because(cause!("cause-match-at-election"))
             .with_rule(t!("rule-leader-state")),
-        Some((_, old, _)) if old.term != call.after.term => {
-            story.because(cause!("cause-match-old-term", term = old.term))
-        }
+        Some((_, old, _)) if old.term != call.after.term => story.because(cause!(
+            "cause-match-old-term",
+            old = old.term,
+            term = call.after.term
+        )),
         Some((_, _, false)) => story.because(cause!("cause-match-on-refusal")),
         Some((peer, sent, true)) if peer == follower && sent.last_index() < index => {
             let index = sent.last_index();

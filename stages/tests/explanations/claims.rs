@@ -126,6 +126,9 @@ impl<'a> Claim<'a> {
     }
 
     fn about_call(&self) -> Option<bool> {
+        if self.pattern == "The check fails" {
+            return Some(self.replay.failure()?.moment == self.step.moment);
+        }
         let call = &self.replay.calls[self.step.call?];
         let after = call.after.as_ref().unwrap_or(&call.before);
         if let Some(message) = self.pattern.strip_prefix("The network delays ") {
@@ -144,9 +147,7 @@ impl<'a> Claim<'a> {
         match self.pattern.strip_prefix("It ") {
             Some(predicate) => self.outcome(call, after, predicate, &self.numbers),
             None => (self.pattern == "A client writes")
-                .then_some(matches!(call.trigger, Trigger::ClientRequest(_)))
-                .or((self.pattern == "Its log now differs at or before entry #")
-                    .then(|| after.log != call.before.log)),
+                .then_some(matches!(call.trigger, Trigger::ClientRequest(_))),
         }
     }
 
@@ -237,22 +238,31 @@ impl<'a> Claim<'a> {
         });
         Some(match predicate {
             "becomes leader" => is_elected,
-            "becomes leader of term #" | "leads term # without that entry" => {
+            "becomes leader of term #" | "also becomes leader of term #" => {
                 is_elected && after.term == n[0]
             }
-            "becomes leader, and sets no heartbeat timer" => {
+            "becomes leader without setting its heartbeat timer" => {
                 is_elected && timer_ms(Timer::Heartbeat).is_none()
             }
             "acts as leader of term #" => after.role == Role::Leader && after.term == n[0],
             "has a majority, but does not become leader" => after.role != Role::Leader,
-            "becomes a candidate in term #" => campaigns(n[0]),
-            "also campaigns in term #, with a timeout of T" => {
-                campaigns(n[0]) && timer_ms(Timer::Election) == self.duration_ms
+            "becomes a candidate in term #" | "also becomes a candidate in term #" => {
+                campaigns(n[0])
             }
             "does not become a candidate" => after.role != Role::Candidate,
             "remains a candidate" => {
                 (before.role, after.role) == (Role::Candidate, Role::Candidate)
             }
+            "ends up in term #" => after.term == n[0],
+            "is still the leader" => after.role == Role::Leader,
+            "grants its vote while votedFor is #" => {
+                verdict == Some(true) && after.voted_for == Some(ServerId(n[0]))
+            }
+            "replaces entry #, but keeps entry #" => {
+                is_changed(n[0]) && !is_changed(n[1]) && n[0] < n[1]
+            }
+            "has the wrong role" => after.role != Role::Follower,
+            "has the wrong commitIndex" => after.commit_index > 0,
             "steps down" | "gives up its leadership" => {
                 before.role != Role::Follower && after.role != before.role
             }
@@ -267,21 +277,25 @@ impl<'a> Claim<'a> {
             "grants its vote" | "accepts the request" | "accepts, although its entry # differs" => {
                 verdict == Some(true)
             }
-            "accepts, although it lacked entry #" | "reports success without entry #" => {
+            "reports success without entry #" => {
+                verdict == Some(true) && after.log.last_index() < n[0]
+            }
+            "changes its log and refuses" => verdict == Some(false) && before.log != after.log,
+            "accepts, although it lacked entry #" => {
                 verdict == Some(true) && before.log.last_index() < n[0]
             }
-            "grants its vote, and votedFor is null" => {
+            "grants its vote while votedFor is null" => {
                 verdict == Some(true) && after.voted_for.is_none()
             }
             "requests votes while votedFor is null" => {
                 call.sent().count() > 0 && after.voted_for.is_none()
             }
             "sets votedFor to null" => before.voted_for.is_some() && after.voted_for.is_none(),
-            "refuses" | "refuses its vote" => verdict == Some(false),
-            "refuses, and it has no entry #" => {
+            "refuses" | "refuses to grant its vote" => verdict == Some(false),
+            "has no entry # and refuses" => {
                 verdict == Some(false) && before.log.last_index() < n[0]
             }
-            "refuses, and its entry # is from term #" => {
+            "has entry # from term # and refuses" => {
                 verdict == Some(false) && before.log.term_at(n[0]) == Some(n[1])
             }
             "refuses the command" | "refuses the read" => call.result != true,
@@ -289,9 +303,7 @@ impl<'a> Claim<'a> {
             "returns nothing" => call.result.is_null(),
             "moves to term #" => before.term < n[0] && after.term == n[0],
             "goes back to term #" => before.term > n[0] && after.term == n[0],
-            "stays in term #" | "stays behind in term #" => {
-                (before.term, after.term) == (n[0], n[0])
-            }
+            "stays in term #" => (before.term, after.term) == (n[0], n[0]),
             "replies with term #" => call.result["term"] == n[0],
             "does not set its election timer"
             | "does not set its election timer again"
@@ -311,6 +323,12 @@ impl<'a> Claim<'a> {
             }
             "appends the command and returns nothing" => {
                 is_changed(after.log.last_index()) && call.result.is_null()
+            }
+            "appends the command and returns false" => {
+                is_changed(after.log.last_index()) && call.result == false
+            }
+            "creates entry # with term #" => {
+                is_changed(n[0]) && after.log.term_at(n[0]) == Some(n[1])
             }
             "creates entry #" | "stores a different entry #" => {
                 is_changed(n[0]) && after.log.get(n[0]).is_some()
@@ -342,14 +360,14 @@ impl<'a> Claim<'a> {
             "never tries an earlier index" => self
                 .later_requests(call)
                 .all(|(previous, _)| Some(previous) >= request_field(call, "prevLogIndex")),
-            "does not go on to entry #" => self.later_requests(call).all(|(_, last)| last < n[0]),
-            "sets matchIndex for server # to #" => {
-                after.match_index.contains(&(ServerId(n[0]), n[1]))
+            "still does not send entry #" => self.later_requests(call).all(|(_, last)| last < n[0]),
+            "ends with matchIndex # for server #" => {
+                after.match_index.contains(&(ServerId(n[1]), n[0]))
             }
             "commits entry #" | "commits up to entry #" => commits(n[0]),
             "does not commit entry #" => after.commit_index < n[0],
             "leaves commitIndex at #" | "ends with commitIndex #" => after.commit_index == n[0],
-            "commits entry #, and does not apply it" => commits(n[0]) && !applies(n[0]),
+            "commits entry # without applying it" => commits(n[0]) && !applies(n[0]),
             "applies entry #"
             | "applies entry # again"
             | "applies another entry #"
@@ -363,8 +381,17 @@ impl<'a> Claim<'a> {
             "does not return"
             | "gives no result"
             | "overflows its stack"
-            | "has no handler for that" => call.after.is_err(),
-            _ if predicate.contains("unsaved") || predicate.contains("does not save") => !saves_all,
+            | "runs out of memory"
+            | "exceeds the limit for one call"
+            | "has no handler for this event" => call.after.is_err(),
+            _ if predicate.contains("without saving") => !saves_all,
+            _ if predicate.starts_with("replies before") => !saves_all && verdict.is_some(),
+            _ if predicate.starts_with("sends a request before") => {
+                !saves_all && call.sent().count() > 0
+            }
+            _ if predicate.starts_with("commits an entry before") => {
+                !saves_all && commits(after.commit_index)
+            }
             _ if predicate.starts_with("does not restore") => {
                 !saves_all && call.trigger == Trigger::Start
             }
@@ -437,13 +464,37 @@ impl<'a> Claim<'a> {
             "Server # became leader with only # of # votes" => {
                 [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] <= size
             }
+            "In term #, it had only its own vote, but a majority is #" => call
+                .after
+                .as_ref()
+                .is_ok_and(|it| it.voted_for == Some(call.server)),
+            "onStart did not call setTimer for it, so the server kept waiting instead of starting an election" =>
+            {
+                let later = own().filter(|it| it.moment > call.moment);
+                later
+                    .filter(|it| it.before.role == Role::Follower)
+                    .all(|it| it.sent().count() == 0)
+            }
             "Server # won # of # votes, but did not become leader" => {
                 [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] > size
             }
-            "It was the leader, and knew that # of # servers had entry #" => {
-                [supporters("AppendEntries", n[2]), size] == n[..2] && 2 * n[0] > size
+            "Leader # knew that # of # servers had entry #" => {
+                [supporters("AppendEntries", n[3]), size] == n[1..3] && 2 * n[1] > size
             }
-            "Every election timeout was T" => delays_ms.all(|it| Some(it) == self.duration_ms),
+            "Every election timeout was T" => {
+                // Code that polls a deadline has other delays, so also accept the time it took.
+                let campaigns =
+                    own().filter(|it| it.sent().any(|(_, it, _)| it.name == "RequestVote"));
+                let times: Vec<_> = campaigns
+                    .map(|it| it.time)
+                    .filter(|&it| Some(it) >= start)
+                    .collect();
+                let is_timeout = |ms| Some(ms) == self.duration_ms;
+                delays_ms.all(is_timeout)
+                    || times
+                        .windows(2)
+                        .all(|it| is_timeout((it[1].0 - it[0].0) / 1_000))
+            }
             "It committed entry #, but never applied it" => own()
                 .flat_map(|it| &it.effects)
                 .all(|it| !matches!(it.kind, EffectKind::Apply(at, _) if at == n[0])),

@@ -1,11 +1,13 @@
 //! Finds out why no server wins an election.
 
+use std::collections::BTreeMap;
+
 use raftworks_sim::Role;
 use raftworks_view::describe::servers;
 use raftworks_view::i18n::duration;
 
-use super::Recovery;
-use crate::api::{Rpc, Timer, Trigger};
+use super::{LONG_US, Recovery};
+use crate::api::{Rpc, Timer};
 use crate::check::RECOVERY_LIMIT_US;
 use crate::explain::history::{History, Record};
 use crate::explain::panel::{role_value, vote_value};
@@ -26,7 +28,7 @@ pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
         restarted_timer,
         short_timeouts,
         equal_timeouts,
-        lost_election,
+        no_campaign,
     ];
     patterns.iter().find_map(|pattern| pattern(recovery))
 }
@@ -38,7 +40,9 @@ fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
         let calls = history.since_start(last).into_iter().rev();
         let timeouts = calls.filter(|it| it.is_timeout());
         let idle = timeouts.map_while(|it| Some((it, bad_campaign(history, it)?)));
-        let (first, story) = idle.last()?;
+        // Code that polls a deadline ignores its timer too, but not for long.
+        let is_early = |call: &Record| call.time.after_us(LONG_US) < history.failure.time;
+        let (first, story) = idle.last().filter(|(call, _)| is_early(call))?;
         Some(story.after(history.up_to(first).find(|it| it.is_campaign())))
     });
     stories.min_by_key(|story| story.call)
@@ -140,11 +144,7 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
         let story = story!(call, "vote-refused", "rule-vote", candidate, term);
         let story = match call.after.voted_for {
             Some(vote) if term > before.term && before.voted_for == Some(vote) => story
-                .because(cause!(
-                    "cause-old-vote",
-                    vote = vote_value(Some(vote)),
-                    term = before.term
-                ))
+                .because(cause!("cause-old-vote", vote = vote_value(Some(vote))))
                 .with_rule(t!("rule-terms"))
                 .flagging("votedFor"),
             _ if history.replay.plan.stage >= Stage::Restriction => {
@@ -162,17 +162,29 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
 /// Finds a follower or candidate whose election timer is not running at the end.
 pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
+    // Code that counts the ticks of its heartbeat timer needs no election timer.
+    if history
+        .calls
+        .iter()
+        .any(|it| it.is_tick() && it.is_campaign())
+    {
+        return None;
+    }
     recovery.non_leaders().find_map(|last| {
         let calls = history.since_start(last);
         let latest = calls
             .iter()
             .rfind(|it| it.sets(Timer::Election) || it.is_timeout());
         match latest {
-            None => Some(story!(
-                calls.first()?,
-                "timer-never-set",
-                "rule-first-timer"
-            )),
+            None => {
+                let start = calls.first()?;
+                let story = story!(start, "timer-never-set", "rule-first-timer");
+                Some(if start.sets(Timer::Heartbeat) {
+                    story.because(cause!("cause-heartbeat-timer"))
+                } else {
+                    story
+                })
+            }
             Some(call) if call.sets(Timer::Election) => None,
             Some(call) if call.before.role == Role::Leader => {
                 Some(story!(call, "leader-timer-not-reset", "rule-timers").with_context())
@@ -190,8 +202,7 @@ fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
             .find(|it| it.sets(Timer::Election))?;
         let delay_us = call.timer_delay_us(Timer::Election)?;
         let delay = duration(delay_us);
-        (delay_us > RECOVERY_LIMIT_US / 3)
-            .then(|| story!(call, "timeout-too-long", "rule-random-timeout", delay))
+        (delay_us > LONG_US).then(|| story!(call, "timeout-too-long", "rule-random-timeout", delay))
     })
 }
 
@@ -209,12 +220,18 @@ fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
             let delay_us = pair[0].timer_delay_us(Timer::Election);
             delay_us.is_some_and(|it| pair[1].time <= pair[0].time.after_us(it))
         };
-        let latest = *restarts.last()?;
-        let span_us = latest.time.0 - restarts.first()?.time.0;
+        let span_us = restarts.last()?.time.0 - restarts.first()?.time.0;
         if span_us < RECOVERY_LIMIT_US / 2 || !restarts.windows(2).all(is_in_time) {
             return None;
         }
-        restarts.retain(|it| it.handler() == latest.handler() && it.agrees() == latest.agrees());
+        let mut kinds = BTreeMap::<_, Vec<_>>::new();
+        for call in restarts {
+            kinds
+                .entry((call.handler(), call.agrees()))
+                .or_default()
+                .push(call);
+        }
+        let restarts = kinds.into_values().max_by_key(Vec::len)?;
         let call = *restarts.first()?;
         let story = story!(
             call,
@@ -236,21 +253,24 @@ fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
     })
 }
 
-/// Returns the shortest and longest election timeout in the phase, and a campaign that set one.
-fn timeouts<'a>(recovery: &Recovery<'a>) -> Option<(u64, u64, &'a Record)> {
-    let delays = || {
-        recovery
-            .calls()
-            .filter_map(|it| it.timer_delay_us(Timer::Election))
+/// Returns the shortest and longest election timeout in the phase.
+fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
+    let delays_us: Vec<u64> = if recovery.history.polls_timeout() {
+        let mut latest = BTreeMap::new();
+        let campaigns = recovery.calls().filter(|it| it.is_campaign());
+        let gap_us = |it: &Record| Some(it.time.0 - latest.insert(it.server, it.time)?.0);
+        campaigns.filter_map(gap_us).collect()
+    } else {
+        let delay_us = |it: &Record| it.timer_delay_us(Timer::Election);
+        recovery.calls().filter_map(delay_us).collect()
     };
-    let call = recovery
-        .calls()
-        .find(|it| it.is_campaign() && it.sets(Timer::Election))?;
-    Some((delays().min()?, delays().max()?, call))
+    Some((*delays_us.iter().min()?, *delays_us.iter().max()?))
 }
 
 fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
-    let (_, longest_us, call) = timeouts(recovery)?;
+    let (_, longest_us) = timeouts(recovery)?;
+    let mut campaigns = recovery.calls().filter(|it| it.is_campaign());
+    let call = campaigns.find(|it| it.sets(Timer::Election))?;
     let delay = duration(call.timer_delay_us(Timer::Election)?);
     (longest_us <= 2 * ROUND_TRIP_US)
         .then(|| story!(call, "timeout-too-short", "rule-random-timeout", delay))
@@ -258,20 +278,15 @@ fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
 
 /// Finds split votes among servers whose timeouts hardly differ.
 fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
-    let (shortest_us, longest_us, first) = timeouts(recovery)?;
-    let term = first.after.term + 1;
-    let rivals: Vec<_> = recovery
-        .calls()
-        .filter(|it| it.is_campaign() && it.after.term == term)
-        .collect();
+    let (shortest_us, longest_us) = timeouts(recovery)?;
+    let campaigns = || recovery.calls().filter(|it| it.is_campaign());
+    let term = campaigns().next()?.after.term + 1;
+    let rivals: Vec<_> = campaigns().filter(|it| it.after.term == term).collect();
     let call = *rivals
         .last()
         .filter(|_| rivals.len() > 1 && longest_us - shortest_us < ROUND_TRIP_US)?;
     let (shortest, longest) = (duration(shortest_us), duration(longest_us));
-    let (is_equal, delay) = (
-        shortest == longest,
-        duration(call.timer_delay_us(Timer::Election)?),
-    );
+    let is_equal = shortest == longest;
     let story = story!(
         call,
         "equal-timeouts",
@@ -279,22 +294,23 @@ fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
         shortest,
         longest,
         is_equal,
-        delay,
         term
     );
     Some(story.after(rivals))
 }
 
-/// Reports the result of the last election that has ended.
-fn lost_election(recovery: &Recovery<'_>) -> Option<Story> {
-    let history = recovery.history;
-    let count = recovery.calls().filter(|it| it.is_campaign()).count();
-    let is_refusal = |it: &&Record| matches!(it.vote_reply(), Some((_, _, false)));
-    let reply = recovery.calls().rfind(is_refusal)?;
-    let call = history.sender(reply)?;
-    let Trigger::Request { from, .. } = call.trigger else {
+/// Finds an RPC such as PreVote that never leads to an election.
+fn no_campaign(recovery: &Recovery<'_>) -> Option<Story> {
+    if recovery.calls().any(Record::is_campaign) {
         return None;
-    };
-    let story = story!(call, "elections-lost", "rule-vote", count, candidate = from);
-    Some(story.after(history.sender(call)).with_context())
+    }
+    let mut timeouts = recovery.calls().filter(|it| it.is_timeout());
+    let call = timeouts.find(|it| it.after.role == Role::Follower)?;
+    let (_, request, _) = call.sent().next()?;
+    Some(story!(
+        call,
+        "no-campaign",
+        "rule-campaign",
+        rpc = request.name
+    ))
 }

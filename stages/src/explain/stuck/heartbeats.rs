@@ -3,27 +3,34 @@
 use raftworks_sim::{Role, ServerId, Time};
 use raftworks_view::i18n::duration;
 
-use crate::api::{Timer, Trigger};
+use crate::api::Timer;
 use crate::explain::history::{History, Record};
 use crate::explain::panel::role_value;
 use crate::explain::story::{Story, cause, story};
 
-/// Explains the first call of `servers` that ends the leadership won in `election`. Returns `None`
-/// if that call was merely unlucky.
+/// Returns the first call of `servers` that ends the leadership won in `election`.
+pub(super) fn end_of_term<'h>(
+    history: &'h History<'_>,
+    servers: &[ServerId],
+    election: &Record,
+) -> Option<&'h Record> {
+    history.calls[election.position..].iter().find(|it| {
+        let has_quit = it.server == election.server && it.after.role != Role::Leader;
+        servers.contains(&it.server) && (it.after.term > election.after.term || has_quit)
+    })
+}
+
+/// Explains the end of the leadership won in `election`. Returns `None` if it was merely unlucky.
 pub(super) fn challenge(
     history: &History<'_>,
     servers: &[ServerId],
     election: &Record,
 ) -> Option<Story> {
     let (leader, term) = (election.server, election.after.term);
-    let ends_term = |it: &&Record| {
-        let has_quit = it.server == leader && it.after.role != Role::Leader;
-        servers.contains(&it.server) && (it.after.term > term || has_quit)
-    };
-    let call = history.calls[election.position..].iter().find(ends_term)?;
+    let call = end_of_term(history, servers, election)?;
     let story = if call.server == leader {
         resignation(call)?
-    } else if call.is_timeout() {
+    } else if call.is_timeout() || call.is_campaign() {
         timer_ignored(history, call, leader, term)
             .or_else(|| silence(history, election, call.server, call.time))?
     } else {
@@ -134,11 +141,10 @@ pub(super) fn silence(
     if end < since.after_us(history.min_timeout_us() * 2 / 3) {
         return None;
     }
-    let is_tick = |it: &Record| it.trigger == Trigger::HeartbeatTimeout;
-    let idle_tick = calls.iter().find(|it| is_tick(it) && it.time > since);
+    let idle_tick = calls.iter().find(|it| it.is_tick() && it.time > since);
     let timer = calls
         .iter()
-        .rfind(|it| is_tick(it) || it.sets(Timer::Heartbeat));
+        .rfind(|it| it.is_tick() || it.sets(Timer::Heartbeat));
     let gap = duration(end.0 - since.0);
     Some(match (idle_tick, timer) {
         (Some(call), _) => story!(call, "heartbeat-not-sent", "rule-heartbeats", follower, gap),

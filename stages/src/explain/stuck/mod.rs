@@ -23,6 +23,8 @@ use crate::t;
 
 /// The number of elections in the recovery phase from which the leaders count as unstable.
 const MANY_ELECTIONS: usize = 3;
+/// A time that is much longer than any election timeout.
+const LONG_US: u64 = RECOVERY_LIMIT_US / 3;
 
 /// The recovery phase of a run.
 struct Recovery<'a> {
@@ -60,7 +62,12 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
     };
     let seconds = RECOVERY_LIMIT_US / 1_000_000;
     let elections: Vec<_> = recovery.calls().filter(|it| it.is_elected()).collect();
+    let is_brief = |election: &&Record| {
+        let end = heartbeats::end_of_term(history, servers, election);
+        end.map_or(history.failure.time, |it| it.time) < election.time.after_us(LONG_US)
+    };
     if elections.len() >= MANY_ELECTIONS
+        && elections.iter().all(is_brief)
         && let Some(story) = elections
             .iter()
             .find_map(|it| heartbeats::challenge(history, servers, it))
@@ -94,7 +101,7 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
             t!("stuck-no-election", seconds)
         }
         Unmet::Leader if elections.is_empty() => t!("stuck-no-successor", seconds),
-        Unmet::Leader => t!("stuck-no-leader", seconds),
+        Unmet::Leader => t!("stuck-no-recovery", seconds),
         Unmet::Follower { leader, server } => t!("stuck-follower", server, leader, seconds),
         Unmet::Read { .. } => t!("stuck-read", seconds),
         Unmet::Append { .. } if recovery.calls().any(accepts_command) => {
@@ -123,7 +130,7 @@ pub(super) fn unstable(history: &History<'_>, call: &Record, leader: ServerId, t
 }
 
 /// Reports the last call of `servers`, for a run that fits no pattern.
-fn observation(history: &History<'_>, servers: &[ServerId]) -> Story {
+pub(super) fn observation(history: &History<'_>, servers: &[ServerId]) -> Story {
     let Some(call) = history
         .calls
         .iter()

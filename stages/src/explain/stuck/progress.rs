@@ -65,11 +65,8 @@ impl<'a> Exchange<'a> {
 
     fn refusals(&self) -> Option<Story> {
         let refused = self.tail(|call, _| !call.agrees());
-        let matches = |(call, it): &&(&Record, &AppendEntries)| {
-            call.before.log.term_at(it.prev_log_index) == Some(it.prev_log_term)
-        };
         let (leader, follower, count) = (self.election.server, self.follower, refused.len());
-        if let Some((call, request)) = refused.iter().find(matches) {
+        if let Some((call, request)) = refused.iter().find(|(it, _)| it.refuses_match()) {
             let (index, term) = (request.prev_log_index, request.prev_log_term);
             let story = story!(
                 call,
@@ -85,6 +82,14 @@ impl<'a> Exchange<'a> {
         let mut lowest = refused.iter().filter(|(_, it)| it.prev_log_index == index);
         let (refusal, call) = lowest.find_map(|(it, _)| Some((*it, self.reply_to(it)?)))?;
         let story = story!(call, "no-back-off", "rule-back-off", follower, count, index);
+        // Before log repair, a leader never needs to go back.
+        let story = if self.history.replay.plan.stage.has_one_leader() {
+            story
+                .because(cause!("cause-unacknowledged", index))
+                .with_rule(t!("rule-progress"))
+        } else {
+            story
+        };
         let outcome = match refusal.before.log.term_at(index) {
             Some(term) => t!("outcome-refuses-conflict", index, term),
             None => t!("outcome-refuses-gap", index),
@@ -139,7 +144,9 @@ pub(super) fn replicate(
         had_entry && request.last_index() < index
     };
     let requests = exchange.tail(is_without);
-    let (&(first, request), count) = (requests.first()?, requests.len());
+    let mut examples = requests.iter();
+    let &(first, request) = examples.find(|(call, it)| it.entries.is_empty() || call.agrees())?;
+    let count = requests.len();
     let story = if request.entries.is_empty() {
         story!(
             history.sender(first)?,
@@ -317,6 +324,11 @@ pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
         );
         return Some(story.after([election]));
     };
+    // A read waits for the leader's first commit.
+    let has_committed = state.log.term_at(state.commit_index) == Some(state.term);
+    if !has_committed && let Some(story) = leader_commit(history, leader) {
+        return Some(story);
+    }
     let confirms = |reply: &&Record| {
         let request = history.sender(reply).and_then(|it| history.sender(it));
         reply.receives_ack(0) && request.is_some_and(|it| it.position >= read.position)
