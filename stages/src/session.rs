@@ -134,7 +134,7 @@ pub struct Pass {
     pub calls: u64,
     /// The hash of all events in all runs.
     pub digest: u64,
-    /// The scenarios that found a problem which they [tolerate](crate::trial::StageScenario::tolerates).
+    /// The scenarios that found a [tolerated](crate::check::Problem::is_tolerated_in) problem.
     pub notes: Vec<Trial>,
     /// The stage's last hand-written scenario and its transcript, for a [`Replay`](crate::Replay).
     pub example: (Trial, Transcript),
@@ -378,12 +378,11 @@ impl Job {
 impl Summary {
     fn new(plan: &Plan, outcome: &Outcome) -> Summary {
         let digest = outcome.world.digest().value();
-        let is_tolerated = |problem| plan.scenario.is_some_and(|it| it.tolerates(problem));
         Summary {
             grade: match &outcome.verdict {
                 Verdict::Passed => Grade::Passed,
                 Verdict::Inconclusive => Grade::Inconclusive,
-                Verdict::Failed(it) if is_tolerated(&it.problem) => Grade::Noted,
+                Verdict::Failed(it) if it.problem.is_tolerated_in(plan) => Grade::Noted,
                 Verdict::Failed(_) => Grade::Failed,
             },
             calls: outcome.calls.len() as u32,

@@ -8,9 +8,8 @@ use crate::common::outcomes;
 use crate::variants::bugs;
 
 fn has_failed((trial, outcome): &(Trial, Outcome)) -> bool {
-    let scenario = trial.plan().unwrap().scenario;
-    let is_tolerated = |problem| scenario.is_some_and(|it| it.tolerates(problem));
-    matches!(&outcome.verdict, Verdict::Failed(it) if !is_tolerated(&it.problem))
+    let plan = trial.plan().unwrap();
+    matches!(&outcome.verdict, Verdict::Failed(it) if !it.problem.is_tolerated_in(&plan))
 }
 
 /// A bug that needs many seeds could escape if it were written in another way.

@@ -16,6 +16,7 @@ use raftworks_sim::{ServerId, Time, Violation};
 pub(crate) use rules::RuleChecker;
 
 use crate::api::{CallError, Crash};
+use crate::trial::Plan;
 
 /// The number of calls in one run beyond which messages count as multiplying without bound.
 pub const MAX_CALLS: usize = 30_000;
@@ -175,6 +176,15 @@ impl Problem {
                 (discriminant(ours), line(ours)) == (discriminant(theirs), line(theirs))
             }
             _ => self == other,
+        }
+    }
+
+    /// Returns whether the problem causes only a note in a run of `plan`, instead of a failure.
+    pub fn is_tolerated_in(&self, plan: &Plan) -> bool {
+        match self {
+            Problem::Stuck { .. } => plan.scenario.is_some_and(|it| it.is_advisory),
+            Problem::Mistake(Mistake::VoteKeptTimer(_)) => true,
+            _ => false,
         }
     }
 

@@ -7,7 +7,6 @@
 use raftworks_sim::Scenario;
 
 use super::Plan;
-use crate::check::{Mistake, Problem};
 use crate::stage::Stage;
 
 /// A hand-written scenario, and the way in which it is checked.
@@ -88,15 +87,6 @@ pub const SCENARIOS: &[StageScenario] = &[
 ];
 
 impl StageScenario {
-    /// Returns whether `problem` causes a note in this scenario, instead of a failure.
-    pub fn tolerates(&self, problem: &Problem) -> bool {
-        match problem {
-            Problem::Stuck { .. } => self.is_advisory,
-            Problem::Mistake(Mistake::VoteKeptTimer(_)) => true,
-            _ => false,
-        }
-    }
-
     pub(super) fn plan(&'static self, stage: Stage) -> Plan {
         let has_elections = self.first_stage < Stage::Replication;
         let stage = if stage.has_one_leader() && has_elections {
