@@ -136,7 +136,7 @@ pub struct Pass {
     pub digest: u64,
     /// The scenarios that found a [tolerated](crate::check::Problem::is_tolerated_in) problem.
     pub notes: Vec<Trial>,
-    /// The stage's last hand-written scenario and its transcript, for a [`Replay`](crate::Replay).
+    /// The stage's [example](Trial::example) and its transcript, for a [`Replay`](crate::Replay).
     pub example: (Trial, Transcript),
 }
 
@@ -273,7 +273,7 @@ impl Session {
         let known = self.results[self.passed..].iter().map_while(Option::as_ref);
         self.passed += known.take_while(|it| is_passed(it)).count();
         self.phase = match (self.trials.get(self.passed), self.results.get(self.passed)) {
-            (None, _) => conclude(Task::RecordPass, self.example()),
+            (None, _) => conclude(Task::RecordPass, Trial::example(self.stage)),
             (_, Some(Some(Err(error)))) => Phase::Done(Report::Error(error.clone())),
             (Some(trial), Some(Some(Ok(_)))) => match trial.origin {
                 Origin::Seed(_) => conclude(Task::Shrink, trial.clone()),
@@ -281,13 +281,6 @@ impl Session {
             },
             _ => Phase::Testing,
         };
-    }
-
-    /// Returns the stage's last scenario that is not advisory.
-    fn example(&self) -> Trial {
-        let is_required = |it: &Trial| it.plan().is_some_and(|plan| !is_advisory(&plan));
-        let example = Trial::all(self.stage, 0).filter(is_required).last();
-        example.expect("every stage has scenarios")
     }
 
     fn pass(&self, example: (Trial, Transcript)) -> Pass {
@@ -401,8 +394,4 @@ fn conclude(task: Task, trial: Trial) -> Phase {
 
 fn is_passed(result: &Result<Summary, ProgramError>) -> bool {
     result.as_ref().is_ok_and(|it| it.grade != Grade::Failed)
-}
-
-fn is_advisory(plan: &Plan) -> bool {
-    plan.scenario.is_some_and(|it| it.is_advisory)
 }

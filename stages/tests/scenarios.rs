@@ -1,10 +1,12 @@
 //! Checks that each hand-written scenario does to our solution what its comment says.
 
+use std::collections::BTreeMap;
+
 use raftworks_sim::Role;
 use raftworks_stages::api::{Call, EffectKind, Trigger};
-use raftworks_stages::{Stage, Trial, Verdict};
+use raftworks_stages::{Report, Stage, Trial, Verdict};
 
-use crate::common::outcomes;
+use crate::common::{outcomes, test};
 
 /// The events that each scenario must contain, in order. [`describe`] defines their text.
 const STORIES: &[(&str, &str)] = &[
@@ -190,4 +192,36 @@ fn every_scenario_tells_its_story() {
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n\n"));
+}
+
+#[test]
+fn the_run_shown_after_a_pass_ends_with_one_leader_and_equal_logs() {
+    for stage in Stage::ALL {
+        let Report::Passed(pass) = test(stage, 0, stage.solution()) else {
+            panic!("the solution of stage {stage} fails");
+        };
+        let (_, outcome) = outcomes(stage.solution(), [pass.example.0]).next().unwrap();
+        assert!(outcome.calls.len() >= 30, "stage {stage}");
+        let calls = outcome.calls.iter();
+        let states: BTreeMap<_, _> = calls
+            .map(|it| (it.server, it.after.as_ref().unwrap()))
+            .collect();
+        let (leaders, others): (Vec<_>, Vec<_>) =
+            states.into_values().partition(|it| it.role == Role::Leader);
+        let [leader] = leaders[..] else {
+            panic!("stage {stage} ends with {} leaders", leaders.len());
+        };
+        for it in others {
+            assert_eq!(
+                (it.role, it.term, &it.log, it.commit_index),
+                (
+                    Role::Follower,
+                    leader.term,
+                    &leader.log,
+                    leader.commit_index
+                ),
+                "stage {stage}"
+            );
+        }
+    }
 }

@@ -70,6 +70,18 @@ impl Trial {
         })
     }
 
+    /// Returns the scenario that demonstrates the goal of `stage`.
+    pub fn example(stage: Stage) -> Trial {
+        let mut scenarios = SCENARIOS.iter();
+        let example = scenarios.find(|it| it.first_stage == stage && it.is_example);
+        let key = example.expect("every stage has an example").key;
+        Trial {
+            stage,
+            origin: Origin::Scenario(key.to_owned()),
+            shrunk: None,
+        }
+    }
+
     /// Returns the plan, or `None` if the tests of the stage could not have produced this trial.
     pub fn plan(&self) -> Option<Plan> {
         match (&self.origin, &self.shrunk) {
