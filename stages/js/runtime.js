@@ -11,7 +11,9 @@
   const MAX_TEXT_CHARS = 300;
   // The number of top-level statements that are searched for an unclosed bracket.
   const MAX_STATEMENTS = 100;
-  const VARIABLES = ["role", "currentTerm", "votedFor", "commitIndex", "log", "matchIndex"];
+  const VARIABLES = ["role", "currentTerm", "commitIndex", "log", "matchIndex"];
+  // Reads a variable that holds `undefined` as "no vote". One that is not declared stays missing.
+  const READ_VOTE = "get votedFor() { try { return votedFor ?? null; } catch {} }";
   const { parse, stringify } = JSON;
   const { isArray } = Array;
   const callWith = Reflect.apply;
@@ -44,6 +46,10 @@
     const isTooMuch = ++effectCount > MAX_EFFECTS || effects.length + json.length > MAX_REPLY_CHARS;
     if (isTooMuch) fail({ type: "limit", limit: "output" });
     effects += effects ? `,${json}` : json;
+  }
+
+  function clearsVote(state) {
+    return state?.votedFor === undefined && "votedFor" in Object(state);
   }
 
   function format(value, depth = 0) {
@@ -95,8 +101,9 @@
     console: { log: print, info: print, debug: print, warn: print, error: print },
     performance: { now: Date.now },
     send: (peer, name, request) => effect("send", [peer, name, request]),
-    setTimer: (name, ms) => effect("setTimer", [name, ms]),
-    save: (state) => effect("save", [state]),
+    // JSON has neither `Infinity` nor `undefined`.
+    setTimer: (name, ms) => effect("setTimer", [name, ms === Infinity ? Number.MAX_VALUE : ms]),
+    save: (state) => effect("save", [clearsVote(state) ? { ...state, votedFor: null } : state]),
     apply: (index, command) => effect("apply", [index, command]),
     answer: (read) => effect("answer", [read]),
   });
@@ -172,7 +179,7 @@
     const handlers = [...new Set(source.match(/\bon[A-Z]\w*/g))];
     // The learner's code starts on line 1, so that stack traces have its line numbers.
     create = evaluate(`"use strict"; (me, peers, timing) => (() => { ${source}
-      ;return [{ ${handlers.map(read)} }, () => ({ ${VARIABLES.map(read)} })]; })()`);
+      ;return [{ ${handlers.map(read)} }, () => ({ ${VARIABLES.map(read)}, ${READ_VOTE} })]; })()`);
     return "null";
   }
 
@@ -213,7 +220,7 @@
     const isKnown = old && role === old.role && currentTerm === old.currentTerm
       && votedFor === old.votedFor && commitIndex === old.commitIndex;
     if (!isKnown) {
-      node.state = state;
+      node.state = { role, currentTerm, votedFor, commitIndex };
       node.json = member("currentTerm", currentTerm) + member("votedFor", votedFor)
         + member("commitIndex", commitIndex) + `"role":${stringify(role) ?? null}`;
     }

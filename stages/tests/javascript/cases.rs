@@ -150,7 +150,7 @@ pub(crate) const MALFORMED: &[(&str, Outcome<'_>)] = &[
     ("role = undefined;", Invalid("role")),
     ("currentTerm = NaN;", Invalid("currentTerm")),
     ("currentTerm = 2 ** 53;", Invalid("currentTerm")),
-    ("votedFor = undefined;", Invalid("votedFor")),
+    ("votedFor = () => {};", Invalid("votedFor")),
     ("commitIndex = -1;", Invalid("commitIndex")),
     ("log = () => {};", Invalid("log")),
     ("log = [];", Invalid("log[0]")),
