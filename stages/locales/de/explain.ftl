@@ -496,6 +496,12 @@ term-ignored = Server { $server } hat Term { $higher } ignoriert.
            *[other] Vergleicht `{ $handler }` den Term der Nachricht mit dem eigenen, bevor irgendetwas anderes geschieht?
         }
 
+candidate-keeps-role = Server { $server } ist zu Term { $term } gewechselt, aber Kandidat geblieben.
+    .details = Seine Wahl galt für Term { $old }. Laut Abbildung 2 wird ein Server Follower, wenn er einen höheren Term sieht.
+    .step = Er bleibt Kandidat.
+    .mark = kein Follower
+    .question = Was muss mit `role` geschehen, wenn ein Server einen höheren Term übernimmt? Tut dein Code das auch bei einem Kandidaten?
+
 term-decreased = Server { $server } ist von Term { $before } auf Term { $term } zurückgegangen.
     .details = `{ $handler }` hat `currentTerm` gesenkt.
     .step = Er geht auf Term { $term } zurück.

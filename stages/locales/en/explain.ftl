@@ -522,6 +522,13 @@ term-ignored = Server { $server } ignored term { $higher }.
            *[other] Does `{ $handler }` compare the message's term with its own before it does anything else?
         }
 
+# Optional: $handler $old $server $term
+candidate-keeps-role = Server { $server } moved to term { $term }, but remained a candidate.
+    .details = Its election was for term { $old }. By Figure 2, a server that sees a higher term becomes a follower.
+    .step = It remains a candidate.
+    .mark = not a follower
+    .question = What must happen to `role` when a server adopts a higher term? Does your code do that for a candidate too?
+
 # Optional: $before $handler $server $term
 term-decreased = Server { $server } went back from term { $before } to term { $term }.
     .details = `{ $handler }` lowered `currentTerm`.

@@ -69,6 +69,12 @@ pub enum Problem {
 pub enum Mistake {
     /// The server saw this higher term in a request or reply, and did not adopt it.
     TermIgnored(u64),
+    /// The candidate adopted a higher term, but did not become a follower.
+    CandidateKeptRole,
+    /// The candidate received AppendEntries from this leader of its term, and remained a candidate.
+    StayedCandidate(ServerId),
+    /// The leader stepped down because of a request from an older term.
+    DeposedByStaleRequest,
     /// A field of a request that the server sent does not match its state.
     WrongField {
         /// The RPC's name.

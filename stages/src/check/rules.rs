@@ -202,7 +202,7 @@ impl RuleChecker {
             || call.time < record.promised_until
             || record.leader.is_some_and(|it| it.0 == call.before.term);
         if reply.is_positive || !has_leader {
-            check_adopted(after, request.term)?;
+            check_adopted(call, after, request.term)?;
         }
         check_reply_term(call, after, request.term, reply)?;
         self.check_term_saved(after)?;
@@ -243,8 +243,11 @@ impl RuleChecker {
         request: &AppendEntries,
         reply: &Reply,
     ) -> Result<(), Mistake> {
-        check_adopted(after, request.term)?;
+        check_adopted(call, after, request.term)?;
         check_reply_term(call, after, request.term, reply)?;
+        if request.term == after.term && keeps_candidacy(call, after) {
+            return Err(Mistake::StayedCandidate(leader));
+        }
         check_appended_entries(call, after, request, reply)?;
         let (term, acknowledged) = self.record(call).acknowledged;
         let changed = after.log.first_difference(&call.before.log);
@@ -288,7 +291,7 @@ impl RuleChecker {
             Rpc::Custom => false,
         };
         if is_awaited && rpc.term() == Some(call.before.term) {
-            check_adopted(after, reply.term)
+            check_adopted(call, after, reply.term)
         } else {
             Ok(())
         }
@@ -464,18 +467,29 @@ fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
     lost.map_or(Ok(()), |it| Err(Mistake::NotRestored(it)))
 }
 
-fn check_adopted(after: &State, term: u64) -> Result<(), Mistake> {
+fn keeps_candidacy(call: &Call, after: &State) -> bool {
+    call.before.role == Role::Candidate && after.role == Role::Candidate
+}
+
+/// A message with a higher `term` makes the server a follower in that term (§5.1).
+fn check_adopted(call: &Call, after: &State, term: u64) -> Result<(), Mistake> {
     if after.term < term {
         Err(Mistake::TermIgnored(term))
+    } else if call.before.term < term && after.term == term && keeps_candidacy(call, after) {
+        Err(Mistake::CandidateKeptRole)
     } else {
         Ok(())
     }
 }
 
-/// The reply may have the term from before the call, because that is harmless.
+/// A request from an older `term` is refused, and does not depose a leader. The reply may have the
+/// term from before the call, because that is harmless.
 fn check_reply_term(call: &Call, after: &State, term: u64, reply: &Reply) -> Result<(), Mistake> {
-    if reply.is_positive && term < call.before.term {
+    let is_stale = term < call.before.term;
+    if is_stale && reply.is_positive {
         Err(Mistake::AcceptedStaleRequest(term))
+    } else if is_stale && call.before.role == Role::Leader && after.role != Role::Leader {
+        Err(Mistake::DeposedByStaleRequest)
     } else if ![call.before.term, after.term].contains(&reply.term) {
         Err(Mistake::WrongReplyTerm(reply.term))
     } else {

@@ -34,6 +34,37 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             .after(adoption)
             .with_context()
         }
+        Mistake::CandidateKeptRole => {
+            let campaign = history
+                .up_to(call)
+                .find(|it| it.is_campaign() && it.position < call.position);
+            let old = call.before.term;
+            story!(call, "candidate-keeps-role", "rule-terms", old, term)
+                .flagging("role")
+                .after(campaign)
+        }
+        Mistake::StayedCandidate(leader) => {
+            let campaign = history.up_to(call).find(|it| it.is_campaign());
+            let election = history
+                .of(leader)
+                .find(|it| it.is_elected() && it.after.term == term);
+            let role = role_value(call.after.role);
+            story!(call, "stays-candidate", "rule-follow", leader, role, term)
+                .flagging("role")
+                .after(campaign)
+                .after(election)
+        }
+        Mistake::DeposedByStaleRequest => {
+            let election = history.up_to(call).find(|it| it.is_elected());
+            story!(
+                call,
+                "leader-resigns",
+                "rule-terms",
+                term = call.before.term
+            )
+            .flagging("role")
+            .after(election)
+        }
         Mistake::WrongField {
             rpc,
             field,

@@ -5,7 +5,6 @@ use raftworks_view::i18n::duration;
 
 use crate::api::Timer;
 use crate::explain::history::{History, Record};
-use crate::explain::panel::role_value;
 use crate::explain::story::{Story, cause, story};
 
 /// Returns the first call of `servers` that ends the leadership won in `election`.
@@ -46,31 +45,13 @@ pub(super) fn not_following(
     follower: ServerId,
 ) -> Option<Story> {
     let election = history.of(leader).rfind(|it| it.is_elected())?;
-    let term = election.after.term;
-    let requests = history
-        .of(follower)
-        .rev()
-        .filter(|it| is_from(it, leader, term));
-    let story = match requests
-        .take_while(|it| it.after.role != Role::Follower)
-        .last()
-    {
-        Some(call) => {
-            stays_candidate(call, leader).after(history.up_to(call).find(|it| it.is_campaign()))
-        }
-        None => silence(history, election, follower, history.failure.time)?,
-    };
+    let story = silence(history, election, follower, history.failure.time)?;
     Some(story.after([election]))
 }
 
 /// Returns whether `call` handles AppendEntries from `leader` in `term`.
 pub(super) fn is_from(call: &Record, leader: ServerId, term: u64) -> bool {
     matches!(call.append_request(), Some((from, it)) if (from, it.term) == (leader, term))
-}
-
-fn stays_candidate(call: &Record, leader: ServerId) -> Story {
-    let (role, term) = (role_value(call.after.role), call.after.term);
-    story!(call, "stays-candidate", "rule-follow", leader, role, term).flagging("role")
 }
 
 /// Explains a leader that gives up its role without having seen a higher term.
