@@ -463,7 +463,7 @@ fn a_call_that_does_not_return_has_no_state_after_it() {
 
 #[test]
 fn an_event_has_either_a_call_or_a_caption() {
-    let replay = &Case::named("3-start").replay;
+    let replay = &Case::named("heartbeats-always-empty").replay;
     let mut world = World::new(replay.recording.scenario(), replay.recording.seed());
     let mut captions = Vec::new();
     while let Some(event) = world.step() {

@@ -31,8 +31,16 @@ const STORIES: &[(&str, &str)] = &[
     ),
     ("late-candidate", "S1 wins 1 []; S3 runs 1; S2 refuses S3 1"),
     (
+        "expired-timers",
+        "S1 times out as leader; S2 times out as leader; S3 rejects S2 2; S2 rejects S1 1; wins 4",
+    ),
+    (
+        "long-repair",
+        "S2 commits 20; S2 wins; S3 rejects S2; S3 commits",
+    ),
+    (
         "lagging-follower",
-        "S3 log [1, 1]; S2 log [1, 1, 1, 1]; S3 log [1, 1, 1, 1, 1]",
+        "S3 log [1, 1]; S2 log [1, 1, 1, 1]; S3 log [1, 1, 1, 1]",
     ),
     (
         "extra-entry",
@@ -61,7 +69,7 @@ const STORIES: &[(&str, &str)] = &[
     ),
     (
         "reelected-leader",
-        "S1 ack S2 1 2; S1 log [2]; S1 wins 3 [2]; S1 ack S3 3 3; S1 ack S2 1 3",
+        "S1 ack S2 1 5; S1 log [2]; S1 wins 3 [2]; S1 ack S4 3 3; S1 ack S2 1 6",
     ),
     (
         "outdated-candidate",
@@ -94,7 +102,7 @@ const STORIES: &[(&str, &str)] = &[
     ),
     (
         "minority-leader",
-        "S3 commits 2; S1 accepts read; S1 ack S2 1 1; S1 ack S2 1 1",
+        "S1 answers; S3 commits 2; S1 accepts read; S1 ack S2 1 1; S1 ack S2 1 1",
     ),
     (
         "quick-failover",
@@ -102,11 +110,11 @@ const STORIES: &[(&str, &str)] = &[
     ),
     (
         "pending-read",
-        "S2 commits 2; S1 accepts read; S1 wins 4 [1, 2]; S1 ack S3 4 2",
+        "S2 commits 2; S1 accepts read; S1 wins 3 [1, 2]; S5 rejects S1 3; S1 commits 3",
     ),
     (
         "late-replies",
-        "S2 commits 2; S1 accepts read; S1 ack S2 1 1; S1 accepts read",
+        "S1 accepts read; S2 commits 2; S1 accepts read; S1 answers; S1 accepts read",
     ),
 ];
 

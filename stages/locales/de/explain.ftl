@@ -29,6 +29,8 @@ scenario =
     .extra-entry = Überzähliger Eintrag
     .late-request = Verspätete Anfrage
     .newer-conflict = Konflikt mit neuerem Eintrag
+    .expired-timers = Abgelaufene Timer
+    .long-repair = Lange Reparatur
     .silent-candidate = Verstummter Kandidat
 
 label-seed = Seed { $seed }

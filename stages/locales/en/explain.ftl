@@ -35,6 +35,8 @@ scenario =
     .extra-entry = Extra entry
     .late-request = Late request
     .newer-conflict = Conflict with a newer entry
+    .expired-timers = Expired timers
+    .long-repair = Long repair
     .silent-candidate = Silent candidate
 
 label-seed = Seed { $seed }

@@ -26,7 +26,8 @@ pub enum Unmet {
     Read { leader: ServerId },
     /// The log of `leader` has no command that was accepted in the recovery phase.
     Append { leader: ServerId },
-    /// `server` lacks the entry of `leader` at `index`, which has such a command.
+    /// `server` lacks the entry of `leader` at `index`, which has such a command or, without a
+    /// client, is its last.
     Replicate {
         leader: ServerId,
         server: ServerId,
@@ -56,6 +57,7 @@ pub(crate) enum GoalStatus {
 pub(crate) struct GoalChecker {
     goal: Stage,
     is_steady: bool,
+    is_quiet: bool,
     deadline: Time,
     servers: Vec<ServerId>,
     reads: BTreeSet<u64>,
@@ -72,6 +74,7 @@ impl GoalChecker {
         GoalChecker {
             goal: plan.goal,
             is_steady: plan.is_steady(),
+            is_quiet: plan.is_quiet(),
             deadline: world.now().after_us(RECOVERY_LIMIT_US),
             servers: connected_majority(world),
             reads: BTreeSet::new(),
@@ -187,6 +190,8 @@ impl GoalChecker {
         // Without faults, a command must not wait for the client's retry to push it through.
         let newest = self.appended.last().copied().filter(|_| self.is_steady);
         let entry = newest.filter(|&it| has(host, it)).or(entry);
+        let last = host.node().log().last();
+        let entry = entry.or(self.is_quiet.then_some((last.term.0, last.index.0)));
         let entry @ (_, index) = entry.ok_or(Unmet::Append { leader })?;
         let find = |is_behind: &dyn Fn(&Host) -> bool| {
             let mut hosts = std::iter::once(host).chain(self.hosts(world));

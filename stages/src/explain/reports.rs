@@ -168,7 +168,8 @@ fn scenario_title(key: &str) -> &str {
         "disruptive-candidate" "power-failure" "stale-leader" "late-replies" "late-votes"
         "missing-entries" "reelected-leader" "outdated-candidate" "longer-log" "former-leader"
         "new-leader-read" "minority-leader" "quick-failover" "pending-read" "no-majority"
-        "extra-entry" "late-request" "newer-conflict" "silent-candidate"
+        "extra-entry" "late-request" "newer-conflict" "silent-candidate" "expired-timers"
+        "long-repair"
     )
 }
 

@@ -128,6 +128,11 @@ impl Plan {
         self.scenario.is_some_and(|it| it.is_steady)
     }
 
+    /// Returns whether the goal must be reached without a client's help.
+    pub(crate) fn is_quiet(&self) -> bool {
+        self.scenario.is_some_and(|it| it.is_quiet)
+    }
+
     /// Returns the complete scenario. The recovery phase has the usual latency, and a client tests
     /// the goal.
     pub(crate) fn to_scenario(&self) -> Scenario {
@@ -153,7 +158,7 @@ impl Plan {
             let (key, mode, to) = (key.clone(), ReadMode::Index, None);
             scenario.steps.push(step(Action::Read { key, mode, to }));
         }
-        if self.goal >= Stage::Replication {
+        if self.goal >= Stage::Replication && !self.is_quiet() {
             let (value, to) = ("last".to_owned(), None);
             scenario.steps.push(step(Action::Write { key, value, to }));
         }

@@ -23,6 +23,9 @@ pub struct StageScenario {
     pub is_scripted: bool,
     /// Whether the leader must keep its term for a while after reaching the goal.
     pub is_steady: bool,
+    /// Whether no client is active in the recovery phase. The goal is then that every server has the
+    /// leader's last entry.
+    pub is_quiet: bool,
     /// Whether any leader is enough, because a fault persists in the recovery phase.
     pub only_elects: bool,
     /// Whether safe designs in common use miss the goal. That then causes a note, not a failure.
@@ -50,6 +53,7 @@ const PLAIN: StageScenario = StageScenario {
     is_example: false,
     is_scripted: false,
     is_steady: false,
+    is_quiet: false,
     only_elects: false,
     is_advisory: false,
     checks_vote_timer: false,
@@ -66,7 +70,8 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Heartbeats "stable-leader", is_steady, is_example),
     scenario!(Heartbeats "deposed-leader", is_scripted, only_elects),
     scenario!(Heartbeats "late-candidate", is_scripted),
-    scenario!(Replication "lagging-follower", is_scripted, is_example),
+    scenario!(Heartbeats "expired-timers", only_elects),
+    scenario!(Replication "lagging-follower", is_scripted, is_quiet, is_example),
     scenario!(Replication "idle-leader", is_scripted, is_steady),
     scenario!(Commit "no-majority", is_scripted, is_example),
     scenario!(Repair "missing-entries", is_scripted),
@@ -79,6 +84,7 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Restriction "figure-8", is_scripted),
     scenario!(Restriction "former-leader"),
     scenario!(Restriction "longer-log", is_scripted),
+    scenario!(Restriction "long-repair", is_scripted),
     scenario!(Restriction "disruptive-candidate", is_scripted, only_elects, is_advisory),
     scenario!(Persistence "power-failure", is_scripted, is_example),
     scenario!(Reads "stale-leader", is_scripted, is_example),
@@ -101,6 +107,8 @@ impl StageScenario {
             stage,
             goal: if self.only_elects {
                 Stage::Election
+            } else if self.is_quiet {
+                Stage::Replication
             } else {
                 stage
             },
