@@ -32,7 +32,7 @@ task-commit = Commit
     .headline = Committe Einträge und wende sie an.
     .goal = Ein Eintrag ist committet, sobald eine Mehrheit ihn speichert. Jeder Server soll die committeten Befehle anwenden, und keine anderen. Server 1 bleibt der einzige Leader.
     .majority = Erhöhe commitIndex auf den höchsten Index, den die Mehrheit aller Server speichert, dich eingeschlossen. Sende ihn in jedem AppendEntries als leaderCommit.
-    .apply = Steigt commitIndex, rufe apply(index, command) für jeden neu committeten Eintrag auf, einmal und der Reihe nach. lastApplied hält fest, wie weit du bist.
+    .apply = Steigt commitIndex, rufe apply(index, command) für jeden neu committeten Eintrag auf, einmal und der Reihe nach. lastApplied ist der Index des zuletzt angewendeten Eintrags.
     .follow = Erhöhe commitIndex nach erfolgreicher Prüfung auf leaderCommit, aber höchstens auf prevLogIndex plus die Anzahl der Einträge. Wende die Einträge dann wie der Leader an.
 
 task-repair = Log-Reparatur
@@ -65,5 +65,5 @@ task-reads = Linearisierbare Lesezugriffe
     .accept = Ein Leader merkt sich den Lesezugriff und gibt true zurück. Jeder andere Server gibt false zurück.
     .index = Hat dein Log noch keinen Eintrag aus deinem Term, hänge einen No-op-Eintrag mit dem Befehl null an und speichere ihn. Dein letzter Index ist dann der Read-Index.
     .confirm = Sende eine Runde AppendEntries. Nummeriere die Runden in einem zusätzlichen Feld der Anfrage, damit du Antworten auf frühere Runden erkennst.
-    .answer = Rufe answer(read) auf, sobald du den Read-Index angewendet hast und eine Mehrheit, dich eingeschlossen, in deinem Term auf diese oder eine spätere Runde geantwortet hat.
+    .answer = Rufe answer(read) auf, sobald du alle Einträge bis zum Read-Index angewendet hast und eine Mehrheit, dich eingeschlossen, in deinem Term auf diese oder eine spätere Runde geantwortet hat.
     .forget = Verwirf die Lesezugriffe aus deinen früheren Terms. Ihre Clients versuchen es erneut.

@@ -35,7 +35,7 @@ task-commit = Commit
     .headline = Commit and apply entries.
     .goal = An entry is committed once a majority stores it. Make every server apply the committed commands, and no others. Server 1 is still the only leader.
     .majority = Advance commitIndex to the highest index that a majority of all servers stores, counting yourself. Send it as leaderCommit in every AppendEntries.
-    .apply = Whenever commitIndex advances, call apply(index, command) for each newly committed entry, once and in order. lastApplied tracks how far you are.
+    .apply = Whenever commitIndex advances, call apply(index, command) for each newly committed entry, once and in order. lastApplied is the index of the last applied entry.
     .follow = After a successful check, advance commitIndex to leaderCommit, but not beyond prevLogIndex plus the number of entries. Then apply entries as the leader does.
 
 task-repair = Log repair
@@ -68,5 +68,5 @@ task-reads = Linearizable reads
     .accept = A leader remembers the read and returns true. Any other server returns false.
     .index = If your log has no entry from your term yet, append and save a no-op entry, whose command is null. Your last index is then the read index.
     .confirm = Send a round of AppendEntries. Number the rounds in an extra field of the request, so that you can recognize replies to earlier ones.
-    .answer = Call answer(read) once you have applied the read index, and a majority, counting yourself, has replied in your term to that round or a later one.
+    .answer = Call answer(read) once you have applied all entries up to the read index, and a majority, counting yourself, has replied in your term to that round or a later one.
     .forget = Discard the reads from your earlier terms. Their clients will retry.
