@@ -107,10 +107,9 @@ fn on_event(id: u64, event: TestEvent) {
 
 /// Returns the trial that the code in the editor has failed, according to its result or its link.
 pub(super) fn known_failure(state: &State) -> Option<Trial> {
-    match (state.result(), state.read_only()) {
-        (Some(result), _) if result.code == code(state) => result.outcome.failed_trial(),
-        (_, Some(ReadOnly::Shared(shared))) => shared.trial.clone(),
-        _ => None,
+    match state.result() {
+        Some(result) if result.code == code(state) => result.outcome.failed_trial(),
+        _ => state.shared()?.trial.clone(),
     }
 }
 

@@ -37,7 +37,7 @@ use raftworks_stages::Stage;
 use raftworks_view::app::commands::{BuildCommand, UiCommand};
 use raftworks_view::app::state::{LabState, Tab, UiChange};
 use share::SharedCode;
-use state::{ReadOnly, State};
+use state::State;
 use view::Workspace;
 pub(crate) use worker::serve_request;
 use yew::prelude::*;
@@ -76,11 +76,11 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
     }
 }
 
-/// Keeps the player on the run of the result, and the URL on the stage or the shared code. Like a
+/// Keeps the player on the run of the result, and the URL on the shared code. Like a
 /// lab, the tab receives a link as `pending_lab_query`, and publishes its parameters as a [`LabState`].
 #[hook]
 fn use_run_and_url(ui: &UiContext, state: &State) {
-    let query = use_memo(UrlParameters::new(state), UrlParameters::query);
+    let query = use_memo(state.shared().cloned(), |it| url_query(it.as_ref()));
     let ui = ui.clone();
     use_effect(move || {
         // The player changes tabs before the UI state does.
@@ -100,34 +100,17 @@ fn use_run_and_url(ui: &UiContext, state: &State) {
         if let Some(link) = &ui.state.pending_lab_query {
             controller::open_link(&ui.player, link);
             // This replaces the pending link in one step, so the URL never lacks the shared code.
-            publish(UrlParameters::new(&controller::state()).query());
+            publish(url_query(controller::state().shared()));
         } else if ui.state.lab_query() != *query {
             publish((*query).clone());
         }
     });
 }
 
-/// The part of the state that the URL describes.
-#[derive(PartialEq)]
-enum UrlParameters {
-    Stage(Stage),
-    Shared(SharedCode),
-}
-
-impl UrlParameters {
-    fn new(state: &State) -> UrlParameters {
-        match state.read_only() {
-            Some(ReadOnly::Shared(shared)) => UrlParameters::Shared(shared.clone()),
-            _ => UrlParameters::Stage(file::SavedFile::get().stage()),
-        }
-    }
-
-    fn query(&self) -> String {
-        match self {
-            UrlParameters::Stage(stage) => format!("stage={stage}"),
-            UrlParameters::Shared(shared) => shared.query(),
-        }
-    }
+/// Returns the URL's parameters. They never name the user's own stage, because a bookmark or a
+/// restored browser tab would later switch back to it.
+fn url_query(shared: Option<&SharedCode>) -> String {
+    shared.map(SharedCode::query).unwrap_or_default()
 }
 
 /// Downloads the style sheet, and returns whether it applies.

@@ -129,6 +129,14 @@ impl State {
         self.read_only.as_ref().map(|(code, _)| code)
     }
 
+    /// Returns the code from a link, if that is shown.
+    pub(super) fn shared(&self) -> Option<&SharedCode> {
+        match self.read_only()? {
+            ReadOnly::Shared(shared) => Some(shared),
+            ReadOnly::Solution(_) => None,
+        }
+    }
+
     /// Returns the running test, if any.
     pub(super) fn test(&self) -> Option<&Test> {
         self.test.as_ref()

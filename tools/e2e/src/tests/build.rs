@@ -124,7 +124,6 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for(browser, "[data-brief=task] .brief-text:focus")?;
     wait_for_text(browser, "[data-part=where]", "stage 4 of 8")?;
     check_eq("the code", saved_file(browser)?, passing)?;
-    browser.wait("the URL", "return location.hash === '#tab=build&stage=4'")?;
     let passed = "return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(it => it.dataset.stage)";
     check_eq("the passed stages", browser.run(passed)?, json!(["3"]))
 }
@@ -280,6 +279,8 @@ fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     browser.navigate(&server.url("index.html#tab=build&stage=6"))?;
     wait_for_text(browser, "[data-part=where]", "stage 6 of 8")?;
+    // A bookmark of this page must not lead back to stage 6.
+    browser.wait("the URL", "return location.hash === '#tab=build'")?;
     browser.navigate(&server.url("index.html#tab=build&stage=9"))?;
     wait_for_text(browser, "[data-part=notice]", "from 1 to 8")?;
     browser.click("[data-command=open-chapter]")?;
