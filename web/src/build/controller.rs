@@ -77,6 +77,7 @@ pub(super) fn code(state: &State) -> Code {
 /// Tests the code in the editor.
 pub(super) fn run_tests(player: &Player) {
     player.pause();
+    player.dismiss_notice();
     let state = state();
     let last_failure = match state.read_only() {
         Some(_) => known_failure(&state),

@@ -191,7 +191,8 @@ function onElectionTimeout() {
   for (;;);
 }";
     open(browser, 1, code)?;
-    browser.press(&["Ctrl+Enter"])?;
+    browser.click("[data-menu=stages] summary")?;
+    browser.click("[data-action=play-with-cluster]")?;
     wait_for_text(browser, HEADLINE, "Line 4 has a syntax error.")?;
     let underline = format!("return !!{EDITOR}.querySelector('.syntax-error')");
     browser.wait("the underline", &underline)?;

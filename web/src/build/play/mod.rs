@@ -22,6 +22,8 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::{Callback, Html};
 
+use super::controller;
+use super::state::Pane;
 use super::worker::{self, Worker, WorkerError};
 use crate::components::UiContext;
 use crate::platform;
@@ -31,7 +33,7 @@ use crate::player::{LiveCluster, LivePart, Player, Subscription, UpdateRate};
 const FIRST_SEED: u64 = 1;
 
 /// Starts a cluster that runs `source` with the features of `stage`, and shows it in Explore unless
-/// the user leaves Build first. If the code cannot run, the player's notice says why.
+/// the user leaves Build first. If the code cannot run, the brief says why.
 pub(super) fn open(ui: &UiContext, source: &str, stage: Stage) {
     let player = ui.player.clone();
     let play = Play::new(&player, source, stage);
@@ -201,6 +203,13 @@ impl Play {
 
     fn refuse(&self, ending: Ending) {
         let is_opening = self.finish_opening();
+        if is_opening && self.player.tab() == Tab::Build {
+            if matches!(ending, Ending::Error(StreamError::Load(_))) {
+                // The tests stop at the same error, and also mark it in the editor.
+                return controller::run_tests(&self.player);
+            }
+            controller::change(|state| state.pane = Pane::Cluster);
+        }
         self.player.notify(move || {
             let reason = ending.notice().headline.to_string();
             if is_opening {
