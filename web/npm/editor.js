@@ -87,7 +87,8 @@ class Editor {
     if (followsMark && (isOtherFile || changed("mark"))) this.#pendingReveal = () => this.#showMark();
     if (props.error && changed("error")) this.#pendingReveal = () => this.#showError();
     if (props.jump && previous.text !== undefined && changed("jump")) {
-      this.#pendingReveal = () => this.#showFunction(props.jump[0]);
+      const [name] = props.jump;
+      this.#pendingReveal = () => (name ? this.#showFunction(name) : this.#showMark());
     }
     this.#reveal();
   }

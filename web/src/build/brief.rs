@@ -19,15 +19,15 @@ use crate::components::icons::{Icon, icon};
 /// The number of characters above which a headline is set smaller.
 const LONG_HEADLINE_CHARS: usize = 44;
 
-/// Renders the brief. `jump` moves the editor's cursor to a function.
-pub(super) fn render(frame: &Frame<'_>, jump: &Callback<&'static str>) -> Html {
+/// Renders the brief. `jump` moves the editor to a function, or to its mark for `None`.
+pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
     let (name, id, content) = match frame.state.brief() {
         Brief::Task => ("task", frame.code.stage.number().into(), task(frame, jump)),
         Brief::Progress(test) => ("progress", test.id, progress(test)),
         Brief::Result(result) => match &*result.outcome {
             Outcome::Passed(pass, _) => ("pass", result.id, passed(pass)),
             Outcome::Failed(run) => {
-                let explained = run.explanation().map(|it| failure(frame, result, it));
+                let explained = run.explanation().map(|it| failure(frame, result, it, jump));
                 ("failure", result.id, explained.unwrap_or_default())
             }
             outcome => ("notice", result.id, render_notice(outcome)),
@@ -99,13 +99,13 @@ fn headline(class: Option<&'static str>, text: &Text) -> Html {
     html! { <h1 id="brief-headline" {class}>{ rich(text) }</h1> }
 }
 
-fn task(frame: &Frame<'_>, jump: &Callback<&'static str>) -> Html {
+fn task(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
     let task = Task::of(frame.code.stage);
     let rule = |rule: &TaskRule| {
         let function = rule.function;
         html! {
             <div>
-                <dt><button type="button" data-function={function} onclick={jump.reform(move |_| function)}><code>{ function }</code></button></dt>
+                <dt><button type="button" data-function={function} onclick={jump.reform(move |_| Some(function))}><code>{ function }</code></button></dt>
                 <dd>{ rich(&Text::new(rule.text, LANGUAGE)) }{ " " }<span class="muted">{ rule.section }</span></dd>
             </div>
         }
@@ -177,7 +177,12 @@ fn render_notice(outcome: &Outcome) -> Html {
     }
 }
 
-fn failure(frame: &Frame<'_>, result: &TestResult, explanation: &Explanation) -> Html {
+fn failure(
+    frame: &Frame<'_>,
+    result: &TestResult,
+    explanation: &Explanation,
+    jump: &Callback<Option<&'static str>>,
+) -> Html {
     let hints = [&explanation.hint.question, &explanation.hint.rule];
     let hint = result.hint.checked_sub(1).and_then(|it| hints.get(it));
     html! {
@@ -190,12 +195,17 @@ fn failure(frame: &Frame<'_>, result: &TestResult, explanation: &Explanation) ->
                     <p class="aside" data-part="hint"><b>{ t!("tab-hint", number = result.hint, hints = HINTS) }</b>{ " " }{ rich(hint) }</p>
                 }
             </div>
-            { steps(frame, result, explanation) }
+            { steps(frame, result, explanation, jump) }
         </>
     }
 }
 
-fn steps(frame: &Frame<'_>, result: &TestResult, explanation: &Explanation) -> Html {
+fn steps(
+    frame: &Frame<'_>,
+    result: &TestResult,
+    explanation: &Explanation,
+    jump: &Callback<Option<&'static str>>,
+) -> Html {
     let current = frame.moment.and_then(|moment| explanation.step_at(moment));
     // A folded step is listed as soon as the playhead is at it.
     let folded = if result.is_unfolded {
@@ -207,7 +217,10 @@ fn steps(frame: &Frame<'_>, result: &TestResult, explanation: &Explanation) -> H
     };
     let item = |(index, step): (usize, &Step)| {
         let (player, moment) = (frame.ui.player.clone(), step.moment);
-        let onclick = move |_: MouseEvent| pause_at(&player, moment);
+        let onclick = jump.reform(move |_: MouseEvent| {
+            pause_at(&player, moment);
+            None
+        });
         let is_last = index + 1 == explanation.steps.len();
         html! {
             <li key={index} class={is_last.then_some("decisive")}>

@@ -36,12 +36,12 @@ pub(super) struct Mark {
     pub(super) is_failure: bool,
 }
 
-/// A request to move the cursor to a function.
+/// A request to move the cursor to a function, or to scroll to the mark.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Jump {
-    /// The function's name.
-    pub(super) function: AttrValue,
-    /// Distinguishes this request from an earlier one for the same function.
+    /// The function's name, or `None` for the mark.
+    pub(super) function: Option<&'static str>,
+    /// Distinguishes this request from an earlier one with the same target.
     pub(super) serial: u32,
 }
 
@@ -57,7 +57,7 @@ pub(super) struct CodeEditorProps {
     pub(super) mark: Option<Mark>,
     /// The line and column of a syntax error, starting at 1. The cursor moves there.
     pub(super) syntax_error: Option<(u32, u32)>,
-    /// The latest request to jump to a function.
+    /// The latest request to jump.
     pub(super) jump: Option<Jump>,
     /// Called on Ctrl+Enter.
     pub(super) on_run: Callback<()>,
@@ -214,7 +214,7 @@ struct Shown {
     /// The line and column.
     error: Option<(u32, u32)>,
     /// The function and the serial number.
-    jump: Option<(String, u32)>,
+    jump: Option<(Option<&'static str>, u32)>,
 }
 
 #[derive(Serialize)]
@@ -240,7 +240,7 @@ impl Shown {
                 is_failure: mark.is_failure,
             }),
             error: props.syntax_error,
-            jump: jump.map(|it| (it.function.to_string(), it.serial)),
+            jump: jump.map(|it| (it.function, it.serial)),
         }
     }
 

@@ -310,15 +310,16 @@ fn transport(frame: &Frame<'_>) -> Html {
     }
 }
 
-/// Returns the latest request to jump to a function, and the callback that makes one.
+/// Returns the latest request to jump in the editor, and the callback that makes one.
 #[hook]
-fn use_jump() -> (Option<Jump>, Callback<&'static str>) {
+fn use_jump() -> (Option<Jump>, Callback<Option<&'static str>>) {
     let jump = use_state(|| None::<Jump>);
     let (serial, set_jump) = (jump.as_ref().map_or(0, |it| it.serial + 1), jump.setter());
-    let on_jump = Callback::from(move |function: &'static str| {
-        let function = function.into();
+    let on_jump = Callback::from(move |function: Option<&'static str>| {
         set_jump.set(Some(Jump { function, serial }));
-        change(|state| state.pane = Pane::Code);
+        if function.is_some() {
+            change(|state| state.pane = Pane::Code);
+        }
     });
     ((*jump).clone(), on_jump)
 }

@@ -146,6 +146,13 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         json!(1),
     )?;
 
+    browser.run(&format!(
+        "{EDITOR}.querySelector('.cm-scroller').scrollTo(0, 0)"
+    ))?;
+    browser.click(".decisive button")?;
+    let is_back = format!("return {EDITOR}.querySelector('.cm-scroller').scrollTop > 0");
+    browser.wait("the current step to scroll back to its mark", &is_back)?;
+
     // Neither a fault nor a restart is possible.
     browser.press(&["1", "c", "r", "v", "Left"])?;
     let before = failure["event"].as_u64().unwrap_or_default() - 1;
