@@ -3,7 +3,7 @@
 // CodeMirror runs in a shadow root. There it installs its styles as constructed style sheets, which
 // the Content Security Policy allows; in the document it would add an inline <style> element.
 import { acceptCompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
-import { defaultKeymap, history, historyKeymap, isolateHistory } from "@codemirror/commands";
+import { defaultKeymap, history, historyKeymap, indentLess, indentMore, isolateHistory } from "@codemirror/commands";
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { search, searchKeymap } from "@codemirror/search";
@@ -59,6 +59,7 @@ class Editor {
     const { signal } = this.#listeners;
     root.addEventListener("keydown", (event) => this.#handleKey(event, onRun), { signal });
     root.addEventListener("drop", (event) => this.#handleDrop(event), { signal, capture: true });
+    letTabPass(this.#view);
     preventZoomOnFocus(signal);
     this.#resizes.observe(container);
   }
@@ -239,15 +240,25 @@ function extensions(readOnly) {
       tabindex: "0",
     })),
     EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
+    EditorView.domEventObservers({
+      mousedown: (_, view) => view.setTabFocusMode(false),
+      // Switching to another window does not count as leaving.
+      blur: (_, view) => document.hasFocus() && letTabPass(view),
+    }),
     keymap.of([
-      // Tab never indents, so that it can always move the focus on.
-      { key: "Tab", run: acceptCompletion },
+      { key: "Tab", run: (view) => acceptCompletion(view) || indentMore(view), shift: indentLess },
       ...closeBracketsKeymap,
       ...searchKeymap,
       ...historyKeymap,
       ...defaultKeymap.filter(({ key }) => key !== "Mod-Enter" && key !== "Escape"),
     ]),
   ];
+}
+
+// Makes Tab move the focus until the user clicks or presses another key, so that the editor is not
+// a trap for someone who is only passing through.
+function letTabPass(view) {
+  view.setTabFocusMode(Infinity);
 }
 
 // Replaces the selection with typed text. Left to itself, Chromium would copy the styles of the old

@@ -1,7 +1,7 @@
 ## The code editor. The editor replaces a lone dollar sign with a name or number.
 
 code-name = Code-Editor
-code-keys = Escape verlässt den Editor. F1 zeigt die Dokumentation zum Namen am Cursor.
+code-keys = Sobald du getippt hast, rückt Tab ein. Escape verlässt den Editor. F1 zeigt die Dokumentation zum Namen am Cursor.
 code-show-documentation = Dokumentation zum Namen am Cursor anzeigen
 code-loading = Der Editor wird geladen …
 code-not-bundled = Diese Kopie des Playgrounds wurde ohne den Editor gebaut. Installiere Node.js mit npm und führe dann „cargo xtask serve“ oder „cargo xtask build“ aus.

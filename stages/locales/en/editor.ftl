@@ -1,7 +1,7 @@
 ## The code editor. The editor replaces a lone dollar sign with a name or number.
 
 code-name = Code editor
-code-keys = Escape leaves the editor. F1 shows the documentation of the name at the cursor.
+code-keys = Once you have typed, Tab indents. Escape leaves the editor. F1 shows the documentation of the name at the cursor.
 code-show-documentation = Show the documentation of the name at the cursor
 code-loading = Loading the editor…
 code-not-bundled = This copy of the playground was built without the editor. Install Node.js with npm, then run “cargo xtask serve” or “cargo xtask build”.

@@ -84,7 +84,9 @@ fn typing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     expect_first_line(browser, "// 1 s/e?u m")?;
 
     browser.press(&["Tab"])?;
-    expect(browser, "Tab to leave", "!all(':focus').length")?;
+    expect_first_line(browser, "  // 1 s/e?u m")?;
+    browser.press(&["Shift+Tab", "Escape", "Tab", "Tab"])?;
+    expect(browser, "Tab to pass through", "!all(':focus').length")?;
     focus_editor(browser)?;
     browser.press(&["Escape", "?"])?;
     let is_open = "document.querySelector('dialog[open]')";
