@@ -1,7 +1,9 @@
 // Completes the names of our API, the names in the file, and the most common parts of JavaScript.
-import { autocompletion, snippet } from "@codemirror/autocomplete";
+import { autocompletion, closeCompletion, selectedCompletion, snippet } from "@codemirror/autocomplete";
 import { localCompletionSource } from "@codemirror/lang-javascript";
 import { syntaxTree } from "@codemirror/language";
+import { Prec } from "@codemirror/state";
+import { keymap } from "@codemirror/view";
 
 import { apiItems, isMember, renderItem } from "./documentation.js";
 import { findDefinition, isLocal, textOf } from "./syntax.js";
@@ -114,4 +116,16 @@ function stub(item, keyword) {
   return { ...documented(item), apply: snippet(`${keyword}${item.signature} {\n\t\${}\n}`) };
 }
 
-export const completion = autocompletion({ override: [complete], icons: false });
+// Closes the list if its selected name has been typed in full, so that Enter starts a new line.
+function closeIfTyped(view) {
+  const { state } = view;
+  const selected = selectedCompletion(state);
+  const word = state.wordAt(state.selection.main.head);
+  if (selected && word && !selected.apply && selected.label === textOf(state, word)) closeCompletion(view);
+  return false;
+}
+
+export const completion = [
+  Prec.highest(keymap.of([{ key: "Enter", run: closeIfTyped }])),
+  autocompletion({ override: [complete], icons: false }),
+];

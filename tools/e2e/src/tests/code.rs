@@ -114,6 +114,16 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_closed = "!all('.documentation').length && all(':focus').length";
     expect(browser, "Escape to close only the tooltip", is_closed)?;
 
+    prepend(browser, "commitIndex")?;
+    shows("commitIndex")?;
+    browser.run("return new Promise((done) => setTimeout(done, 100))")?;
+    browser.press(&["Enter"])?;
+    expect(
+        browser,
+        "a new line",
+        "saved.startsWith('commitIndex\\n\\n')",
+    )?;
+
     let name = "all('.strong').find((it) => it.textContent === 'onStart')";
     let script = format!(
         "{PRELUDE} {name}.scrollIntoView({{ block: 'nearest' }});
