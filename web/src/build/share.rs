@@ -77,6 +77,8 @@ fn origin(shared: &SharedCode, on_close: Callback<()>, confirm: impl Fn() + 'sta
                 <span class="tag">{ t!("shared-tag") }</span>{ " " }{ t!("shared-origin") }
                 if shared.has_unknown_trial {
                     { " " }{ t!("shared-unknown-trial") }
+                } else if shared.trial.is_some() {
+                    { " " }{ t!("shared-trial") }
                 }
             </p>
             { link_button(t!("shared-back"), "back-to-my-code", move || on_close.emit(())) }
