@@ -9,7 +9,7 @@ play-hint-writes = Schreibzugriffe kommen in Stufe 3.
 play-hint-responses = Ohne die Commits aus Stufe 4 erhält der Client keine Antwort und wiederholt seinen Schreibzugriff.
 play-hint-elections = Hier kann jeder Server eine Wahl starten, was erst ab Stufe 6 sicher ist.
 play-hint-restarts = Abgestürzte Server können ab Stufe 7 neu starten.
-play-hint-edits = Spätere Änderungen an deinem Code wirken sich nicht auf diesen Cluster aus.
+play-hint-edits = Dieser Cluster ignoriert spätere Änderungen an deinem Code und zeigt keine Ausgaben von console.log.
 play-later-stage = Die Ursache kann eine Regel sein, die in Stufe { $stage } noch fehlt: Hier kann jeder Server eine Wahl starten, was erst ab Stufe 6 sicher ist.
 play-share = Ein Link kann diesen Lauf nicht enthalten, weil dafür dein Code nötig ist. Den Code kannst du im Tab „Bauen“ teilen.
 

@@ -9,7 +9,7 @@ play-hint-writes = Writes come in stage 3.
 play-hint-responses = Without the commits of stage 4, the client gets no response and repeats its write.
 play-hint-elections = Any server can start an election here, which is safe only from stage 6.
 play-hint-restarts = Crashed servers can restart from stage 7.
-play-hint-edits = Later edits to your code do not change this cluster.
+play-hint-edits = This cluster ignores later edits to your code, and shows no console.log lines.
 play-later-stage = The cause may be a rule that stage { $stage } does not have yet: any server can start an election here, which is safe only from stage 6.
 play-share = A link cannot contain this run, because it needs your code. To share the code, use Share in the Build tab.
 
