@@ -294,7 +294,11 @@ fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-command=open-chapter]")?;
     wait_for(browser, ".player.learn")?;
     super::reachability::run_command(browser, "build stage 2")?;
-    wait_for_text(browser, "[data-part=where]", "stage 2 of 8")
+    wait_for_text(browser, "[data-part=where]", "stage 2 of 8")?;
+    let fits = "const text = document.querySelector('.brief-text'); return text.scrollHeight <= text.clientHeight";
+    browser
+        .wait("the task to fit without scrolling", fits)
+        .map(drop)
 }
 
 fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
