@@ -401,9 +401,7 @@ impl ServerDrawer<'_> {
 
     /// Draws the role, or the values or replication progress if the caption is about them.
     fn draw_text(&self, drawing: &mut Drawing, label: LabelPosition, size: f64) {
-        let LabelPosition {
-            text: at, anchor, ..
-        } = label;
+        let (mut at, anchor) = (label.text, label.anchor);
         let (is_up, in_lab) = (self.is_up(), self.options.what_if.is_some());
         if self.options.topic == Some(CaptionTopic::Values) && is_up && !in_lab {
             let fits = |all: &String| text_width(all, size) <= self.layout.log_tail_width();
@@ -437,7 +435,12 @@ impl ServerDrawer<'_> {
             Anchor::End => at.x,
             Anchor::Middle => self.layout.viewport.width,
         };
-        let fits = role.chars().count() as f64 * 0.56 * size <= available_width - 8.0;
+        let width = role.chars().count() as f64 * 0.56 * size;
+        let fits = width <= available_width - 8.0;
+        if fits && anchor == Anchor::Middle && self.violation_label().is_some() {
+            let margin = width / 2.0 + 4.0;
+            at.x = at.x.min(available_width - margin).max(margin);
+        }
         let split = split_in_half(&role).filter(|_| !fits);
         if let Some((above, _)) = split {
             drawing.text(class, at.offset(0.0, -1.15 * size), size, anchor, above);

@@ -223,6 +223,23 @@ fn caption_about_progress_shows_next_and_match_index_of_each_follower() {
 }
 
 #[test]
+fn long_violation_label_stays_inside_a_narrow_view() {
+    let (run, label) = (run_of(WRITES, 400_000), "committed too early");
+    let layout = ClusterLayout::new(viewport(358.0, 256.0), 3, 0..0);
+    let options = DrawOptions {
+        violators: &[(ServerId(2), label.to_owned())],
+        ..DrawOptions::default()
+    };
+    let parts = draw_cluster(run.world(), &layout, &options);
+    let mut texts = parts.iter().flat_map(|it| it.markup.split("<text"));
+    let text = texts.find(|it| it.contains("role is-wrong")).unwrap();
+    let x = text.split(" x=\"").nth(1).unwrap().split('"').next();
+    let x: f64 = x.unwrap().parse().unwrap();
+    let half_width = crate::markup::svg::text_width(label, 13.0) / 2.0;
+    assert!(x + half_width < 358.0, "{text}");
+}
+
+#[test]
 fn scenario_can_show_commands_in_cells_and_messages() {
     let count = |subject, text: &str, at| {
         record_subject(subject, text, (at, at))
