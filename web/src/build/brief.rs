@@ -189,7 +189,7 @@ fn failure(
         <>
             { headline(Some("is-failure"), &explanation.headline) }
             { quote(explanation.quote.as_ref()) }
-            <p class="more" hidden={hint.is_some()}>{ rich(&explanation.details) }</p>
+            <p class="more">{ rich(&explanation.details) }</p>
             <div aria-live="polite">
                 if let Some(hint) = hint {
                     <p class="aside" data-part="hint"><b>{ t!("tab-hint", number = result.hint, hints = HINTS) }</b>{ " " }{ rich(hint) }</p>

@@ -101,6 +101,9 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         wait_for_text(browser, "[data-part=hint]", hint)?;
     }
 
+    let has_details = "return document.querySelector('.brief .more').offsetHeight > 0";
+    browser.wait("the details next to the hint", has_details)?;
+
     comment_out(browser, TRUNCATION)?;
     wait_for_text(browser, "[data-part=run-label]", "before your edit")?;
     wait_for_mark(browser, "is-stale", "onAppendEntries")?;
