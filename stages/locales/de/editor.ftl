@@ -57,8 +57,8 @@ share-code-too-large = Diese Datei ist zu groß für einen Link. Lade sie stattd
 ## Code from a link
 
 shared-tag = Geteilter Code
-shared-origin = Dieser Code stammt aus einem Link. Deine eigene Datei bleibt unverändert.
-shared-trial = Die Tests beginnen mit dem fehlgeschlagenen Lauf aus dem Link.
+shared-origin = Dieser Code stammt aus einem Link und ist schreibgeschützt. Deine eigene Datei bleibt unverändert.
+shared-trial = Klicke auf „Tests starten“, um den fehlgeschlagenen Lauf aus dem Link zu wiederholen.
 shared-unknown-trial = Der fehlgeschlagene Lauf aus dem Link ist kein gültiger Test dieser Stufe und wird übersprungen.
 shared-back = Zurück zu meinem Code
 shared-replace = Meinen Code ersetzen …

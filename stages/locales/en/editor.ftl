@@ -57,8 +57,8 @@ share-code-too-large = This file is too large for a link. Download it from the s
 ## Code from a link
 
 shared-tag = Shared code
-shared-origin = This code came from a link. Your own file is unchanged.
-shared-trial = The tests start with the link’s failing run.
+shared-origin = This code came from a link and is read-only. Your own file is unchanged.
+shared-trial = Click Run tests to try the link’s failing run.
 shared-unknown-trial = The link’s failing run is not a valid test of this stage, so it is skipped.
 shared-back = Back to my code
 shared-replace = Replace my code…

@@ -240,7 +240,7 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     prepend(browser, "// teacher")?;
     let own = storage(browser)?;
     browser.navigate(link)?;
-    expect_on_page(browser, "Your own file is unchanged. The tests start with")?;
+    expect_on_page(browser, "Your own file is unchanged. Click Run tests")?;
     reload(browser)?;
     expect_first_line(browser, "// student")?;
     let has_run = "raftworks.state().events > 0";
