@@ -24,6 +24,10 @@ use crate::tabs::{self, lazy, learn};
 /// delayed, so that Back returns to the initial state even if the user acts immediately.
 const UPDATE_DELAY_MS: u32 = 700;
 
+/// The fragment while a live cluster is shown. A reload ends the cluster, so it leads to the code.
+/// The extra parameter only makes Back a navigation.
+const LIVE_FRAGMENT: &str = "tab=build&view=cluster";
+
 /// The state whose change creates a history entry: run generation, number of actions, tab, and
 /// selected attack and protection.
 type HistoryKey = (u64, usize, Tab, AttackCase);
@@ -220,9 +224,12 @@ fn write_url(
     let link = player.link();
     let run_fragment = link
         .split_once('#')
-        .filter(|_| state.tab != Tab::Build && player.live().is_none())
+        .filter(|_| state.tab != Tab::Build)
         .map_or("", |(_, run_fragment)| run_fragment);
-    let mut fragment = share_link::with_tab(state.tab, lab_query, run_fragment);
+    let mut fragment = match player.live() {
+        Some(_) => LIVE_FRAGMENT.to_owned(),
+        None => share_link::with_tab(state.tab, lab_query, run_fragment),
+    };
     if state.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);
     } else if state.tab == Tab::Learn && player.scenario_key().is_none() {

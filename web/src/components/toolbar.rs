@@ -1,7 +1,7 @@
 //! Explore's toolbar, and the bars that temporarily take its place: the one for choosing the sides
 //! of a partition and, on phones, the one with the selection's commands.
 
-use raftworks_sim::{Action, Run, Selector, ServerId};
+use raftworks_sim::{Action, ReadMode, Run, Selector, ServerId};
 use raftworks_view::app::commands::{
     PlaybackCommand, UiCommand, context_commands, has_cut_links, next_write,
 };
@@ -47,6 +47,11 @@ pub fn Toolbar(ui: &UiContext) -> Html {
     );
     let (key, value) = view.write.clone();
     let assignment = format!("{key} = {value}");
+    let read = UiCommand::Act(vec![Action::Read {
+        key: key.clone(),
+        mode: ReadMode::Index,
+        to: None,
+    }]);
     let write = UiCommand::Act(vec![Action::Write {
         key,
         value,
@@ -79,6 +84,9 @@ pub fn Toolbar(ui: &UiContext) -> Html {
         <div class="toolbar" role="group" aria-label={t!("player-toolbar")}>
             if ui.offers(&write) {
                 { tool(ui, "write", t!("page-ask-write"), Some(assignment), Some(write)) }
+            }
+            if is_live && ui.offers(&read) {
+                { tool(ui, "read", t!("page-ask-read"), Some(view.write.0.clone()), Some(read)) }
             }
             { tool(ui, name, label, None, partition) }
             if !is_live {

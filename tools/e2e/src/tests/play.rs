@@ -3,12 +3,16 @@
 use serde_json::{Value, json};
 
 use super::build::{RUN, open, wait_for, wait_for_text};
+use super::sandbox::SOLUTION;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::learner_code::REPLICATION;
 use crate::server::TestServer;
 
-pub(super) const TESTS: &[BrowserTest] = &[test("build_plays_the_cluster_in_explore", RUN, play)];
+pub(super) const TESTS: &[BrowserTest] = &[
+    test("build_plays_the_cluster_in_explore", RUN, play),
+    test("build_plays_reads_and_returns_after_a_reload", RUN, reads),
+];
 
 const CAPTION: &str = "[data-part=play]";
 
@@ -34,13 +38,31 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     exception(browser)?;
     violation(browser)?;
 
-    browser.wait("the URL", "return location.hash === '#tab=explore'")?;
     browser.click("[data-command=back-to-code]")?;
     wait_for(browser, "[data-brief=pass]")?;
     browser.click("[data-nav=explore]")?;
     browser.click("[data-command=close-play]")?;
     wait_for(browser, "[data-command=add-server]")?;
     check_eq("the user's run", digest(browser)?, own)
+}
+
+fn reads(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open(browser, 8, SOLUTION)?;
+    browser.click("[data-menu=stages] summary")?;
+    browser.click("[data-action=play-with-cluster]")?;
+    browser.click(".toolbar [data-command=read]")?;
+    browser.wait(
+        "the read",
+        "return raftworks.state().last_action?.startsWith('read x')",
+    )?;
+    browser.run("raftworks.pause()")?;
+    let url = browser.wait(
+        "the URL",
+        "return location.hash.endsWith('view=cluster') && location.href",
+    )?;
+    browser.navigate("about:blank")?;
+    browser.navigate(url.as_str().unwrap_or_default())?;
+    wait_for_text(browser, "[data-part=where]", "stage 8 of 8")
 }
 
 fn digest(browser: &Browser<'_>) -> TestResult<Value> {

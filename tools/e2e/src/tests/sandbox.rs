@@ -36,7 +36,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("sandbox_says_that_it_is_not_bundled", BUILD, not_bundled),
 ];
 
-const SOLUTION: &str = include_str!("../../../../stages/js/8-solution.js");
+pub(super) const SOLUTION: &str = include_str!("../../../../stages/js/8-solution.js");
 
 /// Returns a part of the result's text that identifies `outcome`.
 fn expected_text(outcome: Outcome<'_>) -> String {
