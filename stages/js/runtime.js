@@ -11,7 +11,7 @@
   const MAX_TEXT_CHARS = 300;
   // The number of top-level statements that are searched for an unclosed bracket.
   const MAX_STATEMENTS = 100;
-  const VARIABLES = ["role", "currentTerm", "commitIndex", "log", "matchIndex"];
+  const VARIABLES = ["role", "currentTerm", "commitIndex", "log", "matchIndex", "nextIndex"];
   // Reads a variable that holds `undefined` as "no vote". One that is not declared stays missing.
   const READ_VOTE = "get votedFor() { try { return votedFor ?? null; } catch {} }";
   const { parse, stringify } = JSON;
@@ -216,7 +216,7 @@
 
   function stateMember() {
     const state = node.read(), old = node.state;
-    const { role, currentTerm, votedFor, commitIndex, matchIndex } = state;
+    const { role, currentTerm, votedFor, commitIndex, matchIndex, nextIndex } = state;
     const isKnown = old && role === old.role && currentTerm === old.currentTerm
       && votedFor === old.votedFor && commitIndex === old.commitIndex;
     if (!isKnown) {
@@ -225,7 +225,8 @@
         + member("commitIndex", commitIndex) + `"role":${stringify(role) ?? null}`;
     }
     const toObject = (value) => (value instanceof Map ? Object.fromEntries(value) : value);
-    const progress = role === "leader" ? member("matchIndex", toObject(matchIndex)) : "";
+    const progress = role !== "leader" ? ""
+      : member("matchIndex", toObject(matchIndex)) + member("nextIndex", toObject(nextIndex));
     return `"state":{${logMember(state.log)}${progress}${node.json}},`;
   }
 

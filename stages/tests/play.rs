@@ -446,3 +446,25 @@ fn the_caption_mentions_what_a_stage_lacks_once_that_shows() {
         }
     }
 }
+
+#[test]
+fn next_index_is_shown_without_changing_the_run() {
+    let play = |source: &str| {
+        let mut page = Page::open(Stage::Commit, source);
+        page.play(60);
+        let world = page.run().world();
+        let leader = world.host(world.leader().unwrap()).unwrap().node();
+        let known = world
+            .hosts()
+            .iter()
+            .filter_map(|it| leader.next_index(it.id()));
+        (known.map(|it| it.0).collect::<Vec<_>>(), world.digest())
+    };
+    let solution = Stage::Commit.solution();
+    let (shown, digest) = play(solution);
+    assert_eq!(shown, [1; 4]);
+    assert_eq!(
+        play(&solution.replace("nextIndex", "cursor")),
+        (vec![], digest)
+    );
+}

@@ -358,7 +358,7 @@ impl HandlerNode {
         let progress = |&(id, match_index): &(ServerId, u64)| Progress {
             id: id.0,
             match_index,
-            next_index: None,
+            next_index: state.next_index.iter().find(|it| it.0 == id).map(|it| it.1),
         };
         Status {
             term: state.term,

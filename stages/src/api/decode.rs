@@ -26,13 +26,14 @@ const MAX_TEXT_CHARS: usize = 300;
 /// The length at which an invalid value is cut off.
 const MAX_VALUE_CHARS: usize = 60;
 /// The fields of a reply's `state`.
-const VARIABLES: [&str; 6] = [
+const VARIABLES: [&str; 7] = [
     "role",
     "currentTerm",
     "votedFor",
     "log",
     "commitIndex",
     "matchIndex",
+    "nextIndex",
 ];
 
 /// A value that our API does not accept.
@@ -252,7 +253,8 @@ impl Decoder {
             voted_for: self.vote(at, state.get("votedFor"))?,
             log: log.filter(|it| it != old_log).unwrap_or(old_log.clone()),
             commit_index: at.number("commitIndex", &state["commitIndex"])?,
-            match_index: self.match_index(is_leader.then_some(&state["matchIndex"])),
+            match_index: self.indexes(is_leader.then_some(&state["matchIndex"])),
+            next_index: self.indexes(is_leader.then_some(&state["nextIndex"])),
             saved: None,
         })
     }
@@ -270,8 +272,8 @@ impl Decoder {
         id.map(ServerId)
     }
 
-    /// Reads `matchIndex` if it is evidently keyed by server ID. Any other layout is not checked.
-    fn match_index(&self, value: Option<&Value>) -> Vec<(ServerId, u64)> {
+    /// Reads an index per peer, if `value` is evidently keyed by server ID. Other layouts are ignored.
+    fn indexes(&self, value: Option<&Value>) -> Vec<(ServerId, u64)> {
         let of = |id: u64| match value? {
             Value::Object(fields) if !fields.contains_key("0") => fields.get(&id.to_string()),
             Value::Array(items) if items.first() == Some(&Value::Null) => items.get(id as usize),

@@ -160,6 +160,8 @@ pub struct State {
     pub commit_index: u64,
     /// A leader's `matchIndex` for each follower, as far as it is declared.
     pub match_index: Vec<(ServerId, u64)>,
+    /// A leader's `nextIndex` for each follower, as far as it is declared. It is only displayed.
+    pub next_index: Vec<(ServerId, u64)>,
     /// The contents of the disk, or `None` until `save` is called.
     pub saved: Option<Arc<Saved>>,
 }
@@ -389,6 +391,7 @@ impl State {
             log: Log::default(),
             commit_index: 0,
             match_index: Vec::new(),
+            next_index: Vec::new(),
             saved,
         }
     }

@@ -350,12 +350,13 @@ fn console(calls: &[Call], server: ServerId) -> Vec<ConsoleLine> {
     lines
 }
 
-/// Lists the variables. `votedFor` and `matchIndex` appear only where they matter, to save space.
+/// Lists the variables. `votedFor` and a leader's indexes appear only where they matter.
 fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<StateRow> {
     let before = (call.trigger != Trigger::Start).then_some(&*call.before);
     let after = call.after.as_deref().ok();
     let handler = call.trigger.handler();
     let is_election = handler.starts_with("onRequestVote") || handler == "onElectionTimeout";
+    let is_append_reply = handler == "onAppendEntriesReply";
     let names = [
         "role",
         "currentTerm",
@@ -363,6 +364,7 @@ fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<Stat
         "log",
         "commitIndex",
         "matchIndex",
+        "nextIndex",
     ];
     let rows = names.into_iter().filter_map(|name| {
         let row = StateRow {
@@ -373,9 +375,8 @@ fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<Stat
         };
         let is_relevant = match name {
             "votedFor" => is_election || before.is_none() || row.has_changed(),
-            "matchIndex" => {
-                handler == "onAppendEntriesReply" && !call.before.match_index.is_empty()
-            }
+            "matchIndex" => is_append_reply && !call.before.match_index.is_empty(),
+            "nextIndex" => is_append_reply && !call.before.next_index.is_empty(),
             _ => true,
         };
         (is_relevant || row.is_wrong).then_some(row)
@@ -391,12 +392,14 @@ fn variable(state: &State, name: &str, language: SourceLanguage) -> StateValue {
         "votedFor" => language.name(&vote_value(state.voted_for)),
         "log" => return StateValue::Log(terms(&state.log)),
         "commitIndex" => state.commit_index.to_string(),
-        _ => {
-            let all = state.match_index.iter();
-            let all = all.map(|(id, index)| format!("{id}: {index}"));
-            format!("{{{}}}", join(all, ", "))
-        }
+        "nextIndex" => indexes(&state.next_index),
+        _ => indexes(&state.match_index),
     })
+}
+
+fn indexes(by_peer: &[(ServerId, u64)]) -> String {
+    let all = by_peer.iter().map(|(id, index)| format!("{id}: {index}"));
+    format!("{{{}}}", join(all, ", "))
 }
 
 /// Returns the value of the variable `role`.
