@@ -136,7 +136,8 @@ pub struct Pass {
     pub digest: u64,
     /// The scenarios that found a [tolerated](crate::check::Problem::is_tolerated_in) problem.
     pub notes: Vec<Trial>,
-    /// The stage's [example](Trial::example) and its transcript, for a [`Replay`](crate::Replay).
+    /// The first of those, or else the stage's [example](Trial::example), with its transcript for a
+    /// [`Replay`](crate::Replay).
     pub example: (Trial, Transcript),
 }
 
@@ -273,7 +274,7 @@ impl Session {
         let known = self.results[self.passed..].iter().map_while(Option::as_ref);
         self.passed += known.take_while(|it| is_passed(it)).count();
         self.phase = match (self.trials.get(self.passed), self.results.get(self.passed)) {
-            (None, _) => conclude(Task::RecordPass, Trial::example(self.stage)),
+            (None, _) => conclude(Task::RecordPass, self.example()),
             (_, Some(Some(Err(error)))) => Phase::Done(Report::Error(error.clone())),
             (Some(trial), Some(Some(Ok(_)))) => match trial.origin {
                 Origin::Seed(_) => conclude(Task::Shrink, trial.clone()),
@@ -281,6 +282,15 @@ impl Session {
             },
             _ => Phase::Testing,
         };
+    }
+
+    /// Returns the first trial that found a tolerated problem, or else the stage's example.
+    fn example(&self) -> Trial {
+        let mut summaries = self.results.iter().flatten().flatten();
+        match summaries.position(|it| it.grade == Grade::Noted) {
+            Some(position) => self.trials[position].clone(),
+            None => Trial::example(self.stage),
+        }
     }
 
     fn pass(&self, example: (Trial, Transcript)) -> Pass {

@@ -522,8 +522,9 @@ fn a_pass_has_counts_and_explains_a_risky_design() {
     assert_eq!(plain.notes, []);
     let reset = "observeTerm(request.term);";
     let solution = Stage::Restriction.solution();
-    let (risky, _) =
+    let (risky, pass) =
         summary(&solution.replacen(reset, &format!("{reset} resetElectionTimer();"), 1));
+    assert_eq!(pass.example.0, pass.notes[0]);
     assert!(
         risky.notes[0]
             .to_string()

@@ -25,7 +25,10 @@ pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -
         Brief::Task => ("task", frame.code.stage.number().into(), task(frame, jump)),
         Brief::Progress(test) => ("progress", test.id, progress(test)),
         Brief::Result(result) => match &*result.outcome {
-            Outcome::Passed(pass, _) => ("pass", result.id, passed(pass)),
+            Outcome::Passed(pass, run) => {
+                let steps = run.explanation().map(|it| steps(frame, result, it, jump));
+                ("pass", result.id, passed(pass, steps.as_ref()))
+            }
             Outcome::Failed(run) => {
                 let explained = run.explanation().map(|it| failure(frame, result, it, jump));
                 ("failure", result.id, explained.unwrap_or_default())
@@ -149,7 +152,8 @@ fn progress(test: &Test) -> Html {
     }
 }
 
-fn passed(pass: &Pass) -> Html {
+/// Renders a pass. `steps` are those of the run that its first note is about.
+fn passed(pass: &Pass, steps: Option<&Html>) -> Html {
     let summary = PassSummary::new(pass, LANGUAGE);
     html! {
         <>
@@ -158,7 +162,9 @@ fn passed(pass: &Pass) -> Html {
             <ul class="counts" data-digest={format!("{:016x}", pass.digest)}>{ for summary.counts.iter().map(|(count, label)| html! {
                 <li><b>{ count }</b>{ " " }{ label }</li>
             }) }</ul>
-            { for summary.notes.iter().map(|note| html! { <p class="aside" data-part="note">{ rich(note) }</p> }) }
+            { for summary.notes.iter().enumerate().map(|(index, note)| html! {
+                <><p class="aside" data-part="note">{ rich(note) }</p>{ steps.filter(|_| index == 0).cloned() }</>
+            }) }
             <p class="more outlook">{ rich(&summary.outlook) }</p>
         </>
     }

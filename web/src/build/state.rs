@@ -84,7 +84,7 @@ pub(super) struct TestResult {
 
 /// The way in which a test ended.
 pub(super) enum Outcome {
-    /// The stage is passed. The run is an example.
+    /// The stage is passed. The run is an example, or the subject of a note.
     Passed(Pass, TestedRun),
     /// A run failed.
     Failed(TestedRun),
