@@ -143,6 +143,7 @@ pub(super) fn reset_file() {
 
 /// Opens the code or the stage that a link names, or explains why it is invalid.
 pub(super) fn open_link(player: &Player, fragment: &str) {
+    player.dismiss_notice();
     let stage = match SharedCode::decode(fragment) {
         Ok(Some(shared)) => return change(|state| state.show(Some(ReadOnly::Shared(shared)))),
         Ok(None) => linked_stage(fragment),

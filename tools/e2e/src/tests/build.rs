@@ -294,14 +294,17 @@ fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait("the URL", "return location.hash === '#tab=build'")?;
     browser.navigate(&server.url("index.html#tab=build&stage=9"))?;
     wait_for_text(browser, "[data-part=notice]", "from 1 to 8")?;
+    browser.navigate(&server.url("index.html#tab=build&stage=8"))?;
+    wait_for(
+        browser,
+        ".brief:not(:has([data-part=notice])) [data-function=onClientRead]",
+    )?;
+    let fits = "const text = document.querySelector('.brief-text'); return text.scrollHeight <= text.clientHeight";
+    browser.wait("the task to fit without scrolling", fits)?;
     browser.click("[data-command=open-chapter]")?;
     wait_for(browser, ".player.learn")?;
     super::reachability::run_command(browser, "build stage 2")?;
-    wait_for_text(browser, "[data-part=where]", "stage 2 of 8")?;
-    let fits = "const text = document.querySelector('.brief-text'); return text.scrollHeight <= text.clientHeight";
-    browser
-        .wait("the task to fit without scrolling", fits)
-        .map(drop)
+    wait_for_text(browser, "[data-part=where]", "stage 2 of 8")
 }
 
 fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
