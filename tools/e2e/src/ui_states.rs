@@ -316,7 +316,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "break-it",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified')",
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause()",
     ),
     view(
         "two-leaders",
