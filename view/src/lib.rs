@@ -21,6 +21,7 @@
 //! - `describe`: names and sentences for the simulator's values.
 //! - `i18n`: the current language and the message catalogs.
 //! - `markup`: escaping, SVG and number formatting.
+//! - `sort`: sorting of short lists.
 
 #![cfg_attr(
     not(test),
@@ -40,6 +41,7 @@ pub mod recording;
 pub mod scenarios;
 pub mod selection;
 pub mod sequence;
+mod sort;
 pub mod timeline;
 pub mod trace;
 

@@ -8,6 +8,7 @@ use super::{
     Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
     server, setup,
 };
+use crate::sort::sort_short;
 
 pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
     let world = run.world();
@@ -81,7 +82,7 @@ fn timers(world: &World) -> Vec<Control> {
         .iter()
         .filter_map(|host| remaining_us(world, host))
         .collect();
-    waiting.sort_by_key(|&(id, remaining_us)| (remaining_us, id));
+    sort_short(&mut waiting, |&(id, remaining_us)| (remaining_us, id));
     let (Some(&(_, first_us)), Some(&(_, last_us))) = (waiting.first(), waiting.last()) else {
         return Vec::new();
     };

@@ -17,6 +17,7 @@ use crate::explain::status::{Suggestion, cluster_status, observed_status};
 use crate::i18n::{localize, localize_marked};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
+use crate::sort::sort_short;
 use crate::timeline::Playhead;
 use crate::timeline::caption_pacing::split_first_sentence;
 use crate::{describe, t};
@@ -200,7 +201,7 @@ fn icon_offsets(world: &World, original: &str, rest_of_caption: &str) -> Vec<(us
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
         .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)))
         .collect();
-    found.sort_by_key(|(offset, _)| *offset);
+    sort_short(&mut found, |(offset, _)| *offset);
     found
 }
 

@@ -2,6 +2,7 @@
 //! tick for each commit. The marker for the current playback position is drawn separately.
 
 use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::sort::sort_short;
 use crate::t;
 use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
 
@@ -177,7 +178,7 @@ fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> 
         }
     }
     // Non-negative floats sort in the same order as their bit patterns.
-    placed.sort_by_key(|(_, x, _)| x.to_bits());
+    sort_short(&mut placed, |(_, x, _)| x.to_bits());
     placed
         .into_iter()
         .map(|(milestone, x, _)| (milestone, x))

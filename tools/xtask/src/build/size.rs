@@ -15,7 +15,7 @@ use crate::process::{cargo, run};
 
 /// Limits in bytes, after brotli compression.
 const FIRST_ANIMATION_LIMIT: usize = 30_000;
-const INTERACTIVE_LIMIT: usize = 685_000;
+const INTERACTIVE_LIMIT: usize = 680_000;
 const ELEMENT_LIMIT: usize = 10_000;
 const EDITOR_LIMIT: usize = 160_000;
 const ENGINE_LIMIT: usize = 280_000;

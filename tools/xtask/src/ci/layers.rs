@@ -29,6 +29,7 @@ const CRATES: &[(&str, Layers)] = &[
     (
         "view/src/",
         &[
+            &["sort"],
             &["markup"],
             &["i18n"],
             &["describe"],

@@ -7,6 +7,7 @@ use raftworks_sim::{Action, Host, ResourceLimit, ServerId, Setting, World};
 use super::Claim;
 use crate::describe::{number_word, servers_or_count};
 use crate::i18n::duration;
+use crate::sort::sort_short;
 use crate::{about_servers, t};
 
 type DirectedLink = (ServerId, ServerId);
@@ -90,7 +91,7 @@ fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
     if !is_partition || members.len() <= 2 {
         return None;
     }
-    groups.sort_by_key(Vec::len);
+    sort_short(&mut groups, Vec::len);
     let singles = groups.iter().take_while(|group| group.len() == 1).count();
     Some(if singles + 1 >= groups.len() {
         Claim::Isolated(groups[..singles].concat())
