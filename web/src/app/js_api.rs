@@ -8,9 +8,9 @@ use raftworks_sim::scenario::{ParseError, parse_action};
 use raftworks_sim::{AbortReason, Action, EventKind, FailedPrecondition, SkipReason, Time};
 use raftworks_view::markup::emphasis;
 use serde::Serialize;
-use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::{JsCast, JsValue};
 
 use crate::platform;
 use crate::player::Player;
@@ -18,13 +18,13 @@ use crate::tabs::{lazy, lazy_build};
 
 /// The entry point of a Web Worker (`static/worker.js`): performs a request, and passes each
 /// response to `post_message`. The protocols are in the lazily loaded modules, and only the Build
-/// tab sends text.
+/// tab sends text or a compiled module.
 #[wasm_bindgen]
 pub fn work(request: JsValue, post_message: js_sys::Function) {
     wasm_bindgen_futures::spawn_local(async move {
-        if let Some(text) = request.as_string() {
+        if request.is_string() || request.is_instance_of::<js_sys::WebAssembly::Module>() {
             if let Some(build) = lazy_build::fetch().await {
-                return (build.serve_request)(text, post_message);
+                return (build.serve_request)(request, post_message);
             }
         } else if let Some(lazy) = lazy::fetch().await {
             return (lazy.serve_request)(request, &post_message);

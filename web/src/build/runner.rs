@@ -91,6 +91,9 @@ struct Slot {
     /// The worker, which has loaded this run's code or is doing so.
     worker: Option<Worker>,
     job: Option<Job>,
+    /// Whether an additional worker has yet to load the code. It gets no job until then, so a worker
+    /// that starts slowly, or not at all, does not hold up the run.
+    is_loading: bool,
     retry: Option<Timeout>,
 }
 
@@ -109,9 +112,7 @@ impl Runner {
     /// Terminates the busy workers, and keeps the others for the next run.
     fn stop(&self) {
         let slots = self.state.take().into_iter().flat_map(|it| it.slots);
-        let idle = slots
-            .filter(|it| it.job.is_none())
-            .filter_map(|it| it.worker);
+        let idle = slots.filter(Slot::is_idle).filter_map(|it| it.worker);
         IDLE_WORKERS.with_borrow_mut(|workers| workers.extend(idle.rev()));
     }
 
@@ -126,16 +127,39 @@ impl Runner {
         }
         let progress = state.session.progress();
         if matches!(progress, Progress::Testing { done: 1.., .. }) {
-            state.slots.resize_with(pool_size(), Slot::default);
+            for index in state.slots.len()..pool_size() {
+                state.slots.push(self.add_worker(index));
+            }
         }
         let slots = state.slots.iter_mut().enumerate();
-        for (index, slot) in slots.filter(|(_, slot)| slot.job.is_none()) {
+        for (index, slot) in slots.filter(|(_, slot)| slot.is_idle()) {
             slot.job = state.session.next_job();
             if let Err(reason) = self.send_job(index, slot) {
                 return TestEvent::Unavailable(reason);
             }
         }
         TestEvent::Progress(progress)
+    }
+
+    /// Returns a slot whose worker is loading the code.
+    fn add_worker(self: &Rc<Self>, index: usize) -> Slot {
+        let worker = spare_worker().ok();
+        if let Some(worker) = &worker {
+            let runner = Rc::downgrade(self);
+            worker.send(&Request::Load(self.source.clone()), move |response| {
+                if let (Some(runner), Ok(())) = (runner.upgrade(), response) {
+                    runner.update(|state| {
+                        state.slots[index].is_loading = false;
+                        runner.advance(state)
+                    });
+                }
+            });
+        }
+        Slot {
+            worker,
+            is_loading: true,
+            ..Slot::default()
+        }
     }
 
     /// Sends the slot's job, if it has one, to its worker. Starts a worker if needed.
@@ -145,9 +169,8 @@ impl Runner {
         };
         let needs_source = slot.worker.is_none() || job.needs_fresh_program();
         let source = needs_source.then(|| self.source.clone());
-        let running = slot.worker.take();
-        let running = running.or_else(|| IDLE_WORKERS.with_borrow_mut(Vec::pop));
-        let worker = slot.worker.insert(running.map_or_else(Worker::start, Ok)?);
+        let worker = slot.worker.take().map_or_else(spare_worker, Ok)?;
+        let worker = slot.worker.insert(worker);
         let runner = Rc::downgrade(self);
         worker.send(&Request::Test { source, job }, move |response| {
             if let Some(runner) = runner.upgrade() {
@@ -197,6 +220,10 @@ impl Runner {
 }
 
 impl Slot {
+    fn is_idle(&self) -> bool {
+        self.job.is_none() && !self.is_loading
+    }
+
     /// Discards the worker, and returns the result of its job.
     fn fail(&mut self, message: &str) -> Option<JobResult> {
         self.worker = None;
@@ -212,6 +239,12 @@ impl TestEvent {
             TestEvent::Progress(_) | TestEvent::Unavailable(Unavailable::Disconnected)
         )
     }
+}
+
+/// Returns a worker of an earlier run, or else a new one.
+fn spare_worker() -> Result<Worker, Unavailable> {
+    let idle = IDLE_WORKERS.with_borrow_mut(Vec::pop);
+    idle.map_or_else(Worker::start, Ok)
 }
 
 /// Returns the number of CPU cores, up to [`MAX_WORKERS`]. The page itself has little to do.

@@ -40,13 +40,14 @@ extern "C" {
 }
 
 thread_local! {
-    /// The bundle and the compiled `quickjs.wasm`, which all engines of this worker share.
-    static DOWNLOADED: RefCell<Option<(Bundle, JsValue)>> = const { RefCell::new(None) };
+    /// `build-engine.js`, once this worker has imported it.
+    static BUNDLE: RefCell<Option<Bundle>> = const { RefCell::new(None) };
 }
 
 /// Compiles `source` in a new engine.
 pub(super) async fn load(source: &str) -> Result<Rc<dyn Program>, WorkerError> {
-    let (bundle, wasm) = download().await.map_err(WorkerError::Unavailable)?;
+    let bundle = bundle().await.map_err(WorkerError::Unavailable)?;
+    let wasm = compiled_engine().await.map_err(WorkerError::Unavailable)?;
     let engine = bundle.start(
         &wasm,
         RUNTIME,
@@ -61,16 +62,24 @@ pub(super) async fn load(source: &str) -> Result<Rc<dyn Program>, WorkerError> {
     Ok(Rc::new(script))
 }
 
-async fn download() -> Result<(Bundle, JsValue), Unavailable> {
-    if let Some(downloaded) = DOWNLOADED.with_borrow(Clone::clone) {
-        return Ok(downloaded);
+async fn bundle() -> Result<Bundle, Unavailable> {
+    if let Some(bundle) = BUNDLE.with_borrow(Clone::clone) {
+        return Ok(bundle);
     }
     let bundle: Bundle = bundles::import("build-engine.js").await?.unchecked_into();
+    BUNDLE.set(Some(bundle.clone()));
+    Ok(bundle)
+}
+
+async fn compiled_engine() -> Result<JsValue, Unavailable> {
+    if let Some(engine) = worker::engine() {
+        return Ok(engine);
+    }
     let bytes = bundles::download("quickjs.wasm").await?;
-    let wasm = JsFuture::from(WebAssembly::compile(&bytes)).await;
-    let downloaded = (bundle, wasm.map_err(|_| Unavailable::Unsupported)?);
-    DOWNLOADED.set(Some(downloaded.clone()));
-    Ok(downloaded)
+    let engine = JsFuture::from(WebAssembly::compile(&bytes)).await;
+    let engine = engine.map_err(|_| Unavailable::Unsupported)?;
+    worker::share_engine(&engine);
+    Ok(engine)
 }
 
 impl Engine for QuickJs {

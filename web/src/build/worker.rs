@@ -4,12 +4,15 @@
 //! The engine counts the steps of a handler, but a call of a built-in function is one step however
 //! long it takes. A worker therefore sends heartbeats between handlers, and the page terminates it
 //! when they stop.
+//!
+//! The only other message is the compiled engine, which the first worker sends to the page and the
+//! page to every later worker. WebKit would otherwise spend seconds on optimizing each worker's copy.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
-use js_sys::{Date, Function, Reflect};
+use js_sys::{Date, Function, Reflect, WebAssembly};
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::play::{self, Batch, Simulator};
 use raftworks_stages::{Job, JobResult, Program, Stage};
@@ -37,9 +40,11 @@ const PLAY_SLICE_MS: f64 = 50.0;
 /// Work for a worker.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Request {
+    /// Loads code into a fresh engine, and responds with `()`.
+    Load(String),
     /// Performs a job, and responds with its [`JobResult`].
     Test {
-        /// The code to load into a fresh engine. `None` continues with that of the last job.
+        /// The code to load first. `None` continues with the code that is loaded.
         source: Option<String>,
         job: Job,
     },
@@ -62,6 +67,11 @@ pub(super) enum WorkerError {
     Unresponsive,
     /// The worker failed, for example because the browser ran out of memory.
     Crashed,
+}
+
+thread_local! {
+    /// The compiled `quickjs.wasm`, once a worker has compiled it. The page and each worker keep it.
+    static ENGINE: RefCell<Option<JsValue>> = const { RefCell::new(None) };
 }
 
 /// A Web Worker with a watchdog. Dropping it terminates the worker.
@@ -92,6 +102,10 @@ impl Worker {
             has_started: Cell::new(false),
             watchdog: RefCell::default(),
         });
+        if let Some(engine) = engine() {
+            // If this fails, the worker compiles its own.
+            let _ = connection.worker.post_message(&engine);
+        }
         let listen = |name| {
             let receiver = Rc::clone(&connection);
             Listener::new(&connection.worker, name, move |it| receiver.receive(it))
@@ -126,8 +140,11 @@ impl Drop for Worker {
 
 impl Connection {
     fn receive(self: &Rc<Self>, event: &Event) {
-        let message = event.dyn_ref::<MessageEvent>();
-        let Some(text) = message.and_then(|it| it.data().as_string()) else {
+        let message = event.dyn_ref().map(MessageEvent::data).unwrap_or_default();
+        if message.is_instance_of::<WebAssembly::Module>() {
+            return ENGINE.set(Some(message));
+        }
+        let Some(text) = message.as_string() else {
             return self.respond(Err(if self.has_started.get() {
                 WorkerError::Crashed
             } else {
@@ -162,6 +179,11 @@ impl Connection {
     }
 }
 
+/// Returns the compiled engine, if this page or worker has it.
+pub(super) fn engine() -> Option<JsValue> {
+    ENGINE.with_borrow(Clone::clone)
+}
+
 // The rest of this file runs inside the worker.
 
 thread_local! {
@@ -175,10 +197,14 @@ thread_local! {
 }
 
 /// Performs a request inside a worker, and passes each message for the page to `post_message`.
-pub(crate) fn serve_request(request: String, post_message: Function) {
+pub(crate) fn serve_request(message: JsValue, post_message: Function) {
+    let Some(request) = message.as_string() else {
+        return ENGINE.set(Some(message));
+    };
     POST_MESSAGE.set(Some(post_message));
     wasm_bindgen_futures::spawn_local(async move {
         match serde_json::from_str(&request) {
+            Ok(Request::Load(source)) => respond(&load(&source).await),
             Ok(Request::Test { source, job }) => respond(&test(source, job).await),
             Ok(Request::Play { code, request }) => respond(&simulate(code, &request).await),
             Err(_) => respond::<()>(&Err(WorkerError::Crashed)),
@@ -186,10 +212,15 @@ pub(crate) fn serve_request(request: String, post_message: Function) {
     });
 }
 
+async fn load(source: &str) -> Result<(), WorkerError> {
+    PROGRAM.take();
+    PROGRAM.set(Some(sandbox::load(source).await?));
+    Ok(())
+}
+
 async fn test(source: Option<String>, job: Job) -> Result<JobResult, WorkerError> {
     if let Some(source) = source {
-        PROGRAM.take();
-        PROGRAM.set(Some(sandbox::load(&source).await?));
+        load(&source).await?;
     }
     let program = PROGRAM.with_borrow(Clone::clone);
     Ok(job.perform(&program.ok_or(WorkerError::Crashed)?))
@@ -214,6 +245,12 @@ async fn simulate(
 pub(super) fn respond<T: Serialize>(response: &Result<T, WorkerError>) {
     HEARTBEAT_AT_MS.set(None);
     post(&to_message(response));
+}
+
+/// Keeps the compiled engine, and sends it to the page.
+pub(super) fn share_engine(engine: &JsValue) {
+    ENGINE.set(Some(engine.clone()));
+    post(engine);
 }
 
 /// Restarts the page's watchdog, unless that has just been done.

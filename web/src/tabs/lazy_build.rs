@@ -18,7 +18,7 @@ pub(crate) struct BuildModule {
     share_dialog: fn() -> Html,
     execute: fn(&Player, BuildCommand),
     /// Performs a request inside a Web Worker.
-    pub(crate) serve_request: fn(String, js_sys::Function),
+    pub(crate) serve_request: fn(wasm_bindgen::JsValue, js_sys::Function),
 }
 
 fn entry_points() -> BuildModule {
