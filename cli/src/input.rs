@@ -5,6 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use raftworks_sim::external::Recording;
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError};
 use raftworks_sim::{PROTECTIONS, Protection, Scenario};
 
@@ -30,6 +31,12 @@ pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), Stri
 /// Reads a scenario file, which must contain more than comments.
 pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
     let text = text(path)?;
+    if Recording::is_recording(&text) {
+        return Err(with_help(
+            &format!("{} is a recording, not a scenario", name(path)),
+            "drop it on the playground to play it, or pass it to `raftworks render`",
+        ));
+    }
     let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
     if lines.all(|line| line.is_empty() || line.starts_with('#')) {
         return Err(with_help(

@@ -372,6 +372,19 @@ fn empty_scenario_file_is_an_error() {
     }
 }
 
+#[test]
+fn recording_is_not_mistaken_for_a_scenario() {
+    let path = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../docs/recordings/noraft-0.4.0.raftrec"
+    );
+    for command in ["run", "trace", "link"] {
+        let output = raftworks(&[command, path]);
+        assert_eq!(output.status.code(), Some(2));
+        assert!(stderr(&output).contains("is a recording"), "{command}");
+    }
+}
+
 /// The quorum that `settle` heals must recover, under both `run` and `fuzz`.
 #[test]
 fn healed_quorum_that_does_not_recover_fails() {
