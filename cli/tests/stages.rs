@@ -354,16 +354,17 @@ class Raft(";
 fn a_python_failure_has_its_line_names_and_output() {
     new_project("python");
     let anchor = "def on_request_vote(self, request, peer):";
-    for (statement, message) in [
-        ("self.log[9]", "IndexError"),
-        ("self.send(peer, {})", "send() needs a request"),
-        ("self.set_timer('vote', 5)", "set_timer"),
-        ("while True: self.answer(1)", "on_request_vote"),
+    // A second bar marks the whole handler: the call that exceeds a limit is rarely at fault.
+    for (statement, message, gutter) in [
+        ("self.log[9]", "IndexError", "|"),
+        ("self.send(peer, {})", "send() needs a request", "|"),
+        ("self.set_timer('vote', 5)", "set_timer", "|"),
+        ("while True: self.answer(1)", "too much output", "| |"),
     ] {
         let new = format!("\n        print('asked by', peer)\n        {statement}");
         let line = insert("raft.py", PYTHON_SOLUTION, anchor, &new);
         let text = exits_with(1, &run(&format!("test --stage 1 {PYTHON}")));
-        let code = format!("{line} |         {statement}");
+        let code = format!("{line} {gutter}         {statement}");
         assert_contains(
             &text,
             &[
