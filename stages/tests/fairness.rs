@@ -1,5 +1,8 @@
 //! Checks that safe designs pass.
 
+use std::sync::Mutex;
+use std::thread;
+
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Report, SEEDS, Stage, Trial, Verdict};
 
@@ -37,6 +40,7 @@ fn designs_pass_their_hardest_seeds() {
     for (name, stage, seed) in [
         ("eager-catch-up", Stage::Commit, 49),
         ("sticky-until-timeout", Stage::Reads, 47),
+        ("empty-heartbeats", Stage::Repair, 523),
     ] {
         let (origin, shrunk) = (Origin::Seed(seed), None);
         for (_, outcome) in outcomes(
@@ -95,13 +99,31 @@ fn a_run_that_is_unfair_to_a_design_has_no_verdict() {
 }
 
 #[test]
-#[ignore = "takes an hour"]
+#[ignore = "takes an hour of CPU time"]
 fn every_design_passes_every_stage_with_more_seeds() {
-    for design in designs() {
-        for stage in Stage::ALL {
-            notes(design.name, stage, 3 * SEEDS, &design.source);
+    let designs = Mutex::new(designs());
+    let next = || designs.lock().unwrap().pop();
+    let failures = Mutex::new(Vec::new());
+    let test_designs = || {
+        while let Some(design) = next() {
+            for stage in Stage::ALL {
+                let origin = match test(stage, 3 * SEEDS, &design.source) {
+                    Report::Passed(_) => continue,
+                    Report::Failed(it) => format!("{:?}", it.trial.origin),
+                    other => format!("{other:?}"),
+                };
+                let failure = format!("{} in stage {stage}: {origin}", design.name);
+                eprintln!("{failure}");
+                failures.lock().unwrap().push(failure);
+            }
         }
-    }
+    };
+    thread::scope(|scope| {
+        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(test_designs);
+        }
+    });
+    assert_eq!(failures.into_inner().unwrap(), [""; 0]);
 }
 
 #[test]

@@ -64,6 +64,8 @@ pub(crate) struct GoalChecker {
     has_answered: bool,
     /// The term and index of each command that was accepted in the recovery phase.
     appended: BTreeSet<(u64, u64)>,
+    /// Whether a server has applied one of them, so that the client may have stopped retrying.
+    has_applied: bool,
     /// The leader that has reached the goal of a steady scenario, and its term.
     steady: Option<(ServerId, Term)>,
 }
@@ -80,6 +82,7 @@ impl GoalChecker {
             reads: BTreeSet::new(),
             has_answered: false,
             appended: BTreeSet::new(),
+            has_applied: false,
             steady: None,
         }
     }
@@ -94,10 +97,16 @@ impl GoalChecker {
             }
             _ => {}
         }
-        self.has_answered |= call.effects.iter().any(|effect| match effect.kind {
-            EffectKind::Answer(read) => self.reads.contains(&read),
-            _ => false,
-        });
+        for effect in &call.effects {
+            match (&effect.kind, &call.after) {
+                (EffectKind::Answer(read), _) => self.has_answered |= self.reads.contains(read),
+                (&EffectKind::Apply(index, _), Ok(after)) => {
+                    let entry = after.log.term_at(index).map(|term| (term, index));
+                    self.has_applied |= entry.is_some_and(|it| self.appended.contains(&it));
+                }
+                _ => {}
+            }
+        }
     }
 
     /// Inspects the cluster after an event.
@@ -116,6 +125,9 @@ impl GoalChecker {
             }
             (None, Ok(_)) => GoalStatus::Reached,
             (None, Err(_)) if is_over && self.is_led_from_outside(world) => GoalStatus::Excused,
+            // The leader that responded to the client was replaced before it announced the commit.
+            // Its successor cannot commit that entry without a new one (§5.4.2).
+            (None, Err(Unmet::Append { .. })) if is_over && self.has_applied => GoalStatus::Excused,
             (None, Err(unmet)) if is_over => {
                 let servers = self.servers.clone();
                 GoalStatus::Failed(self.deadline, Problem::Stuck { servers, unmet })

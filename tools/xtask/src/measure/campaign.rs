@@ -193,7 +193,8 @@ fn rules() -> TaskResult {
 
 fn stages() -> TaskResult {
     let mut command = cargo(&["test", "--release", "--package", "raftworks-stages"]);
-    run_command(command.args(["--features", "quickjs", "--test", "all", "--", "--ignored"]))
+    command.args(["--features", "quickjs", "--test", "all"]);
+    run_command(command.args(["--", "--ignored", "--nocapture"]))
 }
 
 fn kills() -> TaskResult {
