@@ -69,7 +69,10 @@ pass-inconclusive =
     { $count ->
         [one] Ein Lauf endete
        *[other] { $count } Läufe endeten
-    } ohne Ergebnis, in einer Situation, die dein Code in dieser Stufe nicht beherrschen muss.
+    } ohne Ergebnis, in einer Situation, die diese Stufe nicht behandelt{ $stage ->
+        [5] , etwa einer Stimme für ein veraltetes Log.
+       *[other] .
+    }
 pass-note-vote-timer = Im Szenario „{ $title }“ hat ein Server kurz nach seiner Stimmabgabe eine Wahl begonnen, weil er beim Abstimmen seinen Election-Timer nicht neu gestartet hat. Das ist sicher, kann aber die Wahl des Kandidaten stören, für den er gestimmt hat.
 pass-note = Im Szenario „{ $title }“ wurde nicht rechtzeitig ein Leader gewählt. Dort bittet ein Server mit veraltetem Log immer wieder um Stimmen. Wenn eine abgelehnte Anfrage oder ein höherer Term den Election-Timer neu startet, kandidiert der Server, der gewinnen könnte, nie. Das ist sicher, kann aber Wahlen blockieren. Laut Abbildung 2 startet ein Follower seinen Timer nur bei einer vergebenen Stimme oder einer Anfrage des aktuellen Leaders neu.
 
@@ -671,7 +674,7 @@ conflict-kept = Server { $server } hat einen widersprechenden Eintrag behalten.
     .details = Er hat Erfolg gemeldet, aber sein Eintrag { $index } stammt aus Term { $found } und der des Leaders aus Term { $expected }. Laut Abbildung 2 ersetzt ihn der Eintrag des Leaders.
     .step = Er behält seinen eigenen Eintrag { $index }.
     .mark = Eintrag { $index } behalten
-    .question = Der Follower hat an diesem Index schon einen Eintrag. Prüfst du, ob es derselbe ist?
+    .question = Der Follower hat an diesem Index schon einen Eintrag. Vergleichst du dessen Term, und entfernst du die Einträge genau ab diesem Index?
 
 entry-not-stored = Server { $server } hat einen Eintrag bestätigt, der nicht in seinem Log stand.
     .details = Er hat Erfolg gemeldet, hatte nach dem Aufruf aber keinen Eintrag { $index }. Laut Abbildung 2 hängt ein Follower jeden fehlenden Eintrag an.
@@ -768,7 +771,7 @@ entry-resent = Server { $server } hat einen bestätigten Eintrag immer wieder ge
     .question = Welchen Wert hat `nextIndex`, nachdem `onAppendEntriesReply` die Bestätigung verarbeitet hat, und beginnt die nächste Anfrage dort?
 
 wrong-match = Server { $server } hat einen Eintrag gezählt, den Server { $follower } nicht hatte.
-    .details = Sein `matchIndex` für Server { $follower } ist { $index }, aber dieser Server hat nie einen solchen Eintrag aus diesem Log gespeichert.
+    .details = Sein `matchIndex` für Server { $follower } ist { $index }, aber dessen Log stimmte nie bis zu diesem Index mit dem des Leaders überein.
     .step = Er hat danach `matchIndex` { $index } für Server { $follower }.
     .mark = matchIndex falsch
     .question = Was belegt, dass der Follower diesen Eintrag hat?
@@ -897,7 +900,7 @@ stale-read = Server { $server } hat einen Lesezugriff mit veralteten Daten beant
 cause-read-by-follower = Server { $server } war nicht der Leader.
     .question = Kann ein Server, der nicht Leader ist, wissen, was committet ist? Was geschieht mit wartenden Lesezugriffen, wenn ein Leader zurücktritt?
 
-cause-read-from-old-term = Er hatte den Lesezugriff in Term { $term } angenommen.
+cause-read-from-old-term = Er hatte den Lesezugriff in Term { $accepted } angenommen, also vor seiner Wahl in Term { $term }.
     .question = Was geschieht mit wartenden Lesezugriffen, wenn ein Leader zurücktritt und erneut gewählt wird?
 
 cause-read-old-replies = Server { $leader } hatte ihn abgelöst, und eine inzwischen erhaltene Antwort gehörte zu einer Anfrage aus der Zeit vor dem Lesezugriff.
@@ -907,7 +910,7 @@ cause-read-unconfirmed = Server { $leader } hatte Server { $server } als Leader 
     .question = Ein Leader kann abgelöst worden sein, ohne es zu wissen. Wie findet er das heraus, bevor er antwortet?
 
 cause-read-minority = Server { $leader } hatte ihn abgelöst. Seit dem Lesezugriff hatten ihn nur { $confirmed } als Leader bestätigt, aber die Mehrheit liegt bei { $majority }.
-    .question = Wie viele Bestätigungen braucht ein Lesezugriff, und kann ein Follower doppelt zählen?
+    .question = Welche Follower zählt dein Code für diesen Lesezugriff? Kann einer doppelt zählen oder wegen einer Antwort aus der Zeit vor dem Lesezugriff?
 
 cause-read-higher-term = Er hat in genau dem Aufruf geantwortet, in dem er von Term { $term } erfuhr.
     .question = Bestätigt eine Antwort mit höherem Term diesen Leader? Was muss dein Code zuerst prüfen?
@@ -1054,7 +1057,7 @@ cause-old-vote = Sein `votedFor` war noch `{ $vote }`, aus einem früheren Term.
     .question = Eine Stimme gilt für einen Term. Was geschieht mit `votedFor`, wenn der Server in einen höheren Term wechselt?
 
 cause-logs = Sein eigenes Log { $own }, und das des Kandidaten { $theirs }.
-    .question = Welche Bedingung führt zu dieser Ablehnung? Falls es der Vergleich der Logs ist: Akzeptiert er ein gleiches Log und ein kürzeres, das in einem späteren Term endet?
+    .question = Welche Bedingung führt zu dieser Ablehnung? Falls es der Vergleich der Logs ist: Verwendet er den Term deines letzten Eintrags? Akzeptiert er ein gleiches Log und ein kürzeres, das in einem späteren Term endet?
 
 no-campaign = Bei Server { $server } lief der Timer ab, aber es folgte keine Wahl.
     .details = `{ $handler }` hat { $rpc } gesendet, und danach wurde kein Server Kandidat.

@@ -51,7 +51,7 @@ task-restriction = Wahlbeschränkung
 
 task-persistence = Persistenz
     .headline = Überstehe Abstürze.
-    .goal = Server stürzen jetzt ab und verlieren alle Variablen. Übergib currentTerm, votedFor und log an save(), und zwar in jedem Handler, der einen dieser Werte ändert.
+    .goal = Server stürzen jetzt ab und verlieren alle Variablen. Übergib in jedem Handler, der currentTerm, votedFor oder log ändert, ein Objekt mit diesen Werten an save().
     .restore = Ist saved nicht null, stelle alle drei wieder her. Starte als Follower mit laufendem Election-Timer; commitIndex und lastApplied beginnen wieder bei 0.
     .term = Speichere einen neuen Term.
     .campaign = Speichere deinen neuen Term und deine Stimme für dich selbst.

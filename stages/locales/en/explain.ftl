@@ -75,7 +75,10 @@ pass-inconclusive =
     { $count ->
         [one] One run
        *[other] { $count } runs
-    } ended without a verdict, in a situation that this stage does not require your code to handle.
+    } ended without a verdict, in a situation that this stage does not cover{ $stage ->
+        [5] , such as a vote for an outdated log.
+       *[other] .
+    }
 pass-note-vote-timer = In the scenario “{ $title }”, a server started an election soon after it had voted, because the vote did not restart its election timer. That is safe, but it can disrupt the election of the candidate that it voted for.
 pass-note = In the scenario “{ $title }”, no leader was elected in time. There, a server with an outdated log keeps requesting votes. If a refused request or a higher term restarts the election timer, the server that could win never times out. That is safe, but it can block elections. Figure 2 restarts a follower's timer only for a granted vote or a request from the current leader.
 
@@ -715,7 +718,7 @@ conflict-kept = Server { $server } kept a conflicting entry.
     .details = It reported success, but its entry { $index } is from term { $found } and the leader's is from term { $expected }. By Figure 2, the leader's entry replaces it.
     .step = It keeps its own entry { $index }.
     .mark = kept entry { $index }
-    .question = The follower already has an entry at this index. Do you check whether it is the same one?
+    .question = The follower already has an entry at this index. Do you compare its term, and remove the entries from exactly this index on?
 
 # Optional: $handler $index $server
 entry-not-stored = Server { $server } acknowledged an entry that was not in its log.
@@ -826,7 +829,7 @@ entry-resent = Server { $server } kept sending an acknowledged entry.
 
 # Optional: $follower $handler $index $server
 wrong-match = Server { $server } counted an entry that server { $follower } did not have.
-    .details = Its `matchIndex` for server { $follower } is { $index }, but that server has never stored such an entry from this log.
+    .details = Its `matchIndex` for server { $follower } is { $index }, but that server's log has never matched the leader's up to this index.
     .step = It ends with `matchIndex` { $index } for server { $follower }.
     .mark = wrong matchIndex
     .question = What proves that the follower has this entry?
@@ -964,7 +967,7 @@ stale-read = Server { $server } answered a read with stale data.
 cause-read-by-follower = Server { $server } was not the leader.
     .question = Can a server that is not the leader know what is committed? What happens to waiting reads when a leader steps down?
 
-cause-read-from-old-term = It had accepted the read in term { $term }.
+cause-read-from-old-term = It had accepted the read in term { $accepted }, before it was elected in term { $term }.
     .question = What happens to waiting reads when a leader steps down and is elected again?
 
 cause-read-old-replies = Server { $leader } had replaced it. While the read was waiting, it received a reply to a request from before the read.
@@ -974,7 +977,7 @@ cause-read-unconfirmed = Server { $leader } had replaced server { $server } as l
     .question = A leader may have been replaced without knowing it. How can it find out before it answers?
 
 cause-read-minority = Server { $leader } had replaced it. Only { $confirmed } had confirmed its leadership since the read, but a majority is { $majority }.
-    .question = How many confirmations does a read need, and can one follower count twice?
+    .question = Which followers does your code count for this read? Can one count twice, or count because of a reply from before the read?
 
 cause-read-higher-term = It answered in the same call in which it learned of term { $term }.
     .question = Does a reply with a higher term confirm this leader? What must your code check first?
@@ -1136,7 +1139,7 @@ cause-old-vote = Its `votedFor` was still `{ $vote }`, from an earlier term.
     .question = A vote is valid for one term. What happens to `votedFor` when the server moves to a higher term?
 
 cause-logs = Its own log { $own }, and the candidate's { $theirs }.
-    .question = Which condition leads to this refusal? If it is the comparison of the logs, does that accept an equal log, and a shorter one that ends in a later term?
+    .question = Which condition leads to this refusal? If it is the comparison of the logs, does that use the term of your last entry? Does it accept an equal log, and a shorter one that ends in a later term?
 
 # Optional: $handler $rpc $server
 no-campaign = Server { $server } timed out, but no election followed.

@@ -54,7 +54,7 @@ task-restriction = Election restriction
 
 task-persistence = Persistence
     .headline = Survive crashes.
-    .goal = Servers now crash and lose all their variables. Pass currentTerm, votedFor and log to save() in every handler that changes one of them.
+    .goal = Servers now crash and lose all their variables. Pass an object with currentTerm, votedFor and log to save() in every handler that changes one of them.
     .restore = Unless saved is null, restore all three. Restart as a follower with a running election timer; commitIndex and lastApplied start at 0 again.
     .term = Save a new term.
     .campaign = Save your new term and your vote for yourself.

@@ -464,7 +464,8 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
         }
         _ if call.after.role != Role::Leader => cause!("cause-read-by-follower", server),
         _ if arrival.before.term != term => {
-            cause!("cause-read-from-old-term", term = arrival.before.term)
+            let accepted = arrival.before.term;
+            cause!("cause-read-from-old-term", accepted, term)
         }
         (Some(_), Some(_)) => cause!("cause-read-old-replies", leader),
         (Some(_), None) if followers.len() > 1 => {
@@ -477,7 +478,9 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
             cause!("cause-read-not-applied", server, is_new)
         }
     };
-    let mut story = story.because(cause).after(successor).after([arrival]);
+    let election = calls.iter().copied().rfind(|it| it.is_elected());
+    let story = story.because(cause).after(successor).after([arrival]);
+    let mut story = story.after(election);
     let mut earlier = history.calls.iter().take(arrival.position);
     if let Some(write) = earlier.find(|it| it.applied().any(|it| it == index)) {
         story = story.after_outcome(write, t!("outcome-applies", index));

@@ -70,7 +70,7 @@ impl PassSummary {
         ];
         let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
         let count = pass.inconclusive;
-        notes.extend((count > 0).then(|| t!("pass-inconclusive", count)));
+        notes.extend((count > 0).then(|| t!("pass-inconclusive", count, stage = pass.stage)));
         PassSummary {
             headline: t!("pass-headline", stage = pass.stage),
             details: Text::new(details, language),

@@ -71,6 +71,10 @@ impl Trial {
     }
 
     /// Returns the scenario that demonstrates the goal of `stage`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the stage has no such scenario, which a test rules out.
     pub fn example(stage: Stage) -> Trial {
         let mut scenarios = SCENARIOS.iter();
         let example = scenarios.find(|it| it.first_stage == stage && it.is_example);
