@@ -330,18 +330,21 @@ proptest! {
         let scenario = Arc::new(scenario);
         let mut straight = Run::new(Arc::clone(&scenario), scenario.seed);
         let mut digests = vec![straight.world().digest()];
-        while digests.len() <= 9_000 && straight.step_forward().is_some() {
-            digests.push(straight.world().digest());
-        }
+        let mut digest_at = |moment: u64| {
+            while straight.moment() < moment && straight.step_forward().is_some() {
+                digests.push(straight.world().digest());
+            }
+            digests[moment as usize]
+        };
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
         for moment in moments {
             run.seek(moment);
             let at = run.moment();
-            prop_assert_eq!(run.world().digest(), digests[at as usize]);
+            prop_assert_eq!(run.world().digest(), digest_at(at));
             let time = run.world().now();
             run.seek_time(time);
             prop_assert!(run.moment() >= at && run.world().now() == time);
-            prop_assert_eq!(run.world().digest(), digests[run.moment() as usize]);
+            prop_assert_eq!(run.world().digest(), digest_at(run.moment()));
         }
     }
 }
