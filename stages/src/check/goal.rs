@@ -53,41 +53,19 @@ pub(crate) enum GoalStatus {
     Failed(Time, Problem),
 }
 
-/// Watches the recovery phase.
-pub(crate) struct GoalChecker {
-    goal: Stage,
-    is_steady: bool,
-    is_quiet: bool,
-    deadline: Time,
-    servers: Vec<ServerId>,
+/// The client requests of the recovery phase.
+#[derive(Default)]
+struct Requests {
     reads: BTreeSet<u64>,
     has_answered: bool,
-    /// The term and index of each command that was accepted in the recovery phase.
+    /// The term and index of each command that was accepted.
     appended: BTreeSet<(u64, u64)>,
     /// Whether a server has applied one of them, so that the client may have stopped retrying.
     has_applied: bool,
-    /// The leader that has reached the goal of a steady scenario, and its term.
-    steady: Option<(ServerId, Term)>,
 }
 
-impl GoalChecker {
-    /// Starts the check once the last step of the scenario has run.
-    pub(crate) fn new(plan: &Plan, world: &World) -> GoalChecker {
-        GoalChecker {
-            goal: plan.goal,
-            is_steady: plan.is_steady(),
-            is_quiet: plan.is_quiet(),
-            deadline: world.now().after_us(RECOVERY_LIMIT_US),
-            servers: connected_majority(world),
-            reads: BTreeSet::new(),
-            has_answered: false,
-            appended: BTreeSet::new(),
-            has_applied: false,
-            steady: None,
-        }
-    }
-
-    pub(crate) fn on_call(&mut self, call: &Call) {
+impl Requests {
+    fn on_call(&mut self, call: &Call) {
         match (&call.trigger, &call.after) {
             (Trigger::ClientRead(read), _) => {
                 self.reads.insert(*read);
@@ -108,6 +86,37 @@ impl GoalChecker {
             }
         }
     }
+}
+
+/// Watches the recovery phase.
+pub(crate) struct GoalChecker {
+    goal: Stage,
+    is_steady: bool,
+    is_quiet: bool,
+    deadline: Time,
+    servers: Vec<ServerId>,
+    requests: Requests,
+    /// The leader that has reached the goal of a steady scenario, and its term.
+    steady: Option<(ServerId, Term)>,
+}
+
+impl GoalChecker {
+    /// Starts the check once the last step of the scenario has run.
+    pub(crate) fn new(plan: &Plan, world: &World) -> GoalChecker {
+        GoalChecker {
+            goal: plan.goal,
+            is_steady: plan.is_steady(),
+            is_quiet: plan.is_quiet(),
+            deadline: world.now().after_us(RECOVERY_LIMIT_US),
+            servers: connected_majority(world),
+            requests: Requests::default(),
+            steady: None,
+        }
+    }
+
+    pub(crate) fn on_call(&mut self, call: &Call) {
+        self.requests.on_call(call);
+    }
 
     /// Inspects the cluster after an event.
     pub(crate) fn status(&mut self, world: &World) -> GoalStatus {
@@ -127,7 +136,9 @@ impl GoalChecker {
             (None, Err(_)) if is_over && self.is_led_from_outside(world) => GoalStatus::Excused,
             // The leader that responded to the client was replaced before it announced the commit.
             // Its successor cannot commit that entry without a new one (§5.4.2).
-            (None, Err(Unmet::Append { .. })) if is_over && self.has_applied => GoalStatus::Excused,
+            (None, Err(Unmet::Append { .. })) if is_over && self.requests.has_applied => {
+                GoalStatus::Excused
+            }
             (None, Err(unmet)) if is_over => {
                 let servers = self.servers.clone();
                 GoalStatus::Failed(self.deadline, Problem::Stuck { servers, unmet })
@@ -180,7 +191,7 @@ impl GoalChecker {
         {
             return Err(Unmet::Follower { leader, server });
         }
-        if self.goal >= Stage::Reads && !self.has_answered {
+        if self.goal >= Stage::Reads && !self.requests.has_answered {
             return Err(Unmet::Read { leader });
         }
         if self.goal >= Stage::Replication {
@@ -193,14 +204,15 @@ impl GoalChecker {
         let has = |host: &Host, (term, index)| {
             host.node().log().term_at(Index(index)) == Some(Term(term))
         };
-        let (leader, mut appended) = (host.id(), self.appended.iter().copied());
+        let (leader, appended) = (host.id(), &self.requests.appended);
         // The client retries until it gets a response, so a later leader appends the command again.
-        let entry = appended.find(|&it| it.0 == host.node().term().0 && has(host, it));
+        let is_current = |it: &&(u64, u64)| it.0 == host.node().term().0 && has(host, **it);
         let is_committed =
             |it: &&(u64, u64)| has(host, **it) && Index(it.1) <= host.node().commit_index();
-        let entry = self.appended.iter().find(is_committed).copied().or(entry);
+        let current = appended.iter().find(is_current);
+        let entry = appended.iter().find(is_committed).or(current).copied();
         // Without faults, a command must not wait for the client's retry to push it through.
-        let newest = self.appended.last().copied().filter(|_| self.is_steady);
+        let newest = appended.last().copied().filter(|_| self.is_steady);
         let entry = newest.filter(|&it| has(host, it)).or(entry);
         let last = host.node().log().last();
         let entry = entry.or(self.is_quiet.then_some((last.term.0, last.index.0)));
