@@ -47,7 +47,8 @@ export function errorPosition(state) {
   const [number, column] = error;
   if (number > state.doc.lines) return state.doc.length;
   const line = state.doc.line(Math.max(1, number));
-  return Math.min(line.from + Math.max(0, column - 1), line.to);
+  // The column counts code points, but a position counts UTF-16 code units.
+  return line.from + [...line.text].slice(0, Math.max(0, column - 1)).join("").length;
 }
 
 // Returns the marked lines with their classes. The lines of the signature are the mark's head.

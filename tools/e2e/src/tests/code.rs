@@ -138,14 +138,18 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     prepend(browser, "let a b;")?;
+    // An emoji is one column but two UTF-16 code units. WebDriver cannot type it.
+    browser.press(&["Home"])?;
+    browser.run("document.execCommand('insertText', false, '/*🚣🚣*/')")?;
+    expect_first_line(browser, "/*🚣🚣*/let a b;")?;
     browser.press(RUN_TESTS)?;
     expect(browser, "the underline", "text('.syntax-error') === 'b'")?;
     browser.type_text("= ")?;
-    expect_first_line(browser, "let a = b;")?;
+    expect_first_line(browser, "/*🚣🚣*/let a = b;")?;
     expect(browser, "no underline", "!all('.syntax-error').length")?;
 
     browser.press(RUN_TESTS)?;
-    let is_marked = |class| format!("text('.cm-line.{class}') === 'let a = b;'");
+    let is_marked = |class| format!("text('.cm-line.{class}')?.endsWith('let a = b;')");
     expect(browser, "the line that threw", &is_marked("is-failure"))?;
     prepend(browser, "// above")?;
     expect(browser, "the mark to move", &is_marked("is-stale"))
