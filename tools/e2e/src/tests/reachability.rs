@@ -115,7 +115,7 @@ const ROUTES: &[Route] = &[
     route("run the tests", &["[data-command=run-tests]"], &["Ctrl+Enter"], "!!document.querySelector('[data-brief=failure]')").in_build().changing_layout(),
     route("download the code", &[STAGES, "[data-action=download]"], &["/", ">download raft"], "window.saved?.includes('raft.js')").in_build(),
     route("share the code", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes('&code=')").on_a_phone(&[MORE, "[data-command='Share this run']"]).in_build(),
-    route("choose a stage", &[STAGES, "[data-stage='5']"], &["/", ">build stage 5"], "!!document.querySelector(`[data-stage='5'][aria-current]`)").in_build(),
+    route("choose a stage", &[STAGES, "[data-stage='5']"], &["/", ">build stage 5"], "!!document.querySelector(`[data-stage='5'][aria-current]`)").in_build().changing_layout(),
     // Scenarios.
     route("the table of contents", &[TITLE, "[data-command^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
     route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
