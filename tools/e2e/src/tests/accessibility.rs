@@ -218,6 +218,8 @@ fn contrast(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// Presses Tab until focus leaves the page, and checks that every control was reached.
 fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    // Until the log table has been measured, it has paging buttons that it may not need.
+    browser.wait_for_render()?;
     let script = include_str!("../scripts/focus.js");
     let all = texts(&browser.run(script)?["all"]);
     check("more than 20 controls are found", all.len() > 20)?;
