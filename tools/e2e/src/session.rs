@@ -14,7 +14,7 @@ use crate::error::{TestError, TestResult};
 const MIN_WINDOW_WIDTH: u32 = 500;
 
 /// HTTP timeout, which must exceed the script timeout.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(150);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(270);
 
 /// Interval between checks of the window size. It is long enough for a resize to begin.
 const RESIZE_POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -80,8 +80,9 @@ impl<'a> WebDriverSession<'a> {
         if driver.kind == BrowserKind::Firefox && device.width < MIN_WINDOW_WIDTH {
             session.switch_to_popup()?;
         }
-        // Scripts that audit a whole page are slow on a busy machine.
-        session.post("/timeouts", &json!({ "script": 120_000 }))?;
+        // The slowest script passes a stage of the Build tab, which takes WebKit up to 100 s on a
+        // busy machine.
+        session.post("/timeouts", &json!({ "script": 240_000 }))?;
         session.apply_device_profile()?;
         Ok(session)
     }

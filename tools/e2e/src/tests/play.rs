@@ -6,6 +6,7 @@ use super::build::{RUN, open, wait_for, wait_for_text};
 use super::sandbox::SOLUTION;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::build_tab::run_tests;
 use crate::learner_code::REPLICATION;
 use crate::server::TestServer;
 
@@ -23,9 +24,9 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // In the tests of stage 3, only server 1 gets writes as the leader.
     let handler = "function onClientRequest(command) {";
     let trap = format!("{handler} if (me === 5 && role === 'leader') null.x;");
-    open(browser, 3, &REPLICATION.replace(handler, &trap))?;
-    browser.click("[data-command=run-tests]")?;
-    wait_for(browser, "[data-command=play-with-cluster]")?;
+    browser.click("[data-nav=build]")?;
+    let result = run_tests(browser, 3, &REPLICATION.replace(handler, &trap))?;
+    check_eq("the result", &result["kind"], &json!("pass"))?;
     browser.click("[data-command=play-with-cluster]")?;
     wait_for_text(browser, CAPTION, "Your code, stage 3")?;
     browser.run("raftworks.pause()")?;
