@@ -345,7 +345,13 @@ fn use_focus_rescue() -> NodeRef {
     let inside = container
         .zip(focused)
         .filter(|(it, focused)| it.contains(Some(focused)));
+    // Of several renderings in a row, only the last runs its effect, and by then the focus is lost.
+    let had_focus = use_mut_ref(|| None);
+    if inside.is_some() {
+        had_focus.replace(inside);
+    }
     use_effect(move || {
+        let inside = had_focus.take();
         let is_shown = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
         let Some((container, _)) = inside.filter(|(_, focused)| !is_shown(focused)) else {
             return;
