@@ -110,10 +110,14 @@ fn save_session(player: &Player) {
     });
 }
 
-/// Restores Explore's run if the page was unloaded at `fragment` while another tab was open.
+/// Restores Explore's run if another tab was open when the page was reloaded, or was unloaded at
+/// `fragment`.
 pub(crate) fn restore_explore_run(player: &Player, fragment: &str) {
     let saved = platform::load_for_session(EXPLORE_KEY).unwrap_or_default();
-    if let Some((_, run)) = saved.split_once('\n').filter(|(at, _)| *at == fragment) {
+    // The old page keeps updating its URL until the reloaded one arrives, so the two may differ.
+    if let Some((at, run)) = saved.split_once('\n')
+        && (at == fragment || platform::is_reload())
+    {
         player.in_explore(|player| player.restore_run(run));
     }
 }

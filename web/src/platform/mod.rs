@@ -36,7 +36,7 @@ pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, load, load_for_session, remove, store,
     store_for_session, try_store,
 };
-pub use url::{fragment, open_tab, playground_url, query, set_fragment, set_query};
+pub use url::{fragment, is_reload, open_tab, playground_url, query, set_fragment, set_query};
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlDocument, Window};
 pub use workers::{WorkerPool, serve_request};

@@ -19,6 +19,15 @@ pub fn query() -> String {
     search.trim_start_matches('?').to_owned()
 }
 
+/// Returns whether this page was opened by a reload.
+pub fn is_reload() -> bool {
+    let Some(performance) = window().and_then(|window| window.performance()) else {
+        return false;
+    };
+    let navigation = performance.get_entries_by_type("navigation").get(0);
+    js_sys::Reflect::get(&navigation, &"type".into()).is_ok_and(|kind| kind == "reload")
+}
+
 /// Replaces the URL's query without navigating.
 pub fn set_query(query: &str) {
     let Some(window) = window() else { return };

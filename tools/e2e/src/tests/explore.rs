@@ -308,7 +308,11 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     }
     switch_tab(browser, "break-it")?;
     browser.wait("the URL", "return location.hash.includes('tab=break-it')")?;
-    browser.run("raftworks.pause(); window.isOld = true; location.reload()")?;
+    // The page may update its URL after the reload has started.
+    browser.run(
+        "addEventListener('pagehide', () => history.replaceState(null, '', '#tab=break-it'), true);
+         raftworks.pause(); window.isOld = true; location.reload()",
+    )?;
     browser.wait(
         "the page to reload",
         "return !window.isOld && !!window.raftworks",
