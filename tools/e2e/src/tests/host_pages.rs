@@ -113,12 +113,11 @@ fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let one = "<raft-playground scenario=clean-election autoplay><img src=icon.svg alt=''></raft-playground>";
-    set_body(
-        browser,
-        &format!("<div class=host-gap></div>{}", one.repeat(6)),
-    )?;
-    browser.run("document.querySelector('.host-gap').style.minHeight = '9000px'; window.movedAway = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
-    let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => it.startTime > movedAway && /wasm|embed/.test(it.name)).length]), 500))";
+    let gap = "<div class=host-gap></div>".repeat(10);
+    set_body(browser, &(gap + &one.repeat(6)))?;
+    // Insert the players again, so that the measurement covers their whole life.
+    browser.run("window.insertedAt = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
+    let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => it.startTime > insertedAt && /wasm|embed/.test(it.name)).length]), 500))";
     check_eq(
         "animation frame requests and player downloads",
         browser.run(idle)?,
