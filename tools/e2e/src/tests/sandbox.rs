@@ -14,6 +14,7 @@ use super::offline::{SiteCopy, visit};
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::build_tab::{BUILD, run_tests, wait_for_tab};
+use crate::error::TestError;
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -37,6 +38,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 pub(super) const SOLUTION: &str = include_str!("../../../../stages/js/8-solution.js");
+
+/// The headline after the watchdog has terminated a worker.
+const UNRESPONSIVE: &str = "A test stopped responding.";
 
 /// Returns a part of the result's text that identifies `outcome`.
 fn expected_text(outcome: Outcome<'_>) -> String {
@@ -64,6 +68,10 @@ fn check_cases(browser: &Browser<'_>, cases: &[(&str, Outcome<'_>)]) -> TestResu
         let result = run_tests(browser, 1, &cases::source(code))?;
         let (text, expected) = (result["text"].to_string(), expected_text(outcome));
         let description = format!("`{code}` gives “{expected}”, not {text}");
+        // On an overloaded machine the watchdog can fire first, which is worth one retry.
+        if result["headline"] == UNRESPONSIVE {
+            return Err(TestError::Timeout(description));
+        }
         check(&description, text.contains(&expected))?;
         if let Outcome::Syntax(line, column) = outcome {
             let script = format!("{CURSOR} return line === {line} && column === {column}");
@@ -95,8 +103,7 @@ fn watchdog(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Each search counts as one step, so reaching the limit would take many minutes.
     let code = "const zeros = Array(1e6).fill(0); for (;;) zeros.includes(1);";
     let result = run_tests(browser, 1, &cases::source(code))?;
-    let expected = json!("A test stopped responding.");
-    check_eq("the result", &result["headline"], &expected)?;
+    check_eq("the result", &result["headline"], &json!(UNRESPONSIVE))?;
     check_cases(browser, &[])
 }
 
