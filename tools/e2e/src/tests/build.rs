@@ -183,6 +183,8 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.click("[data-command=toggle-task]")?;
     browser.click("[data-function=onClientRequest]")?;
+    let has_focus = format!("return !!{EDITOR}.activeElement");
+    browser.wait("the editor to get the focus", &has_focus)?;
     browser.type_text("x")?;
     check(
         "the cursor is at the function",
