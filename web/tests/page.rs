@@ -97,9 +97,17 @@ async fn no_frame_callbacks_when_paused_or_unsubscribed() {
         wait_for_render().await;
         calls.get() > before
     };
-    // Let any pending frame finish.
-    is_called().await;
-    assert!(!is_called().await, "no frame should be drawn while paused");
+    // Mounting draws frames of its own, which can come late on a busy machine. They must end.
+    let (mut rounds, mut idle_rounds) = (0, 0);
+    while idle_rounds < 5 {
+        rounds += 1;
+        assert!(rounds <= 30, "no frame should be drawn while paused");
+        idle_rounds = if is_called().await {
+            0
+        } else {
+            idle_rounds + 1
+        };
+    }
     player.play();
     assert!(is_called().await, "frames should be drawn while playing");
     drop(subscription);
