@@ -80,8 +80,8 @@ impl<'a> WebDriverSession<'a> {
         if driver.kind == BrowserKind::Firefox && device.width < MIN_WINDOW_WIDTH {
             session.switch_to_popup()?;
         }
-        // The slowest script passes a stage of the Build tab, which takes WebKit up to 100 s on a
-        // busy machine.
+        // The slowest script passes a stage of the Build tab, which takes WebKit about two minutes
+        // on a busy machine.
         session.post("/timeouts", &json!({ "script": 240_000 }))?;
         session.apply_device_profile()?;
         Ok(session)

@@ -149,7 +149,7 @@ fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     expect(browser, "no underline", "!all('.syntax-error').length")?;
 
     browser.press(RUN_TESTS)?;
-    let is_marked = |class| format!("text('.cm-line.{class}')?.endsWith('let a = b;')");
+    let is_marked = |class| format!("text('.cm-line.{class}') === '/*🚣🚣*/let a = b;'");
     expect(browser, "the line that threw", &is_marked("is-failure"))?;
     prepend(browser, "// above")?;
     expect(browser, "the mark to move", &is_marked("is-stale"))
