@@ -165,8 +165,11 @@ fn an_invalid_reply_is_quoted_and_its_field_is_named() {
             r#"echo '{"seq":2,"status":{}}'"#,
             "did not declare the capability `reports_status`",
         ),
+        // A well-formed reply leaves the process running, so another seed may use it next.
         (
-            r#"echo '{"seq":2,"outputs":[{"type":"send","to":9,"message":0}]}'"#,
+            r#"seq=2
+            while echo '{"seq":'$seq',"outputs":[{"type":"send","to":9,"message":0}]}' && read input
+            do seq=$((seq + 1)); done"#,
             "named server 9",
         ),
         (r"printf '\033[2J\377\n'", r"output: \u{1b}[2J"),
