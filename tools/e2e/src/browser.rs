@@ -121,6 +121,16 @@ impl<'a> Browser<'a> {
     /// Polling happens inside the page, because a WebDriver request per poll would use too much
     /// CPU.
     pub(crate) fn wait(&self, description: &str, script: &str) -> TestResult<Value> {
+        self.wait_up_to(WAIT_TIMEOUT, description, script)
+    }
+
+    /// Like [`wait`](Browser::wait), for a computation that may take longer than its timeout.
+    pub(crate) fn wait_up_to(
+        &self,
+        timeout: Duration,
+        description: &str,
+        script: &str,
+    ) -> TestResult<Value> {
         let start = Instant::now();
         let poll_script = format!("const test = () => {{ {script} }}; {POLL_SCRIPT}");
         loop {
@@ -129,7 +139,7 @@ impl<'a> Browser<'a> {
                 Ok(value) if !matches!(value, Value::Null | Value::Bool(false)) => {
                     return Ok(value);
                 }
-                _ if start.elapsed() < WAIT_TIMEOUT => {}
+                _ if start.elapsed() < timeout => {}
                 Ok(_) => {
                     return Err(TestError::Timeout(format!(
                         "timed out waiting for {description}"

@@ -1,5 +1,7 @@
 //! Tests a learner's way through the Build tab, from a failure to the next stage.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 
 use super::loading::block;
@@ -23,6 +25,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 pub(super) const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
+/// Timeout for all of a stage's tests. WebKit needs about 40 s for stage 3 on two cores.
+const STAGE_TIMEOUT: Duration = Duration::from_secs(180);
+
 const HEADLINE: &str = "[data-part=brief] h1";
 /// The editor's shadow root.
 const EDITOR: &str = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
@@ -108,6 +113,8 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, "[data-part=run-label]", "before your edit")?;
     wait_for_mark(browser, "is-stale", "onAppendEntries")?;
     browser.press(&["Ctrl+Enter"])?;
+    let passed = "return !!document.querySelector('[data-brief=pass]')";
+    browser.wait_up_to(STAGE_TIMEOUT, "the stage to pass", passed)?;
     wait_for_text(browser, HEADLINE, "Stage 3 passed.")?;
     check_eq(
         "the filled buttons",
