@@ -205,21 +205,17 @@ fn follow_all(
 ) -> TestResult {
     let mut failures = Vec::new();
     for route in ROUTES {
-        let feature = route.feature;
-        // Each route is retried like a test of its own, because repeating all would take minutes.
-        for retries_left in (0..2).rev() {
-            let failure = match follow(browser, server, route, steps(route)) {
-                Ok(()) => break,
-                Err(failure @ TestError::Driver(_)) => return Err(failure.context(feature)),
-                Err(failure) => failure,
-            };
-            // Read the console now, because the next attempt loads a new page.
-            let console = browser.take_console_errors().unwrap_or_default();
-            if retries_left == 0 || !failure.is_retryable() || !console.is_empty() {
-                failures.push(format!("{feature}: {failure}; console: {console:?}"));
-                break;
+        match follow(browser, server, route, steps(route)) {
+            Ok(()) => {}
+            Err(failure @ TestError::Driver(_)) => return Err(failure.context(route.feature)),
+            Err(failure) => {
+                // Read the console now, because the next route loads a new page.
+                let console = browser.take_console_errors().unwrap_or_default();
+                failures.push(format!(
+                    "{}: {failure}; console: {console:?}",
+                    route.feature
+                ));
             }
-            println!("task \"{feature}\" ... retrying\n    {failure}");
         }
     }
     if failures.is_empty() {
