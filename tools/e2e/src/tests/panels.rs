@@ -21,6 +21,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         RUN,
         events,
     ),
+    test("the_context_menu_appears_in_place", RUN, menu_in_place),
     chromium_only(test("a_long_search_can_be_stopped", RUN, long_search)),
     chromium_only(test(
         "pending_messages_can_be_delivered_held_and_released",
@@ -503,6 +504,20 @@ fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, "[data-part=recovery]", "The cluster recovers")?;
     let kept = browser.run("return raftworks.state().playing")?;
     check_eq("playing", kept, Value::Bool(false))
+}
+
+/// On a slow machine, Yew yields between rendering the menu and the effect that positions it.
+fn menu_in_place(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.wait("the lazy module", "return !!document.querySelector('.why')")?;
+    browser.run(include_str!("../scripts/slow_menu.js"))?;
+    browser.click("[data-key=server-2] .body")?;
+    let placed = "return !!document.querySelector('[data-part=verbs][data-placed]')";
+    browser.wait("the menu", placed)?;
+    browser.wait_for_render()?;
+    let was_late = browser.run("return menu.wasLate")?;
+    check_eq("Yew has yielded", was_late, json!(true))?;
+    let positions = browser.run("return menu.positions.size")?;
+    check_eq("the number of positions", positions, json!(1))
 }
 
 /// A crash that would make the cluster unavailable asks for confirmation and offers a safe
