@@ -167,7 +167,6 @@ impl<C: Command, O: Observer> Server<C, O> {
                 self.log.last().index
             },
             round,
-            lacks_commands: self.lacks_commands,
         };
         self.send_after(after, leader, body);
         if self.config.check_quorum && after > self.durability.durable() {
@@ -187,9 +186,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.durability.hard_state_changed();
         }
         self.last_leader_contact = self.now;
-        self.has_campaigned = false;
         self.unwritten_vote = None;
-        self.disk_delay_factor = 0;
         self.stop_campaigning_as_learner();
         if self.config.rule_enabled(Rule::TimerAfterAppend) {
             self.reset_election_timer(TimerReason::HeardFromLeader);
@@ -250,12 +247,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.truncate_log(first, last);
         }
         self.durability.log_changed(first);
-        // Only new entries count. A delayed request may repeat placeholders for commands that a
-        // snapshot has supplied since.
-        if !self.lacks_commands && entries.iter().any(Entry::is_omitted) {
-            self.lacks_commands = true;
-            self.configuration_changed();
-        }
         let configurations = entries.iter().filter_map(|entry| {
             let configuration = entry.configuration()?;
             Some((entry.index, Arc::clone(configuration)))

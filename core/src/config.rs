@@ -67,22 +67,6 @@ pub struct Config {
     ///
     /// Default: off. On in [`Config::recommended`].
     pub check_quorum: bool,
-    /// Makes a leader step down if its disk stalls.
-    ///
-    /// A leader whose disk hangs cannot apply entries or respond to clients, but its heartbeats
-    /// still prevent an election. If a write fails outright or the disk is full, do not wait for
-    /// this check: stop the server or [transfer leadership](Server::transfer_leadership).
-    ///
-    /// The leader steps down once a write has been pending for the maximum election timeout, if
-    /// followers that form a quorum without it have persisted the entries within the minimum
-    /// election timeout. It then multiplies its next election timeout by 8 so that one of them wins,
-    /// and by up to 64 if it keeps being re-elected.
-    ///
-    /// Without such followers, for example if all disks are slow, there may be no successor. The
-    /// leader then steps down only when a write has been pending for 8 maximum election timeouts.
-    ///
-    /// Default: off.
-    pub check_disk: bool,
     /// Enables leader stickiness (dissertation 4.2.3): a server refuses vote requests while it is
     /// in contact with a leader, so removed servers cannot disrupt the cluster.
     ///
@@ -99,11 +83,6 @@ pub struct Config {
     ///
     /// Default: on.
     pub campaigns: bool,
-    /// Election priority. A server refuses a lower-priority candidate whose log is no more up to
-    /// date than its own, so higher-priority servers tend to become leader.
-    ///
-    /// Default: 0.
-    pub priority: u64,
     /// Enables [`ReadKind::Lease`](crate::ReadKind::Lease), which assumes bounded clock drift.
     ///
     /// Requires `leader_stickiness`. This setting and the minimum election timeout must be the same
@@ -254,10 +233,8 @@ impl Config {
             backoff: Backoff::Redraw,
             pre_vote: false,
             check_quorum: false,
-            check_disk: false,
             leader_stickiness: false,
             campaigns: true,
-            priority: 0,
             lease_reads: false,
             max_clock_drift_ppm: 10_000,
             require_catch_up: true,
@@ -283,8 +260,6 @@ impl Config {
 
     /// Returns settings for production use: [`Config::new`] plus PreVote, CheckQuorum and leader
     /// stickiness.
-    ///
-    /// Also enable [`check_disk`](Config::check_disk) if each server has its own disk.
     pub fn recommended(id: ServerId) -> Config {
         Config {
             pre_vote: true,

@@ -10,10 +10,9 @@ use alloc::vec::Vec;
 use crate::error::ConfigurationError;
 use crate::types::{Index, ServerId};
 
-/// A set of voters, learners and witnesses, with its quorum sizes.
+/// A set of voters and learners, with its quorum sizes.
 ///
-/// IDs are kept in ascending order. No server is both a voter and a learner, and every witness is a
-/// voter.
+/// IDs are kept in ascending order. No server is both a voter and a learner.
 ///
 /// # Examples
 ///
@@ -37,7 +36,6 @@ use crate::types::{Index, ServerId};
 pub struct Members {
     voters: Vec<ServerId>,
     learners: Vec<ServerId>,
-    witnesses: Vec<ServerId>,
     quorums: Quorums,
     addresses: Vec<(ServerId, Arc<str>)>,
     locked_out: Vec<ServerId>,
@@ -79,7 +77,6 @@ impl Members {
             quorums: Quorums::majority(voters.len()),
             voters,
             learners: Vec::new(),
-            witnesses: Vec::new(),
             addresses: Vec::new(),
             locked_out: Vec::new(),
         })
@@ -94,29 +91,6 @@ impl Members {
         self.learners = sorted_ids(learners)?;
         if self.learners.iter().any(|id| self.voters.contains(id)) {
             return Err(ConfigurationError::Twice);
-        }
-        Ok(self)
-    }
-
-    /// Marks some of the voters as witnesses (dissertation 11.7.2).
-    ///
-    /// A witness stores entries without their commands. It votes and counts toward quorums, but
-    /// never becomes leader.
-    ///
-    /// # Errors
-    ///
-    /// Returns an error if an ID is duplicated or is not a voter, or if every voter would be a
-    /// witness.
-    pub fn with_witnesses(
-        mut self,
-        witnesses: Vec<ServerId>,
-    ) -> Result<Members, ConfigurationError> {
-        self.witnesses = sorted_ids(witnesses)?;
-        if !self.witnesses.iter().all(|id| self.voters.contains(id)) {
-            return Err(ConfigurationError::WitnessWithoutVote);
-        }
-        if self.witnesses.len() == self.voters.len() {
-            return Err(ConfigurationError::OnlyWitnesses);
         }
         Ok(self)
     }
@@ -203,7 +177,7 @@ impl Members {
         self.check_locked_out()
     }
 
-    /// Returns the voters, including witnesses, in ascending order.
+    /// Returns the voters, in ascending order.
     pub fn voters(&self) -> &[ServerId] {
         &self.voters
     }
@@ -211,11 +185,6 @@ impl Members {
     /// Returns the learners, in ascending order.
     pub fn learners(&self) -> &[ServerId] {
         &self.learners
-    }
-
-    /// Returns the witnesses, in ascending order.
-    pub fn witnesses(&self) -> &[ServerId] {
-        &self.witnesses
     }
 
     /// Returns the quorum sizes.
@@ -439,16 +408,6 @@ impl Configuration {
     /// Returns whether the server is a voter in either set of members.
     pub fn is_voter(&self, id: ServerId) -> bool {
         self.any(|members| members.voters.contains(&id))
-    }
-
-    /// Returns whether the server is a witness in either set of members.
-    pub fn is_witness(&self, id: ServerId) -> bool {
-        self.any(|members| members.witnesses.contains(&id))
-    }
-
-    /// Returns whether either set of members has a witness.
-    pub fn has_witnesses(&self) -> bool {
-        self.any(|members| !members.witnesses.is_empty())
     }
 
     /// Returns whether the server is locked out.

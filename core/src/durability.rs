@@ -269,12 +269,6 @@ impl Durability {
         self.pending.front().map(|pending| pending.issued_at)
     }
 
-    /// Returns the time at which the first pending write that reaches `index` was issued.
-    pub(crate) fn issue_time_of(&self, index: Index) -> Option<Time> {
-        let write = self.pending.iter().find(|write| write.last_index >= index);
-        write.map(|write| write.issued_at)
-    }
-
     /// Returns the last index up to which the log on disk matches the log in memory.
     pub(crate) fn stable(&self) -> Index {
         self.stable
@@ -355,12 +349,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.check_vote_written();
         match self.role {
             RoleState::Candidate { .. } => self.count_own_vote(),
-            RoleState::Leader(_) => {
-                self.advance_commit();
-                // Witnesses receive only entries that are durable on the leader, so there may be
-                // more to send.
-                self.replication_due |= self.configurations.has_witnesses(self.commit);
-            }
+            RoleState::Leader(_) => self.advance_commit(),
             RoleState::Follower { .. } | RoleState::PreCandidate { .. } => {}
         }
     }

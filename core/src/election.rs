@@ -20,17 +20,9 @@ use crate::types::{Position, ServerId, Term};
 /// Maximum number of times that exponential backoff doubles a candidate's timeout.
 const MAX_DOUBLINGS: u32 = 6;
 
-/// A candidate's last log position and priority, which voters compare with their own.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Credentials {
-    pub(crate) last: Position,
-    pub(crate) priority: u64,
-}
-
 /// Campaigning.
 impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn election_timed_out(&mut self) {
-        self.has_campaigned = true;
         let reason = match self.role {
             RoleState::Candidate { .. } => ElectionReason::NoWinner,
             _ => ElectionReason::TimedOut,
@@ -52,16 +44,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.leave_role();
         self.role = RoleState::PreCandidate { votes: Vec::new() };
         self.reset_election_timer(TimerReason::ElectionStarted);
-        let credentials = self.credentials();
+        let last = self.log.last();
         for peer in self.peers() {
-            self.send(
-                peer,
-                Body::RequestPreVote {
-                    term,
-                    last: credentials.last,
-                    priority: credentials.priority,
-                },
-            );
+            self.send(peer, Body::RequestPreVote { term, last });
         }
         self.count_vote(self.config.id, true);
     }
@@ -83,24 +68,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.role = RoleState::Candidate { votes: Vec::new() };
         self.reset_election_timer(TimerReason::ElectionStarted);
 
-        let credentials = self.credentials();
+        let last = self.log.last();
         let transfer = matches!(reason, ElectionReason::Transfer { .. });
         for peer in self.peers() {
-            self.send(
-                peer,
-                Body::RequestVote {
-                    last: credentials.last,
-                    priority: credentials.priority,
-                    transfer,
-                },
-            );
-        }
-    }
-
-    fn credentials(&self) -> Credentials {
-        Credentials {
-            last: self.log.last(),
-            priority: self.config.priority,
+            self.send(peer, Body::RequestVote { last, transfer });
         }
     }
 
@@ -188,7 +159,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             last,
         });
         self.backoff_exponent = 0;
-        self.has_campaigned = false;
         self.stop_campaigning_as_learner();
         let uncommitted = self.log.range(self.commit.next(), last.index);
         let bytes = uncommitted.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
@@ -300,12 +270,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     #[inline(never)]
-    pub(crate) fn on_request_pre_vote(
-        &mut self,
-        candidate: ServerId,
-        term: Term,
-        credentials: Credentials,
-    ) {
+    pub(crate) fn on_request_pre_vote(&mut self, candidate: ServerId, term: Term, last: Position) {
         let refusal = if term <= self.hard_state.term {
             Some(VoteRefusal::StaleTerm {
                 current: self.hard_state.term,
@@ -313,7 +278,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else if self.is_leader() {
             Some(VoteRefusal::Leading)
         } else {
-            self.log_refusal(credentials)
+            self.log_refusal(last)
         };
         self.reply_to_pre_vote(candidate, term, refusal);
         self.consider_campaigning(refusal);
@@ -333,20 +298,15 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send(candidate, Body::RequestPreVoteReply { term, granted });
     }
 
-    pub(crate) fn on_request_vote(
-        &mut self,
-        candidate: ServerId,
-        term: Term,
-        credentials: Credentials,
-    ) {
-        let refusal = self.vote_refusal(candidate, term, credentials);
+    pub(crate) fn on_request_vote(&mut self, candidate: ServerId, term: Term, last: Position) {
+        let refusal = self.vote_refusal(candidate, term, last);
         if refusal.is_none() && self.hard_state.voted_for != Some(candidate) {
             self.hard_state.voted_for = Some(candidate);
             self.durability.hard_state_changed();
             self.unwritten_vote = Some(self.now);
         }
         self.reply_to_vote(candidate, term, refusal);
-        self.yield_to_rival(refusal, credentials);
+        self.yield_to_rival(refusal, last);
         self.consider_campaigning(refusal);
     }
 
@@ -355,13 +315,10 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// A candidate that is not a voter may be unable to reach a quorum. By voting for itself term
     /// after term, it could block the only server that can win.
-    fn yield_to_rival(&mut self, refusal: Option<VoteRefusal>, credentials: Credentials) {
+    fn yield_to_rival(&mut self, refusal: Option<VoteRefusal>, last: Position) {
         let me = self.config.id;
         let blocked_rival = refusal == Some(VoteRefusal::AlreadyVoted { for_candidate: me });
-        if blocked_rival
-            && !self.configuration().is_voter(me)
-            && self.log_refusal(credentials).is_none()
-        {
+        if blocked_rival && !self.configuration().is_voter(me) && self.log_refusal(last).is_none() {
             self.reset_election_timer(TimerReason::GaveWay);
         }
     }
@@ -391,12 +348,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Returns the reason to refuse a vote, or `None` to grant it (Figure 2, RequestVote receiver).
-    fn vote_refusal(
-        &self,
-        candidate: ServerId,
-        term: Term,
-        credentials: Credentials,
-    ) -> Option<VoteRefusal> {
+    fn vote_refusal(&self, candidate: ServerId, term: Term, last: Position) -> Option<VoteRefusal> {
         if term < self.hard_state.term {
             return Some(VoteRefusal::StaleTerm {
                 current: self.hard_state.term,
@@ -411,33 +363,22 @@ impl<C: Command, O: Observer> Server<C, O> {
                 for_candidate: other,
             });
         }
-        self.log_refusal(credentials)
+        self.log_refusal(last)
     }
 
-    fn log_refusal(&self, candidate: Credentials) -> Option<VoteRefusal> {
+    fn log_refusal(&self, candidate: Position) -> Option<VoteRefusal> {
         // §5.4.1: the log with the later last term is more up to date. If the terms are equal, the
         // longer log is.
         let own = self.log.last();
         let behind = if self.config.rule_enabled(Rule::VoteByLastTerm) {
-            candidate.last < own
+            candidate < own
         } else {
-            candidate.last.index < own.index
+            candidate.index < own.index
         };
         if behind && self.config.rule_enabled(Rule::VoteUpToDate) {
             return Some(VoteRefusal::LogBehind {
-                candidate: candidate.last,
+                candidate,
                 voter: own,
-            });
-        }
-        let (theirs, ours) = (candidate.priority, self.config.priority);
-        // Refuse a lower priority only if we could win instead: our log is equally up to date and
-        // we may campaign. Once we have campaigned without success, we may be unable to win, so we
-        // stop blocking others.
-        let could_win_instead = self.may_campaign && !self.has_campaigned;
-        if theirs < ours && candidate.last == own && could_win_instead {
-            return Some(VoteRefusal::LowerPriority {
-                candidate: theirs,
-                voter: ours,
             });
         }
         None

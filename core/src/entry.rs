@@ -39,8 +39,6 @@ pub enum Payload<C> {
     /// A new cluster configuration, which takes effect as soon as the entry is appended
     /// (dissertation 4.1).
     Configuration(Arc<Configuration>),
-    /// A placeholder that a witness stores instead of a command.
-    Omitted,
 }
 
 /// An entry in the replicated log.
@@ -56,11 +54,6 @@ pub struct Entry<C> {
 }
 
 impl<C> Entry<C> {
-    /// Returns whether the entry is a witness's placeholder for a command.
-    pub(crate) fn is_omitted(&self) -> bool {
-        matches!(self.payload, Payload::Omitted)
-    }
-
     /// Returns the entry's term and index.
     pub fn position(&self) -> Position {
         Position {
@@ -89,16 +82,5 @@ impl<C> Entry<C> {
 impl<C: Command> Entry<C> {
     pub(crate) fn size_bytes(&self) -> u64 {
         self.command().map_or(0, Command::size_bytes)
-    }
-
-    /// Returns a copy for a witness, with any command replaced by a placeholder.
-    pub(crate) fn for_witness(&self) -> Entry<C> {
-        Entry {
-            payload: match &self.payload {
-                Payload::Command(_) => Payload::Omitted,
-                other => other.clone(),
-            },
-            ..*self
-        }
     }
 }

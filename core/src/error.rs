@@ -120,15 +120,6 @@ pub enum ChangeRefusal {
     Joint,
     /// There is no joint configuration to leave.
     NotJoint,
-    /// The change would convert a server to or from a witness, which stores a different kind of
-    /// log. Remove the server and add it back under a new ID.
-    WitnessStays {
-        /// The server that would be converted.
-        server: ServerId,
-    },
-    /// As far as the leader knows, every remaining voter is or was a witness. None could become
-    /// leader, and the commands on the departing servers would be lost.
-    NobodyCouldLead,
     /// The old and new configurations have disjoint quorums, so a single-step change is unsafe. Use
     /// joint consensus.
     Disjoint(DisjointQuorums),
@@ -172,16 +163,6 @@ impl fmt::Display for ChangeRefusal {
             ChangeRefusal::NoEffect => f.write_str("the change would have no effect"),
             ChangeRefusal::Joint => f.write_str("the cluster must leave joint consensus first"),
             ChangeRefusal::NotJoint => f.write_str("the cluster is not in joint consensus"),
-            ChangeRefusal::WitnessStays { server } => {
-                write!(
-                    f,
-                    "server {server} cannot be converted to or from a witness"
-                )
-            }
-            ChangeRefusal::NobodyCouldLead => f.write_str(
-                "no voter in the new configuration has all commands, so none could become \
-                     leader",
-            ),
             ChangeRefusal::Disjoint(pair) => {
                 write!(f, "{pair}: use joint consensus")
             }
@@ -202,10 +183,6 @@ pub enum ConfigurationError {
     IdIsZero,
     /// A server is listed twice, or as both a voter and a learner.
     Twice,
-    /// A witness is not one of the voters.
-    WitnessWithoutVote,
-    /// No voter would have the commands that a leader needs.
-    OnlyWitnesses,
     /// A quorum size is zero or exceeds the number of voters.
     QuorumSize,
     /// A member is locked out and cannot rejoin.
@@ -223,8 +200,6 @@ impl fmt::Display for ConfigurationError {
             ConfigurationError::NoVoters => "a configuration needs at least one voter",
             ConfigurationError::IdIsZero => "server IDs start at 1",
             ConfigurationError::Twice => "a server is listed twice",
-            ConfigurationError::WitnessWithoutVote => "a witness must be one of the voters",
-            ConfigurationError::OnlyWitnesses => "at least one voter must not be a witness",
             ConfigurationError::QuorumSize => {
                 "a quorum size must be between 1 and the number of voters"
             }

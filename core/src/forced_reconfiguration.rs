@@ -52,7 +52,7 @@ impl<C> Saved<C> {
     /// 1. Make sure that the missing servers stay down. If a quorum of them returned, it would
     ///    elect its own leader and cause split brain.
     /// 2. Stop the surviving servers and choose the one with the [most up-to-date
-    ///    log](Saved::last). Only that server can be elected, so it must not be a witness.
+    ///    log](Saved::last). Only that server can be elected.
     /// 3. Call this method for that server only, and persist the write like any other. `members`
     ///    must include the server.
     /// 4. Restart the survivors. They, and any new servers, receive the configuration from the
@@ -64,8 +64,7 @@ impl<C> Saved<C> {
     ///
     /// # Errors
     ///
-    /// Returns [`ConfigurationError::OnlyWitnesses`] if the saved state lacks commands, or
-    /// [`ConfigurationError::LockedOut`] if `members` includes a locked-out server.
+    /// Returns [`ConfigurationError::LockedOut`] if `members` includes a locked-out server.
     ///
     /// # Examples
     ///
@@ -89,10 +88,6 @@ impl<C> Saved<C> {
         members: Members,
     ) -> Result<(Write, Entry<C>), ConfigurationError> {
         let snapshot = self.snapshot.as_ref();
-        let lacks = |entry: &Entry<C>| matches!(entry.payload, Payload::Omitted);
-        if snapshot.is_some_and(|it| it.omitted) || self.valid_entries().iter().any(lacks) {
-            return Err(ConfigurationError::OnlyWitnesses);
-        }
         let first = snapshot.map_or(initial_configuration, |snapshot| &*snapshot.configuration);
         let later = self.valid_entries().iter().filter_map(Entry::configuration);
         let known = || core::iter::once(first).chain(later.clone().map(|known| &**known));

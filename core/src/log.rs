@@ -245,12 +245,6 @@ impl<C: Clone> Log<C> {
         Ok(log)
     }
 
-    /// Returns whether any entry is a witness's placeholder for a command.
-    pub(crate) fn lacks_commands(&self) -> bool {
-        let mut entries = self.range(Index(1), self.last.index);
-        entries.any(Entry::is_omitted)
-    }
-
     /// Discards the entries up to and including `to`, which a snapshot must cover.
     pub(crate) fn compact(&mut self, to: Index) {
         let to = to.min(self.last.index);

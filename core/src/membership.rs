@@ -61,27 +61,6 @@ impl LogConfigurations {
         all.any(|configuration| configuration.contains(id))
     }
 
-    /// Returns whether the server is a witness in any active configuration.
-    ///
-    /// A witness that is being removed still votes until its removal is committed, so its log must
-    /// not get ahead of every server that can lead.
-    pub(crate) fn is_witness(&self, commit: Index, id: ServerId) -> bool {
-        self.active(commit)
-            .any(|configuration| configuration.is_witness(id))
-    }
-
-    /// Returns whether any active configuration has a witness.
-    #[inline]
-    pub(crate) fn has_witnesses(&self, commit: Index) -> bool {
-        let never = self.entries.is_empty() && !self.base.1.has_witnesses();
-        !never && self.scan_for_witnesses(commit)
-    }
-
-    #[inline(never)]
-    fn scan_for_witnesses(&self, commit: Index) -> bool {
-        self.active(commit).any(|it| it.has_witnesses())
-    }
-
     /// Returns the members of all active configurations in ascending order, excluding `me` and
     /// locked-out servers.
     pub(crate) fn others(&self, commit: Index, me: ServerId) -> Vec<ServerId> {
@@ -131,15 +110,9 @@ impl LogConfigurations {
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum Change {
     /// Adds a voter, or promotes a learner.
-    ///
-    /// A former witness that is added back with its old disk cannot campaign or serve reads until a
-    /// snapshot supplies the commands that it lacks. The last voter that has all commands cannot be
-    /// removed.
     AddVoter(ServerId),
     /// Adds a learner, or demotes a voter.
     AddLearner(ServerId),
-    /// Adds a witness: a voter that stores entries without their commands.
-    AddWitness(ServerId),
     /// Removes a server.
     Remove(ServerId),
     /// Changes the quorum sizes.
@@ -195,20 +168,6 @@ pub(crate) fn apply_change(
     if next == *members {
         return Err(ChangeRefusal::NoEffect);
     }
-    let voters = |set: &Members| -> Vec<ServerId> {
-        let all = set.voters().iter().copied();
-        all.filter(|id| !set.witnesses().contains(id)).collect()
-    };
-    let (full_before, full_after) = (voters(members), voters(&next));
-    for &id in next.voters().iter().chain(members.voters()) {
-        let was_witness = members.witnesses().contains(&id);
-        let will_be_witness = next.witnesses().contains(&id);
-        let will_store_commands = full_after.contains(&id) || next.learners().contains(&id);
-        let stored_commands = full_before.contains(&id) || members.learners().contains(&id);
-        if (was_witness && will_store_commands) || (will_be_witness && stored_commands) {
-            return Err(ChangeRefusal::WitnessStays { server: id });
-        }
-    }
     match leave {
         Some(leave) => Ok(Configuration::joint(members.clone(), next, leave)),
         None => match members.disjoint_from(&next) {
@@ -228,20 +187,11 @@ fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, Ch
         list.push(id);
         list
     };
-    let (voters, learners, witnesses) = (members.voters(), members.learners(), members.witnesses());
-    let (voters, learners, witnesses) = match *change {
-        Change::AddVoter(id) => (with(voters, id), without(learners, id), witnesses.to_vec()),
-        Change::AddLearner(id) => (
-            without(voters, id),
-            with(learners, id),
-            without(witnesses, id),
-        ),
-        Change::AddWitness(id) => (with(voters, id), without(learners, id), with(witnesses, id)),
-        Change::Remove(id) => (
-            without(voters, id),
-            without(learners, id),
-            without(witnesses, id),
-        ),
+    let (voters, learners) = (members.voters(), members.learners());
+    let (voters, learners) = match *change {
+        Change::AddVoter(id) => (with(voters, id), without(learners, id)),
+        Change::AddLearner(id) => (without(voters, id), with(learners, id)),
+        Change::Remove(id) => (without(voters, id), without(learners, id)),
         Change::SetQuorums(quorums) => {
             let updated = members.clone().with_quorums(quorums);
             return updated.map_err(ChangeRefusal::Configuration);
@@ -251,15 +201,12 @@ fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, Ch
         }
         Change::Replace { .. } | Change::Leave => return Ok(members.clone()),
     };
-    let before = (members.voters(), members.learners(), members.witnesses());
-    if before == (&voters[..], &learners[..], &witnesses[..]) {
+    if voters == members.voters() && learners == members.learners() {
         return Err(ChangeRefusal::NoEffect);
     }
     // Reset the quorums to majorities: custom sizes are valid only for the voter count that they
     // were set for.
-    let next = Members::new(voters)
-        .and_then(|next| next.with_learners(learners))
-        .and_then(|next| next.with_witnesses(witnesses));
+    let next = Members::new(voters).and_then(|next| next.with_learners(learners));
     next.and_then(|next| next.inherit_from(members))
         .map_err(ChangeRefusal::Configuration)
 }
@@ -282,10 +229,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.set_now(now);
         self.change_refusal(&change).map_or(Ok(()), Err)?;
         let next = apply_change(self.configuration(), change)?;
-        let members = next.members();
-        if members.is_none_or(|members| !self.has_eligible_leader(members)) {
-            return Err(ChangeRefusal::NobodyCouldLead);
-        }
         let leave_immediately = next.is_joint() && !self.config.rule_enabled(Rule::LeaveCommitted);
         let position = self.append_as_leader(Payload::Configuration(Arc::new(next)));
         if leave_immediately && let Ok(next) = apply_change(self.configuration(), Change::Leave) {
@@ -323,10 +266,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             _ => &[],
         };
         let is_behind = |id: ServerId| {
-            let will_store_commands = !matches!(change, Change::Replace { members, .. }
-                if members.witnesses().contains(&id));
-            will_store_commands
-                && id != self.config.id
+            id != self.config.id
                 && !self.configuration().is_voter(id)
                 && !self.progress_of(id).is_some_and(|p| p.catch_up().done)
         };
@@ -335,16 +275,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             server: lagging,
             round: self.progress_of(lagging).map(|p| p.catch_up().round),
         })
-    }
-
-    /// Returns whether any voter in `members` could become leader.
-    ///
-    /// Former witnesses report their missing commands in replies. A server that has not replied yet
-    /// is assumed to have all commands.
-    fn has_eligible_leader(&self, members: &Members) -> bool {
-        let lacks = |id| self.progress_of(id).is_some_and(Progress::lacks_commands);
-        let mut voters = members.voters().iter();
-        voters.any(|id| !members.witnesses().contains(id) && !lacks(*id))
     }
 
     /// Puts a newly appended configuration into effect.
@@ -357,14 +287,11 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Recomputes whether this server may campaign and, on a leader, the set of followers.
     pub(crate) fn configuration_changed(&mut self) {
         let me = self.config.id;
-        let votes = |configuration: &Arc<Configuration>| {
-            configuration.is_voter(me) && !configuration.is_witness(me) && !self.lacks_commands
-        };
+        let votes = |configuration: &Arc<Configuration>| configuration.is_voter(me);
         // A server that is being removed still campaigns, because it may be the only one that can
         // win until the change is committed (dissertation 4.2.2).
         let has_vote = if self.config.rule_enabled(Rule::RemovedCampaigns) {
-            let voter_elsewhere = self.counted_as_voter && !self.lacks_commands;
-            voter_elsewhere || self.configurations.active(self.commit).any(votes)
+            self.counted_as_voter || self.configurations.active(self.commit).any(votes)
         } else {
             votes(&self.configurations.latest().1)
         };
@@ -413,18 +340,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Returns whether this leader is ineligible under `latest` and has committed the entry that
+    /// Returns whether this leader is not a voter in `latest` and has committed the entry that
     /// the others need in order to take over.
     fn should_step_down(&self, latest: &Configuration) -> bool {
         matches!(&self.role, RoleState::Leader(leader) if self.commit >= leader.first_index)
-            && !self.can_lead_in(latest)
-    }
-
-    /// Returns whether this server is eligible to lead under `configuration`: a voter but not a
-    /// witness.
-    fn can_lead_in(&self, configuration: &Configuration) -> bool {
-        let me = self.config.id;
-        configuration.is_voter(me) && !configuration.is_witness(me)
+            && !latest.is_voter(self.config.id)
     }
 
     /// Runs any actions that were waiting for a configuration to be committed. Called when the
@@ -467,11 +387,11 @@ impl<C: Command, O: Observer> Server<C, O> {
             if let Ok(next) = apply_change(latest, Change::Leave) {
                 self.append_as_leader(Payload::Configuration(Arc::new(next)));
             }
-        } else if !self.can_lead_in(latest) {
+        } else if !latest.is_voter(self.config.id) {
             // Dissertation 4.2.2: a removed leader steps down once the change is committed.
             self.become_follower(
                 None,
-                if is_new && !latest.is_voter(self.config.id) {
+                if is_new {
                     StepDownReason::Removed { index }
                 } else {
                     StepDownReason::OthersCanLead

@@ -52,8 +52,6 @@ pub enum Body<C> {
         term: Term,
         /// Position of the sender's last log entry.
         last: Position,
-        /// The sender's election priority.
-        priority: u64,
     },
     /// The reply to RequestPreVote.
     RequestPreVoteReply {
@@ -66,8 +64,6 @@ pub enum Body<C> {
     RequestVote {
         /// Position of the candidate's last log entry (§5.4.1).
         last: Position,
-        /// The candidate's election priority.
-        priority: u64,
         /// Whether the election is part of a leadership transfer, which overrides leader stickiness
         /// (dissertation 3.10).
         transfer: bool,
@@ -95,9 +91,6 @@ pub enum Body<C> {
         match_index: Index,
         /// The round from the request.
         round: Round,
-        /// Whether the follower lacks commands because it is or was a witness. Such a follower
-        /// cannot lead or serve reads.
-        lacks_commands: bool,
     },
     /// An unsuccessful reply to AppendEntries: the follower lacks the preceding entry, or the
     /// request's term is stale.

@@ -370,13 +370,6 @@ pub enum VoteRefusal {
         /// again.
         until: Time,
     },
-    /// The voter has a higher priority and an equally up-to-date log.
-    LowerPriority {
-        /// The candidate's priority.
-        candidate: u64,
-        /// The voter's priority.
-        voter: u64,
-    },
     /// A leader may still hold a lease that the voter supported before it restarted or saw a higher
     /// term (dissertation 6.4.1).
     LeasePromised {
@@ -428,15 +421,13 @@ pub enum StepDownReason {
     },
     /// The leader did not hear from a quorum within an election timeout (dissertation 6.2).
     NoQuorum,
-    /// One of the leader's disk writes did not complete within an election timeout.
-    DiskStalled,
     /// The leader is not a voter in the newly committed configuration (dissertation 4.2.2).
     Removed {
         /// Index of the configuration entry.
         index: Index,
     },
-    /// The leader is a non-voter or a witness, and it has committed an entry from its term, so
-    /// another server can take over.
+    /// The leader is not a voter, and it has committed an entry from its term, so another server
+    /// can take over.
     OthersCanLead,
 }
 
@@ -477,9 +468,6 @@ pub enum TimerReason {
     /// The server's vote is still being written, or the write took more than half of the election
     /// timeout. The election cannot proceed until the vote is durable.
     SlowVote,
-    /// The server stepped down because its disk stalled, and delays its next election so that a
-    /// faster server can win.
-    DiskStalled,
     /// The server refused a vote while [`Rule::TimerAfterGrant`](crate::Rule::TimerAfterGrant) was
     /// disabled.
     #[cfg(feature = "ablation")]
@@ -780,12 +768,6 @@ impl Display for VoteRefusal {
             VoteRefusal::LeaderAlive { leader, .. } => {
                 write!(f, "it recently heard from the leader, server {leader}")
             }
-            VoteRefusal::LowerPriority { candidate, voter } => {
-                write!(
-                    f,
-                    "the candidate's priority ({candidate}) is lower than its own ({voter})"
-                )
-            }
             VoteRefusal::LeasePromised { .. } => f.write_str("a leader's lease may still be valid"),
         }
     }
@@ -823,7 +805,6 @@ impl Display for StepDownReason {
             }
             StepDownReason::LeaderExists { leader } => write!(f, "server {leader} is the leader"),
             StepDownReason::NoQuorum => f.write_str("it did not hear from a quorum in time"),
-            StepDownReason::DiskStalled => f.write_str("its disk stalled"),
             StepDownReason::Removed { index } => {
                 write!(f, "entry {index} removes it from the voters")
             }
@@ -858,7 +839,6 @@ impl Display for TimerReason {
                 "its own vote does not count, so it yields to another candidate"
             }
             TimerReason::SlowVote => "persisting its vote delayed the election",
-            TimerReason::DiskStalled => "its disk stalled, so it lets a faster server win",
             #[cfg(feature = "ablation")]
             TimerReason::VoteRefused => "it refused a vote",
         })

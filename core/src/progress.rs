@@ -48,7 +48,6 @@ impl InFlightLimits {
 
 /// The leader's replication state for one follower (Figure 2, "volatile state on leaders").
 #[derive(Clone, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Progress {
     id: ServerId,
     match_index: Index,
@@ -76,10 +75,6 @@ pub struct Progress {
     /// abandoned requests.
     reset_round: Round,
     snapshot: Option<OutgoingSnapshot>,
-    lacks_commands: bool,
-    /// Whether the follower persisted the entry at `match_index` promptly and before the leader.
-    /// Tracked only with `check_disk`.
-    outpaces_leader: bool,
     catch_up: CatchUp,
 }
 
@@ -132,8 +127,6 @@ impl Progress {
             acked_round: Round(0),
             reset_round: Round(0),
             snapshot: None,
-            lacks_commands: false,
-            outpaces_leader: false,
             catch_up: CatchUp {
                 round: 1,
                 target: last,
@@ -188,24 +181,6 @@ impl Progress {
     pub fn snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
         let sent = self.snapshot.as_ref();
         sent.map(|sent| (&sent.snapshot, sent.received))
-    }
-
-    /// Returns whether the follower has reported missing commands because it is or was a witness.
-    /// Such a follower cannot lead or serve reads.
-    pub fn lacks_commands(&self) -> bool {
-        self.lacks_commands
-    }
-
-    pub(crate) fn set_lacks_commands(&mut self, lacks_commands: bool) {
-        self.lacks_commands = lacks_commands;
-    }
-
-    pub(crate) fn outpaces_leader(&self) -> bool {
-        self.outpaces_leader
-    }
-
-    pub(crate) fn set_outpaces_leader(&mut self, outpaces_leader: bool) {
-        self.outpaces_leader = outpaces_leader;
     }
 
     /// Returns the follower's catch-up progress since it was added.

@@ -80,8 +80,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// # Errors
     ///
     /// Returns a [`ReadRefusal`] if too many reads are pending, if no leader is known, or if this
-    /// server cannot serve the read: for example, it is a witness, or a lease read has no valid
-    /// lease.
+    /// server cannot serve the read: for example, a lease read has no valid lease.
     pub fn read(&mut self, now: Time, kind: ReadKind) -> Result<ReadId, ReadRefusal> {
         self.set_now(now);
         if self.reads.len() as u64 >= self.config.max_pending_reads {
@@ -107,9 +106,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 }
             }
             (RoleState::Leader(_), ReadKind::Index) => self.start_confirmation(),
-            (_, ReadKind::Index) if self.leader().is_some() && self.has_commands() => {
-                ReadStage::Forwarded
-            }
+            (_, ReadKind::Index) if self.leader().is_some() => ReadStage::Forwarded,
             _ => {
                 let leader = self.leader();
                 return Err(ReadRefusal::NotLeader { leader });
@@ -122,13 +119,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.add_read(ReadOrigin::Caller(read), stage);
         Ok(read)
-    }
-
-    /// Returns whether this server has all commands, and thus a state machine to read from.
-    ///
-    /// This is `false` for a witness, and for a former witness until it installs a full snapshot.
-    pub fn has_commands(&self) -> bool {
-        !self.lacks_commands && !self.configuration().is_witness(self.config.id)
     }
 
     fn add_read(&mut self, origin: ReadOrigin, stage: ReadStage) {
@@ -242,9 +232,6 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns the next read that is refused or ready to be served.
     pub(crate) fn poll_read(&mut self) -> Option<Output<C>> {
-        if !self.reads.is_empty() && !self.has_commands() {
-            self.refuse_all_reads();
-        }
         if let Some((read, reason)) = self.refused_reads.pop_front() {
             return Some(Output::ReadRefused { read, reason });
         }
@@ -276,14 +263,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
         for origin in refused {
             self.refuse_origin(origin, ReadRefusal::LeadershipLost);
-        }
-    }
-
-    /// Refuses all pending reads, because this server no longer has a state machine to read from.
-    fn refuse_all_reads(&mut self) {
-        let leader = self.leader();
-        while let Some(pending) = self.reads.pop_front() {
-            self.refuse_origin(pending.origin, ReadRefusal::NotLeader { leader });
         }
     }
 

@@ -22,11 +22,8 @@ use crate::types::{Index, Position, Round, ServerId, Time};
 /// Parameters for sending to one follower during a replication pass.
 #[derive(Clone, Copy)]
 struct SendContext {
-    /// Last index that the follower may receive.
-    last: Index,
     window: InFlightLimits,
     round: Round,
-    to_witness: bool,
     /// Number of snapshot slots that are in use or reserved for another follower.
     snapshot_slots_taken: u32,
 }
@@ -145,13 +142,11 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Sends heartbeats, unless the leader must step down because it has lost contact with a quorum
-    /// (dissertation 6.2) or its disk has stalled.
+    /// (dissertation 6.2).
     pub(crate) fn heartbeat_timed_out(&mut self) {
         let timeout_us = self.config.election_timeout_max_us;
         if self.config.check_quorum && self.last_quorum_contact().after_us(timeout_us) <= self.now {
             self.become_follower(None, StepDownReason::NoQuorum);
-        } else if self.disk_has_stalled() {
-            self.step_down_for_disk();
         } else {
             self.send_heartbeats();
         }
@@ -162,8 +157,6 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.replication_due = false;
         let window = InFlightLimits::of(&self.config);
         let last = self.log.last().index;
-        let for_witnesses = self.configurations.has_witnesses(self.commit);
-        let for_witnesses = for_witnesses.then(|| self.last_for_witnesses());
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
@@ -173,19 +166,15 @@ impl<C: Command, O: Observer> Server<C, O> {
         let mut sent = false;
         let mut queue = self.snapshot_queue(&taken);
         for follower in &mut taken {
-            let witness = |_: &Index| self.configurations.is_witness(self.commit, follower.id());
-            let to_witness = for_witnesses.filter(witness);
             let context = SendContext {
-                last: to_witness.unwrap_or(last),
                 window,
                 round,
-                to_witness: to_witness.is_some(),
                 snapshot_slots_taken: queue.slots_taken(follower.id()),
             };
             let was = follower.mode();
             // Terminates because each message clears the pending heartbeat or uses up part of the
             // window.
-            while follower.wants_message(context.last, window) {
+            while follower.wants_message(last, window) {
                 sent = true;
                 self.send_to(follower, context);
             }
@@ -197,23 +186,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             leader.followers = taken;
             leader.round_in_use |= sent;
         }
-    }
-
-    /// Returns the last index that may be sent to witnesses: the last one that is durable on a
-    /// server eligible to lead.
-    ///
-    /// Otherwise an entry could survive only on witnesses, which would then refuse to vote for any
-    /// eligible candidate.
-    fn last_for_witnesses(&self) -> Index {
-        let configuration = self.configuration();
-        let can_lead = |id| configuration.is_voter(id) && !configuration.is_witness(id);
-        if can_lead(self.config.id) {
-            return self.durability.stable();
-        }
-        // The pending change makes this leader ineligible, so its own copy does not count.
-        let others = self.followers().iter().filter(|f| can_lead(f.id()));
-        let known = others.map(Progress::match_index).max();
-        known.unwrap_or_default()
     }
 
     /// Builds the snapshot queue. Unresponsive followers are left out, so that they cannot hold a
@@ -242,8 +214,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn send_append(&mut self, follower: &mut Progress, previous: Position, context: SendContext) {
-        let (entries, bytes) = if follower.can_send_data(context.last, context.window) {
-            self.entries_from(follower.next_index(), context)
+        let last = self.log.last().index;
+        let (entries, bytes) = if follower.can_send_data(last, context.window) {
+            self.entries_from(follower.next_index())
         } else {
             (Vec::new(), 0)
         };
@@ -273,16 +246,12 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns a batch of entries starting at `first`, and the size of their commands. The batch
     /// respects the message limits, but an oversized first entry is still included.
-    fn entries_from(&self, first: Index, context: SendContext) -> (Vec<Entry<C>>, u64) {
-        let available = context.last.next().0.saturating_sub(first.0);
+    fn entries_from(&self, first: Index) -> (Vec<Entry<C>>, u64) {
+        let available = self.log.last().index.next().0.saturating_sub(first.0);
         let count = available.min(self.config.max_entries_per_message);
         let mut entries = Vec::with_capacity(count as usize);
         let mut bytes = 0_u64;
         for entry in self.log.range(first, first.plus(count).previous()) {
-            if context.to_witness {
-                entries.push(entry.for_witness());
-                continue;
-            }
             let with_this = bytes.saturating_add(entry.size_bytes());
             if with_this > self.config.max_bytes_per_message && !entries.is_empty() {
                 break;
@@ -315,19 +284,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    pub(crate) fn on_accepted(
-        &mut self,
-        from: ServerId,
-        match_index: Index,
-        round: Round,
-        lacks_commands: bool,
-    ) {
+    pub(crate) fn on_accepted(&mut self, from: ServerId, match_index: Index, round: Round) {
         let last = self.log.last().index;
         let answered = self.config.rule_enabled(Rule::MatchAcknowledged);
         let Some(follower) = self.record_reply(from, round) else {
             return;
         };
-        follower.set_lacks_commands(lacks_commands);
         let sent = follower.next_index().previous();
         let known = if answered {
             match_index
@@ -352,7 +314,6 @@ impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn update_match_index(&mut self, from: ServerId, match_index: Index) {
         let (now, last) = (self.now, self.log.last().index);
         let timeout_us = self.config.election_timeout_min_us;
-        let outpaces = self.config.check_disk && self.outpaces_own_disk(match_index);
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
@@ -361,9 +322,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
         let advanced = follower.on_accepted(match_index, current);
-        if advanced {
-            follower.set_outpaces_leader(outpaces);
-        }
         let caught_up = follower.advance_catch_up(now, last, timeout_us);
         let rounds = follower.catch_up().round;
         let transfers = leader.transfer.is_some();
@@ -380,8 +338,6 @@ impl<C: Command, O: Observer> Server<C, O> {
                 follower: from,
                 match_index,
             });
-            // Witnesses may now be allowed to receive more entries.
-            self.replication_due |= self.configurations.has_witnesses(self.commit);
             if match_index > self.commit {
                 self.advance_commit();
             }

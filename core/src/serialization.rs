@@ -18,7 +18,6 @@ use crate::types::ServerId;
 pub(crate) struct UncheckedMembers {
     voters: Vec<ServerId>,
     learners: Vec<ServerId>,
-    witnesses: Vec<ServerId>,
     quorums: Quorums,
     addresses: Vec<(ServerId, Arc<str>)>,
     locked_out: Vec<ServerId>,
@@ -30,7 +29,6 @@ impl TryFrom<UncheckedMembers> for Members {
     fn try_from(unchecked: UncheckedMembers) -> Result<Members, ConfigurationError> {
         let members = Members::new(unchecked.voters)?
             .with_learners(unchecked.learners)?
-            .with_witnesses(unchecked.witnesses)?
             .with_quorums(unchecked.quorums)?
             .with_locked_out(unchecked.locked_out)?;
         let addresses = unchecked.addresses.into_iter();

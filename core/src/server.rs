@@ -9,7 +9,6 @@ use alloc::sync::Arc;
 use crate::config::Config;
 use crate::configuration::Configuration;
 use crate::durability::Durability;
-use crate::election::Credentials;
 use crate::entry::Command;
 use crate::error::{NewServerError, RestoreError};
 use crate::log::Log;
@@ -48,9 +47,6 @@ pub struct Server<C, O = ()> {
     pub(crate) counted_as_voter: bool,
     /// Whether any configuration seen since startup included this server.
     pub(crate) was_member: bool,
-    /// Whether commands are missing from the log or snapshot because this server is or was a
-    /// witness.
-    pub(crate) lacks_commands: bool,
     pub(crate) hard_state: HardState,
     pub(crate) log: Log<C>,
     pub(crate) commit: Index,
@@ -70,15 +66,9 @@ pub struct Server<C, O = ()> {
     /// the current election has added to it.
     pub(crate) backoff_exponent: u32,
     pub(crate) refused_by_half: bool,
-    /// Whether the election timer has expired since the last known leader. If so, this server stops
-    /// refusing lower-priority candidates.
-    pub(crate) has_campaigned: bool,
     /// Time at which this server voted in the current term, until the vote is durable or a leader
     /// is known.
     pub(crate) unwritten_vote: Option<Time>,
-    /// Factor by which this server last delayed an election because of its disk, or zero if another
-    /// server has been leader since.
-    pub(crate) disk_delay_factor: u64,
     pub(crate) rng: SplitMix64,
     pub(crate) durability: Durability,
     /// Whether the next poll must check for messages to send to followers.
@@ -180,8 +170,6 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             may_campaign: false,
             counted_as_voter: false,
             was_member: false,
-            lacks_commands: log.lacks_commands()
-                || snapshot.as_ref().is_some_and(|snapshot| snapshot.omitted),
             config,
             hard_state,
             log,
@@ -196,9 +184,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             last_leader_contact: now,
             backoff_exponent: 0,
             refused_by_half: false,
-            has_campaigned: false,
             unwritten_vote: None,
-            disk_delay_factor: 0,
             rng: SplitMix64::new(seed),
             replication_due: false,
             restoring: restoring.map(|snapshot| PendingRestore {
@@ -280,20 +266,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     fn handle(&mut self, message: Message<C>) {
         let (from, term) = (message.from, message.term);
         match message.body {
-            Body::RequestPreVote {
-                term,
-                last,
-                priority,
-            } => self.on_request_pre_vote(from, term, Credentials { last, priority }),
-            Body::RequestVote {
-                last,
-                priority,
-                transfer,
-            } => {
-                // A leadership transfer overrides election priorities.
-                let priority = if transfer { u64::MAX } else { priority };
-                self.on_request_vote(from, term, Credentials { last, priority });
-            }
+            Body::RequestPreVote { term, last } => self.on_request_pre_vote(from, term, last),
+            Body::RequestVote { last, .. } => self.on_request_vote(from, term, last),
             Body::AppendEntries {
                 previous,
                 entries,
@@ -324,11 +298,9 @@ impl<C: Command, O: Observer> Server<C, O> {
                 self.on_pre_vote_reply(from, term, granted);
             }
             Body::RequestVoteReply { granted } => self.on_vote_reply(from, granted),
-            Body::AppendEntriesAccepted {
-                match_index,
-                round,
-                lacks_commands,
-            } => self.on_accepted(from, match_index, round, lacks_commands),
+            Body::AppendEntriesAccepted { match_index, round } => {
+                self.on_accepted(from, match_index, round);
+            }
             Body::AppendEntriesRejected {
                 probed,
                 hint,
@@ -515,18 +487,13 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Restarts the election timer with a new random timeout (§5.2).
     pub(crate) fn reset_election_timer(&mut self, reason: TimerReason) {
-        self.start_election_timer(1, reason);
-    }
-
-    /// Restarts the election timer with `factor` times a new random timeout.
-    pub(crate) fn start_election_timer(&mut self, factor: u64, reason: TimerReason) {
         let (min_us, max_us) = self.timeout_range();
         let max_us = if self.config.rule_enabled(Rule::RandomTimeouts) {
             max_us
         } else {
             min_us
         };
-        self.election_timeout_us = self.rng.between(min_us, max_us).saturating_mul(factor);
+        self.election_timeout_us = self.rng.between(min_us, max_us);
         self.deadline = self.now.after_us(self.election_timeout_us);
         self.note(Note::TimerReset {
             deadline: self.deadline,

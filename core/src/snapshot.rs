@@ -38,9 +38,6 @@ pub struct Snapshot {
     pub taken_by: ServerId,
     /// Size of the snapshot data. Zero is a valid size.
     pub size_bytes: u64,
-    /// Whether the snapshot is metadata only, with no state. Witnesses receive such snapshots, and
-    /// servers that lack commands produce them.
-    pub omitted: bool,
 }
 
 /// The snapshot change in a [`Write`](crate::Write).
@@ -92,9 +89,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// `index` must be the last index that the state machine had actually applied. If entries are
     /// applied on another thread, that can be lower than [`Server::last_applied`]. The covered
     /// entries are removed from the log, except for the last
-    /// [`trailing_entries`](crate::Config::trailing_entries). On a server that [lacks
-    /// commands](Server::has_commands), the snapshot is marked [`omitted`](Snapshot::omitted) and
-    /// `size_bytes` is ignored.
+    /// [`trailing_entries`](crate::Config::trailing_entries).
     ///
     /// Do not delete older snapshots until the write with [`SnapshotWrite::Taken`] is durable,
     /// because a crash before then restarts from the previous snapshot. After that, keep only those
@@ -123,13 +118,11 @@ impl<C: Command, O: Observer> Server<C, O> {
             return Err(SnapshotError::NoConfiguration);
         }
         let term = self.log.term_at(index).unwrap_or_default();
-        let omitted = !self.has_commands();
         let snapshot = Arc::new(Snapshot {
             last: Position { term, index },
             configuration,
             taken_by: self.config.id,
-            size_bytes: if omitted { 0 } else { size_bytes },
-            omitted,
+            size_bytes,
         });
         let to = Index(index.0.saturating_sub(self.config.trailing_entries));
         let to = to.max(self.log.base().index);
@@ -200,7 +193,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 follower: follower.id(),
                 last: snapshot.last,
             });
-            follower.send_snapshot(self.snapshot_for(follower.id(), snapshot));
+            follower.send_snapshot(snapshot);
         }
         let is_heartbeat = follower.is_heartbeat_pending();
         let chunk = follower.next_chunk(self.config.snapshot_chunk_bytes, round);
@@ -221,19 +214,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             round,
         };
         self.send_after(after, follower.id(), body);
-    }
-
-    /// Returns the snapshot to send to `follower`, which is metadata only for a witness.
-    fn snapshot_for(&self, follower: ServerId, snapshot: Arc<Snapshot>) -> Arc<Snapshot> {
-        let is_witness = self.configurations.is_witness(self.commit, follower);
-        if !is_witness || snapshot.omitted {
-            return snapshot;
-        }
-        Arc::new(Snapshot {
-            size_bytes: 0,
-            omitted: true,
-            ..Snapshot::clone(&snapshot)
-        })
     }
 
     #[inline(never)]
@@ -289,7 +269,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             && snapshot.last.term > Term(0)
             && snapshot.last.term <= term
             && snapshot.last.index.0 < u64::MAX
-            && (snapshot.size_bytes == 0 || !snapshot.omitted)
             && snapshot.configuration.members().is_some();
         if fits && possible {
             Ok(())
@@ -442,8 +421,6 @@ impl<C: Command, O: Observer> Server<C, O> {
             reason: CommitReason::LeaderSaid { leader },
         });
         self.check_configuration_committed();
-        // A full snapshot supplies the commands that a former witness lacked.
-        self.lacks_commands = snapshot.omitted || self.log.lacks_commands();
         self.configuration_changed();
     }
 }

@@ -248,9 +248,9 @@ fn test_writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>
     specs.into_iter().zip(1..).map(write).collect()
 }
 
-/// Returns a joint configuration with learners, witnesses, addresses and custom quorums.
+/// Returns a joint configuration with learners, addresses and custom quorums.
 fn configuration() -> Arc<Configuration> {
-    let members = |voters: &[u64], learner, witness| {
+    let members = |voters: &[u64], learner| {
         let voters = voters.iter().copied().map(ServerId).collect();
         let quorums = Quorums {
             election: 3,
@@ -258,12 +258,11 @@ fn configuration() -> Arc<Configuration> {
         };
         Members::new(voters)?
             .with_learners(Vec::from([ServerId(learner)]))?
-            .with_witnesses(Vec::from([ServerId(witness)]))?
             .with_address(ServerId(learner), Arc::from("10.0.0.1:7001"))
             .with_quorums(quorums)
     };
-    let both = members(&[1, 2, 3, 4], 5, 4).and_then(|outgoing| {
-        let members = members(&[1, 2, 3, 5], 4, 5)?;
+    let both = members(&[1, 2, 3, 4], 5).and_then(|outgoing| {
+        let members = members(&[1, 2, 3, 5], 4)?;
         Ok(Configuration::joint(outgoing, members, Leave::OnRequest))
     });
     Arc::new(both.unwrap_or(Configuration::joining()))
@@ -278,6 +277,5 @@ fn snapshot(term: u64, index: u64, size_bytes: u64) -> Arc<Snapshot> {
         configuration: configuration(),
         taken_by: ServerId(1),
         size_bytes,
-        omitted: false,
     })
 }

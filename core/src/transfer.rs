@@ -41,18 +41,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.set_now(now);
         let leader = self.leader();
         let deadline = self.now.after_us(self.config.election_timeout_max_us);
-        let can_lead = self.configuration().is_voter(target)
-            && !self.configuration().is_witness(target)
-            && self
-                .progress_of(target)
-                .is_some_and(|f| !f.lacks_commands());
+        let is_voter = self.configuration().is_voter(target);
         let RoleState::Leader(state) = &mut self.role else {
             return Err(TransferRefusal::NotLeader { leader });
         };
         if target == self.config.id {
             return Err(TransferRefusal::LeadsAlready);
         }
-        if !can_lead {
+        if !is_voter {
             return Err(TransferRefusal::CannotLead);
         }
         let before = state.transfer.map(|transfer| transfer.target);
@@ -148,7 +144,7 @@ pub enum TransferRefusal {
     },
     /// The target is already the leader.
     LeadsAlready,
-    /// The target is not a voter, or it lacks commands because it is or was a witness.
+    /// The target is not a voter.
     CannotLead,
 }
 
@@ -165,9 +161,7 @@ impl fmt::Display for TransferRefusal {
                 "this server is not the leader; the leader is server {leader}"
             ),
             TransferRefusal::LeadsAlready => f.write_str("this server is already the leader"),
-            TransferRefusal::CannotLead => {
-                f.write_str("the target is not a voter that has all commands")
-            }
+            TransferRefusal::CannotLead => f.write_str("the target is not a voter"),
         }
     }
 }

@@ -217,7 +217,6 @@ fn pre_vote_for_the_current_term_is_refused_as_stale() {
     let body = Body::RequestPreVote {
         term: Term(3),
         last: at(3, 3),
-        priority: 0,
     };
     host.receive(2, 3, body);
     let refused = Note::PreVoteRefused {

@@ -58,7 +58,6 @@ fn snapshot_chunk(last: Position, (offset, bytes): (u64, usize), done: bool) -> 
             configuration: Arc::new(voters(3)),
             taken_by: ServerId(3),
             size_bytes: 4,
-            omitted: false,
         }),
         offset,
         data: vec![7; bytes],

@@ -374,16 +374,6 @@ fn vote_in_known_term_not_persisted() {
 }
 
 #[test]
-fn ineligible_voter_keeps_priority() {
-    let members = members(&[1, 2, 3]).with_witnesses(vec![ServerId(3)]);
-    let mut cluster = Cluster::with_members(&members.expect("valid members"), |config| {
-        config.priority = config.id.0 / 3;
-    });
-    cluster.run(&[2, 3]);
-    assert_eq!(cluster.leader_among(&[2, 3]), 2);
-}
-
-#[test]
 fn requested_election_is_a_transfer() {
     let mut cluster = Cluster::new(with_leases);
     for _ in 0..4 {
@@ -659,21 +649,14 @@ fn idle_pass_reopens_round() {
 
 #[test]
 fn ineligible_target_takes_over() {
-    let members = members(&[1, 2, 3]).with_witnesses(vec![ServerId(3)]);
-    let mut cluster = Cluster::with_members(&members.expect("valid members"), without_catch_up);
+    let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 != 3);
     cluster.write(1, b"a", ALL);
-    cluster.change(1, Change::Remove(ServerId(3)));
-    cluster.run(ALL);
-    // The former witness returns as a voter, and has not yet reported that it lacks commands.
-    cluster.change(1, Change::AddVoter(ServerId(3)));
+    // The leader cannot know that server 3 must never lead.
     let now = cluster.now;
     let started = cluster.server(1).transfer_leadership(now, ServerId(3));
     started.expect("a target that appears eligible");
     cluster.run(ALL);
-    let leader = cluster.leader_among(ALL);
-    cluster.change(leader, Change::AddLearner(ServerId(4)));
-    cluster.run(ALL);
-    cluster.assert_state(4, "a");
+    assert_eq!(cluster.leader_among(ALL), 1);
 }
 
 impl Cluster {
@@ -735,18 +718,6 @@ impl Cluster {
         (write.compact, write.log) = (None, None);
         self.node(1).persist(write, Vec::new());
         self.restart(1);
-    }
-
-    /// Creates three voters with the state "a", which server 3 lacks because it was a witness.
-    fn with_former_witness() -> Cluster {
-        let members = members(&[1, 2, 3]).with_witnesses(vec![ServerId(3)]);
-        let mut cluster = Cluster::with_members(&members.expect("valid members"), without_catch_up);
-        cluster.write(1, b"a", ALL);
-        cluster.change(1, Change::Remove(ServerId(3)));
-        cluster.run(ALL);
-        cluster.change(1, Change::AddVoter(ServerId(3)));
-        cluster.run(ALL);
-        cluster
     }
 
     /// Sends server 3 the first four bytes of leader 1's snapshot.
@@ -833,18 +804,6 @@ fn dropped_log_write_still_counts() {
     cluster.write(2, b"b", &[1, 2]);
     cluster.restart(1);
     cluster.elect(1, &[1, 3]);
-}
-
-#[test]
-fn former_witness_takes_full_snapshot() {
-    let mut cluster = Cluster::with_former_witness();
-    cluster.take_snapshot(3);
-    cluster.restart(3);
-    cluster.run(ALL);
-    cluster.read(3, ReadKind::Index);
-    let requests = std::mem::take(&mut cluster.delayed);
-    cluster.deliver(requests, |_| true);
-    cluster.run(ALL);
 }
 
 #[test]
@@ -1004,20 +963,6 @@ fn election_ignores_custom_quorum() {
 }
 
 #[test]
-fn last_complete_voter_removed() {
-    let mut cluster = Cluster::with_former_witness();
-    cluster.change(1, Change::Remove(ServerId(2)));
-    cluster.run(&[1, 3]);
-    // The leader may refuse the change, but the cluster must stay available.
-    let (now, change) = (cluster.now, Change::Remove(ServerId(1)));
-    let _ = cluster.server(1).change_configuration(now, change);
-    cluster.run(&[1, 3]);
-    let leader = cluster.leader_among(&[1, 3]);
-    cluster.write(leader, b"b", &[1, 3]);
-    cluster.assert_state(leader, "ab");
-}
-
-#[test]
 fn installed_reply_credits_newest_snapshot() {
     let mut cluster = Cluster::new(with_small_chunks);
     cluster.write(1, b"abcdef", &[1, 2]);
@@ -1029,29 +974,6 @@ fn installed_reply_credits_newest_snapshot() {
     cluster.write(1, b"h", &[1, 3]);
     cluster.run(&[1, 3]);
     cluster.assert_state(1, "abcdefgh");
-}
-
-#[test]
-fn priority_outlasts_failed_campaign() {
-    let mut cluster = Cluster::with_members(&members(&[1, 2, 3, 4, 5]), |config| {
-        config.pre_vote = true;
-        config.priority = u64::from(config.id.0 == 3);
-    });
-    // Servers 1 and 5 are down, and only server 2 can reach both of the other survivors.
-    for _ in 0..1000 {
-        cluster.wait(10);
-        let now = cluster.now;
-        for id in [2, 3, 4] {
-            cluster.server(id).advance(now);
-        }
-        cluster.exchange(|message| is_among(message, &[2, 3]) || is_among(message, &[2, 4]));
-    }
-    assert_eq!(cluster.leader_among(&[2, 3, 4]), 2);
-}
-
-fn with_witness(ids: &[u64], witness: u64) -> Members {
-    let members = members(ids).with_witnesses(vec![ServerId(witness)]);
-    members.expect("valid members")
 }
 
 fn is_acknowledgement_from(message: &Message<Bytes>, id: u64) -> bool {
@@ -1095,7 +1017,7 @@ impl Cluster {
 
 #[test]
 fn slow_vote_times_out() {
-    let mut cluster = Cluster::with_members(&with_witness(&[1, 2, 3], 3), |_| {});
+    let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 != 3);
     // Server 1 is down, and each write of server 2 takes 400 ms.
     cluster.node(2).disk_is_stalled = true;
     let mut busy_ms = 0;
@@ -1161,19 +1083,6 @@ fn compacted_previous_rejected() {
     cluster.write(1, b"b", &[]);
     cluster.run(&[1, 3]);
     cluster.assert_state(1, "ab");
-}
-
-#[test]
-fn departing_leader_feeds_witness() {
-    let mut cluster = Cluster::with_members(&with_witness(&[1, 2, 3], 3), |_| {});
-    cluster.change(1, Change::Remove(ServerId(1)));
-    cluster.exchange(|message| !is_acknowledgement_from(message, 3));
-    // Server 2 misses a command that is proposed just before the removal is committed.
-    cluster.propose(1, b"x");
-    cluster.exchange(|message| message.to.0 == 3);
-    cluster.release(is_acknowledgement);
-    cluster.exchange_among(&[1, 3]);
-    cluster.assert_available(ALL);
 }
 
 #[test]
@@ -1349,19 +1258,6 @@ fn forwarded_read_uses_commit_index() {
 }
 
 #[test]
-fn new_witness_serves_pending_read() {
-    let mut cluster = Cluster::new(|_| {});
-    cluster.change(1, Change::Remove(ServerId(3)));
-    cluster.exchange_among(ALL);
-    cluster.change(1, Change::AddWitness(ServerId(3)));
-    cluster.write(1, b"a", &[1, 2]);
-    // Server 3 does not know yet that it is a witness.
-    cluster.read(3, ReadKind::Index);
-    cluster.release(|message| matches!(message.body, Body::ReadIndex { .. }));
-    cluster.run(ALL);
-}
-
-#[test]
 fn aborted_transfer_stays_joint() {
     let mut cluster = Cluster::new(without_catch_up);
     let (members, leave) = (members(&[1, 2, 4]), Leave::Automatic);
@@ -1372,20 +1268,6 @@ fn aborted_transfer_stays_joint() {
     cluster.run(&[1, 2, 4]);
     let is_joint = cluster.server(1).configuration().is_joint();
     assert!(!is_joint, "the membership change never finishes");
-}
-
-#[test]
-fn restart_forgets_omitted_snapshot() {
-    let mut cluster = Cluster::with_former_witness();
-    cluster.take_snapshot(3);
-    cluster.restart(3);
-    // The server may refuse to campaign, but must not lead without the state.
-    let now = cluster.now;
-    cluster.server(3).campaign(now);
-    cluster.run(ALL);
-    let leader = cluster.leader_among(ALL);
-    cluster.write(leader, b"b", ALL);
-    cluster.assert_state(leader, "ab");
 }
 
 #[test]

@@ -40,7 +40,6 @@ fn reelected_leader_ignores_replies_to_its_earlier_term() {
     let accepted = Body::AppendEntriesAccepted {
         match_index: Index(4),
         round: Round(1),
-        lacks_commands: false,
     };
     leader.receive(2, 2, accepted);
     let acked = |host: &Host| {

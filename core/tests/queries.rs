@@ -2,11 +2,10 @@
 //! control over how many entries are applied.
 
 use raftworks_core::{
-    Body, Config, Configuration, Index, Members, Output, Progress, Quorums, ReadKind, Round,
-    ServerId, TransferRefusal,
+    Config, Configuration, Index, Members, Output, Quorums, ReadKind, ServerId, TransferRefusal,
 };
 
-use crate::common::{Host, at, saved, voters};
+use crate::common::{Host, at, saved};
 
 #[test]
 fn transfer_target_is_set_only_during_a_transfer() {
@@ -59,15 +58,6 @@ fn log_range_has_an_exact_size_hint() {
     }
 }
 
-#[test]
-fn has_witnesses_reflects_the_configuration() {
-    let witness = Members::new(vec![ServerId(1), ServerId(2)])
-        .and_then(|members| members.with_witnesses(vec![ServerId(2)]))
-        .expect("one of two is a witness");
-    assert!(!voters(3).has_witnesses());
-    assert!(Configuration::from(witness).has_witnesses());
-}
-
 /// Configurations with more than eight voters take a different code path from smaller ones.
 #[test]
 fn quorum_index_is_correct_for_large_configurations() {
@@ -90,28 +80,6 @@ fn quorum_index_is_correct_for_large_configurations() {
             "a quorum of {commit}"
         );
     }
-}
-
-#[test]
-fn leader_tracks_which_followers_lack_commands() {
-    let mut leader = Host::new(Config::new(ServerId(1)), 3, saved(1, &[1]), 1).elected();
-    let lacks = |host: &Host| -> Vec<bool> {
-        let followers = host.server.followers().iter();
-        followers.map(Progress::lacks_commands).collect()
-    };
-    assert_eq!(lacks(&leader), [false, false], "nothing is known yet");
-    let mut reply_with = |lacks_commands| {
-        let body = Body::AppendEntriesAccepted {
-            match_index: Index(1),
-            round: Round(0),
-            lacks_commands,
-        };
-        let term = leader.server.term().0;
-        leader.receive(2, term, body);
-        lacks(&leader)
-    };
-    assert_eq!(reply_with(true), [true, false]);
-    assert_eq!(reply_with(false), [false, false]);
 }
 
 #[test]

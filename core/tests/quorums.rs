@@ -1,6 +1,6 @@
 //! Checks quorum calculations against brute force over all subsets of servers.
 //!
-//! The tests cover majorities, flexible quorums, witnesses, and joint configurations of up to seven
+//! The tests cover majorities, flexible quorums and joint configurations of up to seven
 //! voters on each side. They also show that concurrent single-server changes can produce disjoint
 //! quorums.
 
@@ -25,13 +25,8 @@ fn consecutive(first: u32, count: u32) -> ServerMask {
     ((1 << count) - 1) << first
 }
 
-fn members(set: ServerMask, quorums: Option<(usize, usize)>, witnesses: bool) -> Option<Members> {
-    let mut members = Members::new(ids(set)).ok()?;
-    if witnesses {
-        // Make the last voter a witness, provided that another voter remains to store the commands.
-        let last = ids(set).pop().filter(|_| set.count_ones() > 1);
-        members = members.with_witnesses(last.into_iter().collect()).ok()?;
-    }
+fn members(set: ServerMask, quorums: Option<(usize, usize)>) -> Option<Members> {
+    let members = Members::new(ids(set)).ok()?;
     match quorums {
         Some((election, commit)) => members.with_quorums(Quorums { election, commit }).ok(),
         None => Some(members),
@@ -47,16 +42,14 @@ fn configurations(max_voters: u32) -> Vec<(Configuration, ServerMask)> {
             for shared in 0..=now.min(before) {
                 let here = consecutive(0, now);
                 let there = consecutive(now - shared, before);
-                for witnesses in [false, true] {
-                    let here = members(here, None, witnesses).expect("members");
-                    all.push(if before == 0 {
-                        (Configuration::from(here), consecutive(0, now))
-                    } else {
-                        let there = members(there, None, false).expect("members");
-                        let both = consecutive(0, now) | consecutive(now - shared, before);
-                        (Configuration::joint(there, here, Leave::Automatic), both)
-                    });
-                }
+                let here = members(here, None).expect("members");
+                all.push(if before == 0 {
+                    (Configuration::from(here), consecutive(0, now))
+                } else {
+                    let there = members(there, None).expect("members");
+                    let both = consecutive(0, now) | consecutive(now - shared, before);
+                    (Configuration::joint(there, here, Leave::Automatic), both)
+                });
             }
         }
     }
@@ -109,7 +102,7 @@ fn is_quorum_and_votes_needed_match_brute_force() {
             checked += 1;
         }
     }
-    assert!(checked > 250_000, "only {checked} sets");
+    assert!(checked > 125_000, "only {checked} sets");
 }
 
 #[test]
@@ -162,7 +155,7 @@ fn flexible_quorums_are_accepted_only_if_they_intersect() {
                     && !disjoint(all, election, all, election)
                     && !disjoint(all, election, all, commit);
                 let quorums = Some((election as usize, commit as usize));
-                let found = members(all, quorums, false).is_some();
+                let found = members(all, quorums).is_some();
                 assert_eq!(
                     found, intersect,
                     "{voters} voters, {election} elect, {commit} commit"
@@ -177,8 +170,8 @@ fn disjoint_from_matches_brute_force() {
     for (now, before) in (1..=5).flat_map(|now| (1..=5).map(move |before| (now, before))) {
         for shared in 0..=now.min(before) {
             let (here, there) = (consecutive(0, now), consecutive(now - shared, before));
-            let old = members(here, None, false).expect("members");
-            let new = members(there, None, false).expect("members");
+            let old = members(here, None).expect("members");
+            let new = members(there, None).expect("members");
             let are_disjoint = disjoint(here, now / 2 + 1, there, before / 2 + 1);
             let found = old.disjoint_from(&new);
             assert_eq!(found.is_some(), are_disjoint, "{old:?} {new:?}");
@@ -191,12 +184,12 @@ fn disjoint_from_matches_brute_force() {
     }
     // Dissertation §4.1: adding or removing one server is always safe.
     for size in 1..=7 {
-        let of = |count| members(consecutive(0, count), None, false).expect("members");
+        let of = |count| members(consecutive(0, count), None).expect("members");
         assert_eq!(of(size).disjoint_from(&of(size + 1)), None);
     }
     // Figure 4.2: going directly from three servers to five is unsafe.
-    let three = members(consecutive(0, 3), None, false).expect("members");
-    let five = members(consecutive(0, 5), None, false).expect("members");
+    let three = members(consecutive(0, 3), None).expect("members");
+    let five = members(consecutive(0, 5), None).expect("members");
     assert!(three.disjoint_from(&five).is_some());
 }
 
@@ -218,7 +211,7 @@ fn concurrent_changes_to_an_even_sized_cluster_can_have_disjoint_quorums() {
             (removed, also_removed),
         ];
         for (one, other) in pairs {
-            let of = |set| members(set, None, false).expect("members");
+            let of = |set| members(set, None).expect("members");
             assert_eq!(of(parent).disjoint_from(&of(one)), None);
             assert_eq!(of(parent).disjoint_from(&of(other)), None);
             let are_disjoint = of(one).disjoint_from(&of(other)).is_some();

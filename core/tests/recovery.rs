@@ -27,7 +27,6 @@ fn part(last: Position, size: u64, offset: u64, bytes: u64) -> Body<Bytes> {
             configuration: Arc::new(voters(3)),
             taken_by: ServerId(3),
             size_bytes: size,
-            omitted: false,
         }),
         offset,
         data: vec![7; bytes as usize],

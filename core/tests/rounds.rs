@@ -47,7 +47,6 @@ fn ack_of(round: Round) -> Body<Bytes> {
     Body::AppendEntriesAccepted {
         match_index: Index(1),
         round,
-        lacks_commands: false,
     }
 }
 

@@ -11,12 +11,11 @@ use serde_json::{from_str, to_string};
 
 use crate::common::{Bytes, at, saved, voters};
 
-/// Returns members that use every feature: learners, a witness, flexible quorums and an address.
+/// Returns members that use every feature: learners, flexible quorums and an address.
 fn members() -> Members {
     let ids = |range: std::ops::RangeInclusive<u64>| range.map(ServerId).collect();
     let members = Members::new(ids(1..=5))
         .and_then(|members| members.with_learners(ids(6..=7)))
-        .and_then(|members| members.with_witnesses(ids(5..=5)))
         .and_then(|members| {
             members.with_quorums(Quorums {
                 election: 4,
@@ -34,7 +33,6 @@ fn snapshot() -> Arc<Snapshot> {
         configuration: Arc::new(Configuration::joint(outgoing, members(), Leave::OnRequest)),
         taken_by: ServerId(2),
         size_bytes: 3,
-        omitted: false,
     })
 }
 
@@ -44,7 +42,6 @@ fn messages_round_trip() {
         Payload::Noop,
         Payload::Command(b"x=7".to_vec()),
         Payload::Configuration(Arc::new(Configuration::from(members()))),
-        Payload::Omitted,
     ];
     let entries = payloads.into_iter().zip(4..).map(|(payload, index)| Entry {
         index: Index(index),
@@ -122,11 +119,6 @@ fn deserialization_rejects_invalid_members() {
             "start at 1",
         ),
         (r#""learners":[6,7]"#, r#""learners":[5]"#, "listed twice"),
-        (
-            r#""witnesses":[5]"#,
-            r#""witnesses":[6]"#,
-            "one of the voters",
-        ),
         (r#""election":4"#, r#""election":0"#, "a quorum size"),
         (r#""commit":2"#, r#""commit":0"#, "a quorum size"),
         (r#""commit":2"#, r#""commit":1"#, "do not overlap"),

@@ -1,5 +1,5 @@
-//! Edge-case tests for snapshots: validation limits, snapshots for witnesses, and which snapshots
-//! the application must keep readable.
+//! Edge-case tests for snapshots: validation limits, and which snapshots the application must keep
+//! readable.
 
 use std::sync::Arc;
 
@@ -18,7 +18,6 @@ fn snapshot(term: u64, index: u64, size_bytes: u64) -> Arc<Snapshot> {
         configuration: Arc::new(voters(3)),
         taken_by: ServerId(1),
         size_bytes,
-        omitted: false,
     })
 }
 
@@ -115,39 +114,14 @@ fn snapshot_of_durable_entries_is_acknowledged_without_waiting() {
     assert_eq!(replies(host.take_sent()), [(SIZE, true)]);
 }
 
-#[test]
-fn only_a_full_snapshot_provides_commands() {
-    let mut host = follower();
-    host.receive(1, 2, single_chunk(&snapshot(2, 4, SIZE)));
-    host.flush();
-    assert!(host.server.has_commands());
-    // A snapshot for a witness carries no state, so the server still lacks the commands.
-    let mut host = follower();
-    host.receive(1, 2, single_chunk(&witness_snapshot(0)));
-    host.flush();
-    assert!(!host.server.has_commands());
-    let mut host = follower();
-    let refused = host.try_receive(1, 2, single_chunk(&witness_snapshot(SIZE)));
-    assert_eq!(refused, Err(ReceiveError::BadSnapshot { offset: 0 }));
-}
-
-/// Builds a snapshot for a witness. It is valid only if `size_bytes` is 0.
-fn witness_snapshot(size_bytes: u64) -> Arc<Snapshot> {
-    Arc::new(Snapshot {
-        omitted: true,
-        ..Snapshot::clone(&snapshot(2, 4, size_bytes))
-    })
-}
-
 /// A snapshot can have zero bytes if the state machine is empty or persists its own state.
 #[test]
-fn zero_byte_snapshot_is_a_full_snapshot() {
+fn zero_byte_snapshot_is_sent_and_restored() {
     let mut host = leader(voters(3));
-    let taken = host.server.snapshot_taken(Index(3), 0).expect("applied");
-    assert!(!taken.omitted);
+    host.server.snapshot_taken(Index(3), 0).expect("applied");
     assert_eq!(snapshots_sent(&mut host), [(Index(3), 0)]);
     let mut restarted = Host::start(1, 3, host.disk.clone());
-    assert!(restarted.server.has_commands() && restarted.server.may_campaign());
+    assert!(restarted.server.may_campaign());
     restarted.poll();
     assert_eq!(restarted.restored, [at(1, 3)]);
 
@@ -155,17 +129,7 @@ fn zero_byte_snapshot_is_a_full_snapshot() {
     host.receive(1, 2, single_chunk(&snapshot(2, 4, 0)));
     assert_eq!(replies(host.flush_and_take_sent()), [(0, true)]);
     assert_eq!(host.restored, [at(2, 4)]);
-    assert!(host.server.has_commands() && host.server.may_campaign());
-}
-
-#[test]
-fn server_without_commands_takes_a_witness_snapshot() {
-    let mut host = follower();
-    host.receive(1, 2, single_chunk(&witness_snapshot(0)));
-    host.receive(1, 2, append(at(2, 4), &[2], 5));
-    host.flush();
-    let taken = host.server.snapshot_taken(Index(5), SIZE).expect("applied");
-    assert_eq!((taken.omitted, taken.size_bytes), (true, 0));
+    assert!(host.server.may_campaign());
 }
 
 #[test]
@@ -224,15 +188,10 @@ fn snapshots_sent(host: &mut Host) -> Vec<(Index, u64)> {
 }
 
 #[test]
-fn snapshot_data_is_sent_to_voters_but_not_witnesses() {
-    let all = Members::new((1..=3).map(ServerId).collect());
-    let witness = all.and_then(|all| all.with_witnesses(vec![ServerId(3)]));
-    let witness = Configuration::from(witness.expect("a voter"));
-    for (configuration, size) in [(voters(3), SIZE), (witness, 0)] {
-        let mut host = leader(configuration);
-        host.server.snapshot_taken(Index(3), SIZE).expect("applied");
-        assert_eq!(snapshots_sent(&mut host), [(Index(3), size)]);
-    }
+fn snapshot_data_is_sent_to_a_lagging_follower() {
+    let mut host = leader(voters(3));
+    host.server.snapshot_taken(Index(3), SIZE).expect("applied");
+    assert_eq!(snapshots_sent(&mut host), [(Index(3), SIZE)]);
 }
 
 #[test]

@@ -83,7 +83,6 @@ pub(crate) fn append(previous: Position, terms: &[u64], commit: u64) -> Body<Byt
 pub(crate) fn request_vote(last: Position) -> Body<Bytes> {
     Body::RequestVote {
         last,
-        priority: 0,
         transfer: false,
     }
 }
@@ -96,7 +95,6 @@ pub(crate) fn accepted(match_index: u64) -> Body<Bytes> {
     Body::AppendEntriesAccepted {
         match_index: Index(match_index),
         round: Round(0),
-        lacks_commands: false,
     }
 }
 

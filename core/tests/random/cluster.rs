@@ -65,7 +65,7 @@ fn step() -> impl Strategy<Value = ScheduleStep> {
         12 => n().prop_map(ScheduleStep::Flush),
         1 => n().prop_map(ScheduleStep::Crash),
         1 => (n(), n()).prop_map(|(from, to)| ScheduleStep::Transfer(from, to)),
-        3 => (n(), 0..8_u8, n()).prop_map(|(of, kind, target)| ScheduleStep::Change(of, kind, target)),
+        3 => (n(), 0..7_u8, n()).prop_map(|(of, kind, target)| ScheduleStep::Change(of, kind, target)),
         1 => (n(), 0..3_u64).prop_map(|(of, back)| ScheduleStep::Snapshot(of, back)),
         1 => (n(), any::<bool>()).prop_map(|(of, lease)| ScheduleStep::Read(of, lease)),
     ]
@@ -192,10 +192,9 @@ fn change(
     Some(match kind {
         0 => Change::AddVoter(id),
         1 => Change::AddLearner(id),
-        2 => Change::AddWitness(id),
-        3 => Change::Remove(id),
-        4 => Change::Leave,
-        5 => {
+        2 => Change::Remove(id),
+        3 => Change::Leave,
+        4 => {
             let voters = members.voters().len();
             let election = (target % voters) + 1;
             Change::SetQuorums(Quorums {
@@ -207,7 +206,7 @@ fn change(
             // Use the bits of `target` to choose an arbitrary set of voters.
             let chosen = (0..size).filter(|slot| target >> slot & 1 == 1);
             let voters = chosen.map(|slot| ServerId(slot as u64 + 1)).collect();
-            let leave = if kind == 6 {
+            let leave = if kind == 5 {
                 Leave::Automatic
             } else {
                 Leave::OnRequest
@@ -236,7 +235,6 @@ impl Schedule {
             config.require_catch_up = has(4);
             config.trailing_entries = if has(5) { 2 } else { 0 };
             config.snapshot_chunk_bytes = if has(6) { 1 } else { 8 };
-            config.priority = if has(7) { config.id.0 % 3 } else { 0 };
             if has(5) {
                 config.backoff = Backoff::Both {
                     min_us: 50_000,
@@ -295,17 +293,17 @@ fn heal(world: &mut CheckedCluster) -> Result<u32, String> {
     Err("no progress although nothing fails any more".into())
 }
 
-/// Returns whether there is a leader and all its members except witnesses have applied `command`.
+/// Returns whether there is a leader and all its members have applied `command`.
 fn applied_by_all(world: &CheckedCluster, command: &[u8]) -> bool {
     let leading = world.hosts.iter().filter(|host| host.server.is_leader());
     let Some(leader) = leading.max_by_key(|host| host.server.term()) else {
         return false;
     };
     let configuration = leader.server.configuration();
-    let mut members = world.hosts.iter().filter(|host| {
-        let id = host.server.id();
-        configuration.contains(id) && !configuration.is_witness(id)
-    });
+    let mut members = world
+        .hosts
+        .iter()
+        .filter(|host| configuration.contains(host.server.id()));
     let healed = Payload::Command(command.to_vec());
     members.all(|host| host.applied.iter().any(|entry| entry.payload == healed))
 }

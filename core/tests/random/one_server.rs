@@ -40,7 +40,7 @@ enum MessageSpec {
     /// Fields: the previous index, whether the previous term matches the server's log, the term
     /// increments between entries, whether the entries are well formed, and the commit index.
     Append(RelativeValue, bool, Vec<u64>, bool, RelativeValue),
-    Accepted(RelativeValue, bool),
+    Accepted(RelativeValue),
     Rejected(RelativeValue, RelativeValue, RelativeValue),
     PreVote(RelativeValue, RelativeValue, RelativeValue),
     PreVoteReply(RelativeValue, bool),
@@ -95,7 +95,7 @@ fn message_spec() -> impl Strategy<Value = MessageSpec> {
         3 => any::<bool>().prop_map(MessageSpec::Vote),
         8 => (near(), likely(), steps, likely(), near())
             .prop_map(|(at, same, steps, well_formed, commit)| MessageSpec::Append(at, same, steps, well_formed, commit)),
-        4 => (near(), prop::bool::weighted(0.1)).prop_map(|(index, lacks)| MessageSpec::Accepted(index, lacks)),
+        4 => near().prop_map(MessageSpec::Accepted),
         3 => (near(), near(), near()).prop_map(|(at, term, index)| MessageSpec::Rejected(at, term, index)),
         1 => (term(), near(), near()).prop_map(|(of, term, index)| MessageSpec::PreVote(of, term, index)),
         2 => (term(), any::<bool>()).prop_map(|(term, granted)| MessageSpec::PreVoteReply(term, granted)),
@@ -119,7 +119,7 @@ fn step() -> impl Strategy<Value = FuzzStep> {
         1 => any::<u64>().prop_map(FuzzStep::ReportAgain),
         4 => Just(FuzzStep::Flush),
         1 => (1..5_u64).prop_map(FuzzStep::Transfer),
-        1 => (0..6_u64, 1..5_u64).prop_map(|(kind, id)| FuzzStep::Change(kind, id)),
+        1 => (0..5_u64, 1..5_u64).prop_map(|(kind, id)| FuzzStep::Change(kind, id)),
         1 => near().prop_map(FuzzStep::Snapshot),
         1 => any::<bool>().prop_map(FuzzStep::Read),
     ]
@@ -136,7 +136,6 @@ fn body(host: &Host, term: u64, spec: &MessageSpec) -> Body<Bytes> {
     match *spec {
         MessageSpec::RequestVote(term, index) => Body::RequestVote {
             last: position(term, index),
-            priority: 0,
             transfer: index.resolve(0) > 0,
         },
         MessageSpec::Vote(granted) => Body::RequestVoteReply { granted },
@@ -152,10 +151,9 @@ fn body(host: &Host, term: u64, spec: &MessageSpec) -> Body<Bytes> {
                 round: Round(last_index),
             }
         }
-        MessageSpec::Accepted(index, lacks_commands) => Body::AppendEntriesAccepted {
+        MessageSpec::Accepted(index) => Body::AppendEntriesAccepted {
             match_index: Index(index.resolve(last_index)),
             round: Round(index.resolve(3)),
-            lacks_commands,
         },
         MessageSpec::Rejected(probed, term, index) => Body::AppendEntriesRejected {
             probed: Index(probed.resolve(last_index)),
@@ -179,7 +177,6 @@ fn extension_body(
         MessageSpec::PreVote(of, at, index) => Body::RequestPreVote {
             term: Term(of.resolve(term.saturating_add(1))),
             last: position(at, index),
-            priority: 0,
         },
         MessageSpec::PreVoteReply(of, granted) => Body::RequestPreVoteReply {
             term: Term(of.resolve(term.saturating_add(1))),
@@ -193,7 +190,6 @@ fn extension_body(
                 ),
                 taken_by: ServerId(1),
                 size_bytes,
-                omitted: false,
             }),
             offset,
             data: vec![7; bytes as usize],
@@ -261,8 +257,7 @@ fn execute_step(host: &mut Host, step: &FuzzStep) -> Result<String, String> {
             let change = match kind {
                 0 => Change::AddVoter(id),
                 1 => Change::AddLearner(id),
-                2 => Change::AddWitness(id),
-                3 => Change::Leave,
+                2 => Change::Leave,
                 _ => Change::Remove(id),
             };
             drop(host.server.change_configuration(host.now, change));

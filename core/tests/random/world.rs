@@ -154,13 +154,13 @@ impl CheckedCluster {
         let committed = || self.committed.iter().map(|(entry, _)| entry);
         let in_log = server.log().range(Index(1), server.commit_index());
         let mut both = in_log.zip(committed().skip(base));
-        if let Some((ours, theirs)) = both.find(|(a, b)| !same_entry(a, b)) {
+        if let Some((ours, theirs)) = both.find(|(a, b)| a != b) {
             return Err(format!("committed {theirs:?} and then {ours:?}"));
         }
         let host = &self.hosts[slot];
         let restored = host.restored.last().map_or(0, |last| last.index.0 as usize);
         let expected = committed().skip(restored);
-        if !expected.zip(&host.applied).all(|(a, b)| same_entry(a, b)) {
+        if !expected.zip(&host.applied).all(|(a, b)| a == b) {
             return Err(format!("server {} applied {:?}", slot + 1, host.applied));
         }
         Ok(())
@@ -200,17 +200,11 @@ impl CheckedCluster {
                 while both.last().is_some_and(|(a, b)| a.term != b.term) {
                     both.pop();
                 }
-                if let Some(pair) = both.into_iter().find(|(a, b)| !same_entry(a, b)) {
+                if let Some(pair) = both.into_iter().find(|(a, b)| a != b) {
                     return Err(format!("the logs differ below a common entry: {pair:?}"));
                 }
             }
         }
         Ok(())
     }
-}
-
-/// Returns whether two entries are equal, ignoring a payload that a witness does not store.
-fn same_entry(one: &Entry<Bytes>, other: &Entry<Bytes>) -> bool {
-    let omitted = |entry: &Entry<Bytes>| entry.payload == raftworks_core::Payload::Omitted;
-    one == other || (one.position() == other.position() && (omitted(one) || omitted(other)))
 }

@@ -21,7 +21,6 @@ pub(crate) fn payload(payload: &Payload<Bytes>) -> String {
             }
         }
         Payload::Configuration(members) => configuration(members),
-        Payload::Omitted => "(omitted)".to_owned(),
     }
 }
 
@@ -31,7 +30,7 @@ pub(crate) fn entry(entry: &Entry<Bytes>) -> String {
 }
 
 /// Formats a configuration as `{1 2 3}`, or as `{1 2 3}+{1 2 4}` if it is joint, followed by any
-/// learners and witnesses.
+/// learners.
 pub(crate) fn configuration(configuration: &Configuration) -> String {
     let ids = |list: &[raftworks_core::ServerId]| {
         let ids: Vec<String> = list.iter().map(ToString::to_string).collect();
@@ -44,14 +43,9 @@ pub(crate) fn configuration(configuration: &Configuration) -> String {
     if let Some(outgoing) = configuration.outgoing() {
         text = format!("{{{}}}+{text}", ids(outgoing.voters()));
     }
-    for (word, list) in [
-        (" learners ", members.learners()),
-        (" witnesses ", members.witnesses()),
-    ] {
-        if !list.is_empty() {
-            text.push_str(word);
-            text.push_str(&ids(list));
-        }
+    if !members.learners().is_empty() {
+        text.push_str(" learners ");
+        text.push_str(&ids(members.learners()));
     }
     text
 }

@@ -126,9 +126,8 @@ impl<'a> CommandLine<'a> {
     fn members(&self, key: &str) -> Option<Members> {
         let list = |key: &str| self.options.get(key).map_or(Vec::new(), |value| ids(value));
         self.options.get(key)?;
-        let members = Members::new(list(key))
-            .and_then(|members| members.with_learners(list("learners")))
-            .and_then(|members| members.with_witnesses(list("witnesses")));
+        let members =
+            Members::new(list(key)).and_then(|members| members.with_learners(list("learners")));
         let members = members.unwrap_or_else(|error| self.fail(&error.to_string()));
         Some(match (self.option("elect"), self.option("commit")) {
             (Some(election), Some(commit)) => {
@@ -154,11 +153,10 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
         line.option(&format!("{key}-{}", config.id))
             .or_else(|| line.option(key))
     };
-    let limits: [(&str, &mut u64); 11] = [
+    let limits: [(&str, &mut u64); 10] = [
         ("batch", &mut config.max_entries_per_message),
         ("trailing", &mut config.trailing_entries),
         ("chunk", &mut config.snapshot_chunk_bytes),
-        ("priority", &mut config.priority),
         ("uncommitted", &mut config.max_uncommitted_entries),
         ("uncommitted-bytes", &mut config.max_uncommitted_bytes),
         ("command-bytes", &mut config.max_command_bytes),
@@ -402,7 +400,6 @@ fn forge(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         "request-pre-vote" => Body::RequestPreVote {
             term: Term(number("for")),
             last: line.position("last"),
-            priority: 0,
         },
         "append" => append(line.position("after"), &terms, number("commit")),
         "accepted" => accepted(number("has")),
@@ -414,7 +411,6 @@ fn forge(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
                 configuration: Arc::new(world.initial_configuration.clone()),
                 taken_by: ServerId(from),
                 size_bytes: number("size"),
-                omitted: false,
             }),
             offset: number("offset"),
             data: vec![7; number("bytes") as usize],
@@ -471,7 +467,6 @@ fn run_admin_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             let change = match verb {
                 "add-voter" => Change::AddVoter(line.id(1)),
                 "add-learner" => Change::AddLearner(line.id(1)),
-                "add-witness" => Change::AddWitness(line.id(1)),
                 "remove" => Change::Remove(line.id(1)),
                 "leave" => Change::Leave,
                 "quorums" => Change::SetQuorums(Quorums {

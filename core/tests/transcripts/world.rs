@@ -161,9 +161,6 @@ impl TranscriptCluster {
         outcome.unwrap_or_else(|problem| panic!("server {id}: {problem}"));
         self.samples.insert(id, StateSample::of(&host.server));
         for entry in &host.applied {
-            if matches!(entry.payload, Payload::Omitted) {
-                continue;
-            }
             let ours = (entry.term, entry.payload.clone());
             let theirs = self.applied.entry(entry.index.0).or_insert(ours.clone());
             if *theirs != ours && self.diverged.insert((id, entry.index.0)) {
@@ -311,7 +308,7 @@ impl TranscriptCluster {
     /// Overwrites a server's disk and restarts the server.
     ///
     /// Each element of `log` is an entry's term, optionally followed by a configuration:
-    /// `2{1,2,3}`, `2{1,2,3+4}` with a learner, or `2{1,2,3~3}` with a witness.
+    /// `2{1,2,3}`, or `2{1,2,3+4}` with a learner.
     pub(crate) fn set_disk(&mut self, id: u64, term: u64, vote: Option<u64>, log: &[String]) {
         let mut entries = Vec::new();
         for (text, index) in log.iter().zip(1..) {
@@ -346,10 +343,7 @@ pub(crate) fn ids(text: &str) -> Vec<ServerId> {
 }
 
 fn configuration(text: &str) -> Configuration {
-    let (text, witnesses) = text.split_once('~').unwrap_or((text, ""));
     let (voters, learners) = text.split_once('+').unwrap_or((text, ""));
-    let members = Members::new(ids(voters))
-        .and_then(|it| it.with_learners(ids(learners)))
-        .and_then(|it| it.with_witnesses(ids(witnesses)));
+    let members = Members::new(ids(voters)).and_then(|it| it.with_learners(ids(learners)));
     members.expect("members").into()
 }
