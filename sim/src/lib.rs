@@ -13,7 +13,7 @@
 //! The simulation is in [`world`], [`node`], [`net`], [`client`], [`fault`] and [`security`].
 //! [`external`] runs other Raft implementations in it.
 //! [`scenario`] describes a run, [`check`] verifies it, and [`replay`] makes it seekable. These
-//! modules may import each other. [`analysis`], [`fuzz`] and [`trace`] build on them and are never
+//! modules may import each other. [`analysis`], [`fuzz`] and `trace` build on them and are never
 //! imported by them. The most common types are re-exported here.
 //!
 //! # Examples
@@ -41,12 +41,12 @@ pub mod replay;
 mod rng;
 pub mod scenario;
 pub mod security;
+#[cfg(feature = "json")]
 pub mod trace;
 pub mod world;
 
 pub use check::coverage::{Coverage, CoverageItem};
 pub use check::history::{History, KeyAnalysis, LinearizabilityResult, OperationRecord};
-pub use check::refinement::{RefinementViolation, UnjustifiedChange};
 pub use check::safety::{
     ConfigurationRule, Linearizability, PROPERTIES, Promise, Property, Severity, SnapshotFault,
     Suspicion, Violation, ViolationDetail,
@@ -67,11 +67,12 @@ pub use node::disk::{Disk, DiskState, PendingWrite};
 pub use node::host::Host;
 pub use node::kv_store::Store;
 pub use node::state::{FollowerProgress, LogView, SimNode, SnapshotProgress};
-pub use replay::commit_metrics::{CommitMetrics, CommitRecord, LeaderChange};
 pub use replay::digest::Digest;
-pub use replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange};
+pub use replay::event_index::{
+    CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
+};
 pub use replay::run::{MarkKind, Run, RunAction, RunCursor, RunMark};
-pub use replay::significant::{JoinStage, SignificantEvent};
+pub use replay::significant::{DataLoss, JoinStage, SignificantEvent};
 pub use scenario::{Caption, Invitation, Scenario};
 pub use security::attack::{Attack, Forgery, MessageFilter, Tampering};
 pub use security::equivocation::{Equivocation, EquivocationProof};
@@ -89,9 +90,9 @@ pub use world::settings::{
 pub use world::{UpcomingEvent, UpcomingKind, World};
 
 pub use raftworks_core::{
-    AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, CommitStatus, ConfigError,
-    Configuration, ConfigurationError, DisjointQuorums, ElectionReason, Entry, HardState, Index,
-    Leave, Log, Members, Message, Mode, Note, Payload, Position, ProposeRefusal, Quorums, ReadId,
-    ReadRefusal, ReadStatus, Role, Round, RuleGroup, ServerId, Snapshot, StepDownReason, Term,
-    Time, TimerReason, TransferEnd, TransferRefusal, VoteRefusal, WriteId,
+    AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, ConfigError, Configuration,
+    ConfigurationError, DisjointQuorums, ElectionReason, Entry, HardState, Index, Leave, Log,
+    Members, Message, Mode, Note, Payload, Position, ProposeRefusal, Quorums, ReadId, ReadRefusal,
+    Role, Round, RuleGroup, ServerId, Snapshot, StepDownReason, Term, Time, TimerReason,
+    TransferEnd, TransferRefusal, VoteRefusal, WriteId,
 };

@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 
 use proptest::prelude::*;
 use raftworks_sim::replay::export::as_scenario;
-use raftworks_sim::trace::{ClusterObserver, EtcdTrace};
 use raftworks_sim::{
     Action, Author, EventKind, FailedPrecondition, Run, Scenario, Selector, ServerId, SkipReason,
     Time, UpcomingKind,
@@ -181,8 +180,6 @@ fn undo_restores_the_event_index_and_export_replays() {
         run.seek_time(Time(2_000_000));
     }
     let index = plain.event_index().unwrap();
-    let difference = |run: &Run| index.first_difference(run.event_index().unwrap());
-    assert_eq!(difference(&grown), Some(moment));
     let earlier = || grown.event_index().unwrap().summaries().iter();
     assert_eq!(
         earlier().position(|it| it.lane() == Some(3) || it.sender_lane() == Some(3)),
@@ -201,17 +198,6 @@ fn undo_restores_the_event_index_and_export_replays() {
             .iter()
             .eq(index.role_changes().iter())
     );
-}
-
-#[test]
-fn traces_announce_the_new_server() {
-    let mut run = run("servers 3\nat 0s add server");
-    let (mut observer, _) = ClusterObserver::new(run.world());
-    let (mut etcd, _) = EtcdTrace::new(run.world());
-    run.step_forward();
-    let observed = observer.observe(run.world());
-    assert!(observed.iter().any(|it| it.started && &*it.server == "4"));
-    assert!(etcd.observe(run.world()).iter().any(|it| it.nid == "4"));
 }
 
 /// Faults and changes, in which `#` stands for a server.
@@ -279,9 +265,7 @@ proptest! {
     fn joins_are_safe_and_finish_despite_faults(text in disturbed_join()) {
         let mut run = run(&text).with_event_index();
         let mut world = run.world().clone();
-        world.set_refinement(true);
         while world.next_event_by(Time(1_500_000)).is_some() {}
-        prop_assert_eq!(world.refinement_violations(), [], "{}", text);
 
         run.seek_time(Time(3_000_000));
         while run.world().joining_servers().count() > 0 {

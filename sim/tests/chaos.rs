@@ -70,10 +70,9 @@ fn members(servers: u64) -> impl Strategy<Value = Option<MemberSettings>> {
             let those = all().filter(|(part, _)| wanted.contains(part));
             those.map(|(_, id)| id).collect()
         };
-        // 0 to 4: voter, 5: witness, 6: learner, 7: not a member.
+        // 0 to 5: voter, 6: learner, 7: not a member.
         let mut settings = MemberSettings {
             voters: those(0..=5),
-            witnesses: those(5..=5),
             learners: those(6..=6),
             quorums: sizes.map(|(election, commit)| Quorums { election, commit }),
         };
@@ -99,7 +98,6 @@ fn change(servers: u64) -> impl Strategy<Value = MemberChange> {
     prop_oneof![
         3 => id().prop_map(|id| MemberChange::AddVoter(id.into())),
         3 => id().prop_map(|id| MemberChange::AddLearner(id.into())),
-        1 => id().prop_map(|id| MemberChange::AddWitness(id.into())),
         3 => id().prop_map(|id| MemberChange::Remove(id.into())),
         2 => replace,
         1 => Just(MemberChange::Leave),
@@ -119,13 +117,13 @@ fn maintenance_action(servers: u64) -> impl Strategy<Value = Action> {
         2 => (selector(), by()).prop_map(|(to, by)| Action::Transfer { to, by }),
         8 => (change(servers), by()).prop_map(|(change, by)| Action::Change { change, by }),
         2 => selector().prop_map(Action::Snapshot),
-        4 => setting(servers).prop_map(Action::Switch),
+        4 => setting().prop_map(Action::Switch),
     ]
 }
 
 /// Generates a Raft setting with a value that still allows progress. Stickiness is never disabled,
 /// because a server that missed its own removal would disrupt the cluster indefinitely.
-fn setting(servers: u64) -> impl Strategy<Value = Setting> {
+fn setting() -> impl Strategy<Value = Setting> {
     let backoff = prop::sample::select(vec![
         Backoff::Redraw,
         Backoff::CandidateRange {
@@ -166,7 +164,6 @@ fn setting(servers: u64) -> impl Strategy<Value = Setting> {
         2 => prop::option::weighted(0.8, 3..40_u64).prop_map(Setting::Snapshots),
         1 => (0..9_u64).prop_map(Setting::Trailing),
         1 => (1..64_u64).prop_map(Setting::Chunk),
-        1 => (1..=servers, 0..3_u64).prop_map(|(id, n)| Setting::Priority(ServerId(id), n)),
         1 => (20_000..400_000_u64).prop_map(Setting::ReadTimeout),
         2 => limit.prop_map(|(limit, max)| Setting::Limit(limit, max)),
         2 => timeouts.prop_map(Setting::ElectionTimeout),
@@ -186,7 +183,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
     let conditions = (loss, duplicate, latency, disk, pause);
     (servers, conditions, any::<bool>()).prop_flat_map(|(servers, conditions, plain)| {
         let max = if plain { 0 } else { 16 };
-        let settings = prop::collection::vec(setting(servers), max / 4..=max);
+        let settings = prop::collection::vec(setting(), max / 4..=max);
         let members = if plain {
             Just(None).boxed()
         } else {
@@ -347,24 +344,4 @@ proptest! {
             prop_assert_eq!(run.world().digest(), digest_at(run.moment()));
         }
     }
-}
-
-/// Regression test for a failure found by fuzzing. Server 1, a former witness, becomes a voter
-/// without having the commands. Removing server 3 must be refused, or no server could lead.
-#[test]
-fn former_witness_is_never_left_as_the_only_voter() {
-    let client = "client pause 0s..1ms timeout 300ms\n".repeat(2);
-    let text = format!(
-        "seed 16795639942514543992\nservers 3\nuntil 12s\nelection-timeout 160ms..190ms\nlatency 1ms..40ms\n\
-         loss 10%\nduplicate 10%\ndisk 0s\nmembers 1 2 3 witnesses 1\noption stickiness on\noption catch-up off\n\
-         {client}at 279039us remove 1\nat 328129us remove 2\nat 538088us add voter 1\nat 2016092us add learner 3\n"
-    );
-    let scenario = Scenario::parse(&text).expect("a scenario");
-    let mut run = Run::new(Arc::new(scenario), 16_795_639_942_514_543_992);
-    while run.next_time().is_some_and(|time| time.0 <= 12_000_000) {
-        run.step_forward().expect("nothing stops it");
-    }
-    let leader = run.world().host(ServerId(3)).expect("of three");
-    assert!(leader.node().is_leader());
-    assert!(leader.node().configuration().is_voter(ServerId(3)));
 }

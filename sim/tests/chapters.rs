@@ -8,10 +8,9 @@ use std::sync::Arc;
 use raftworks_sim::scenario::{CaptionTopic, Directive};
 use raftworks_sim::{Caption, EventKind, Host, Index, Run, Scenario, World};
 
-const LANGUAGE: &str = "de";
 /// Maximum length of a caption's first sentence, which is shown as a headline.
 const MAX_HEADLINE_CHARS: usize = 60;
-/// Maximum number of words after the headline of an English caption, so that it fits on a phone.
+/// Maximum number of words after the headline of a caption, so that it fits on a phone.
 const MAX_DETAIL_WORDS: usize = 45;
 
 /// The terms that each chapter must introduce in bold, in chapter order.
@@ -102,13 +101,8 @@ fn every_chapter_has_the_required_elements() {
             texts += 1;
             let words = text[headline(text).len()..].split_whitespace().count();
             assert!(words <= MAX_DETAIL_WORDS, "{name}: {words} words: {text}");
-            let translated = chapter.localize(LANGUAGE, text);
-            let markers = |text: &str| text.matches("**").count();
-            assert_eq!(markers(text), markers(translated), "{name}: {translated}");
-            for text in [text, translated] {
-                let length = headline(text).replace("**", "").chars().count();
-                assert!(length <= MAX_HEADLINE_CHARS, "{name}: {length}: {text}");
-            }
+            let length = headline(text).replace("**", "").chars().count();
+            assert!(length <= MAX_HEADLINE_CHARS, "{name}: {length}: {text}");
         }
         assert!((6..=16).contains(&texts), "{name} has {texts} texts");
         assert!(

@@ -3,8 +3,8 @@
 //! After every event in a small random cluster, a naive checker evaluates the properties from
 //! scratch over full logs and the whole history. The two checkers must report the same violations.
 //!
-//! With all Raft rules enabled, neither may report anything, despite crashes, snapshots, membership
-//! changes and witnesses. With one rule disabled, both must report the same properties at the same
+//! With all Raft rules enabled, neither may report anything, despite crashes, snapshots and
+//! membership changes. With one rule disabled, both must report the same properties at the same
 //! event.
 //!
 //! I19 (a warning), I21 to I23 (client guarantees) and I24 (aborted runs) are not compared here.

@@ -70,8 +70,7 @@ fn running_a_seed_twice_gives_the_same_digest() {
     }
 }
 
-/// Omitting packets from events must not change the run. Refinement checking needs the packets, so
-/// it overrides the setting.
+/// Omitting packets from events must not change the run.
 #[test]
 fn omitting_packets_does_not_change_the_run() {
     let profile = swarm::SwarmProfile::default();
@@ -80,11 +79,8 @@ fn omitting_packets_does_not_change_the_run() {
         let mut full = World::new(Arc::clone(&scenario), seed);
         let mut stripped = full.clone();
         stripped.omit_packets();
-        let mut refining = stripped.clone();
-        refining.set_refinement(true);
         for _ in 0..3_000 {
-            let steps = [full.step(), stripped.step(), refining.step()];
-            let [Some(full), Some(stripped), Some(refining)] = steps else {
+            let (Some(full), Some(stripped)) = (full.step(), stripped.step()) else {
                 break;
             };
             let has_packet = |event: &Event| match &event.kind {
@@ -94,10 +90,8 @@ fn omitting_packets_does_not_change_the_run() {
             let arrives = has_packet(full).is_some();
             assert_eq!(has_packet(full), arrives.then_some(true));
             assert_eq!(has_packet(stripped), arrives.then_some(false));
-            assert_eq!(has_packet(refining), has_packet(full));
         }
         assert_eq!(stripped.digest(), full.digest());
-        assert_eq!(refining.digest(), full.digest());
         assert!(full.events() > 100, "seed {seed} hardly begins");
     }
 }

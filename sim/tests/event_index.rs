@@ -103,8 +103,9 @@ fn acting_in_the_past_does_not_affect_the_index_of_a_clone() {
     let (old, new) = (before.event_index().unwrap(), run.event_index().unwrap());
     assert_eq!(new.summaries().len() as u64, run.frontier());
     assert_eq!(old.summaries().len() as u64, before.frontier());
-    assert_eq!(new.first_difference(old), Some(moment));
-    assert_eq!(old.first_difference(old), None);
+    let mut pairs = new.summaries().iter().zip(old.summaries().iter());
+    let first_difference = pairs.position(|(new, old)| new != old);
+    assert_eq!(first_difference, Some(moment as usize));
     assert!(
         new.role_changes()
             .iter()

@@ -127,7 +127,7 @@ fn seeking_restores_the_history() {
 fn stale_mode_reads_are_exempt_from_linearizability() {
     let text = "servers 3\nseed 4\nuntil 4s\nwhen leader name leader as old\n\
         then after 100ms write x=1\nthen when reply isolate old\nthen after 1s write x=2\n\
-        then when reply read x stale to old\nexpect answer x=1 by 4s\n";
+        then when reply read x stale to old\nexpect response x=1 by 4s\n";
     let run = run_to(text, 4, 4_000_000);
     let world = run.world();
     assert_eq!(world.violations(), []);

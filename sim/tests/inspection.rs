@@ -1,4 +1,4 @@
-//! Tests for inspecting a run: upcoming events, cursors over past events, commit latency and
+//! Tests for inspecting a run: upcoming events, cursors over past events, commits and
 //! availability.
 
 use std::sync::Arc;
@@ -115,34 +115,21 @@ fn latest_state_is_kept_while_seeking() {
     assert_eq!(run.latest().events(), run.moment());
 }
 
-/// Commit latency is the time from the event that appended an entry to the leader's log to the
-/// event that committed it.
 #[test]
-fn commit_latency_is_measured_from_the_leaders_append() {
+fn commit_records_name_the_event_that_committed() {
     let mut run = run_of(SCENARIOS[0]);
     run.seek_time(Time(3_000_000));
-    let pulse = run.event_index().unwrap().metrics();
-    assert!(pulse.commits().len() > 50);
-    let mut waited = 0;
-    for commit in pulse.commits().iter().step_by(7) {
-        let Some(us) = commit.latency_us else {
-            continue;
-        };
+    let commits = run.event_index().unwrap().commits();
+    assert!(commits.len() > 50);
+    for commit in commits.iter().step_by(7) {
         let leader = run.world_at(commit.number + 1).leader().unwrap();
-        let began = Time(commit.time.0 - us);
-        let last = |moment| {
+        let commit_index = |moment| {
             let world = run.world_at(moment);
-            world.host(leader).unwrap().node().log().last().index
+            world.host(leader).unwrap().node().commit_index()
         };
-        let from = run.event_index().unwrap().moment_at(Time(began.0 - 1));
-        let to = run.event_index().unwrap().moment_at(began);
-        assert!(
-            last(from) < commit.index && last(to) >= commit.index,
-            "{commit:?}"
-        );
-        waited += 1;
+        assert!(commit_index(commit.number) < commit.index, "{commit:?}");
+        assert_eq!(commit_index(commit.number + 1), commit.index);
     }
-    assert!(waited > 5);
 }
 
 #[test]
@@ -150,18 +137,11 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     let text = "servers 3\nclient pause 20ms\nat 1s partition leader | rest\nat 2s heal\nat 3s crash all\nuntil 4s\n";
     let mut run = run_of(text);
     run.seek_time(Time(4_000_000));
-    let services = || run.event_index().unwrap().metrics().leader_changes().iter();
-    let at = |us: u64| {
-        services()
-            .take_while(|s| s.time.0 <= us)
-            .last()
-            .copied()
-            .unwrap()
-    };
     let state = |us| {
+        let moment = run.event_index().unwrap().moment_at(Time(us));
         (
-            at(us).has_leader,
-            !run.downtime().was_unavailable_at(Time(us)),
+            run.world_at(moment).leader().is_some(),
+            run.downtime().between(Time(us), Time(us + 1)) == 0,
         )
     };
     assert_eq!(state(0), (false, false));
@@ -173,22 +153,12 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     );
     assert_eq!(state(2_500_000), (true, true));
     assert_eq!(state(3_500_000), (false, false));
-    for service in services().skip(1) {
-        let world = run.world_at(service.number + 1);
-        assert_eq!(world.leader().is_some(), service.has_leader);
-    }
-    // Acting in the past discards the metrics recorded after that point.
+    // Acting in the past discards what was recorded after that point.
     run.seek_time(Time(990_000));
     run.act(Time(990_000), parse_action("heal").unwrap());
-    let pulse = run.event_index().unwrap().metrics();
-    assert!(pulse.leader_changes().last().unwrap().has_leader);
     assert_eq!(run.downtime().outages().count(), 1);
-    assert!(
-        pulse
-            .commits()
-            .iter()
-            .all(|commit| commit.number < run.moment())
-    );
+    let commits = run.event_index().unwrap().commits();
+    assert!(commits.iter().all(|commit| commit.number < run.moment()));
 }
 
 /// Checks each result against the states just before and after the reported event.

@@ -256,30 +256,6 @@ fn actions_parse_to_the_expected_values() {
     assert!(parse_run_action("812 crash 3").is_err());
 }
 
-/// An `in` line translates the texts of the line before it. Untranslated texts fall back to the
-/// original.
-#[test]
-fn translations_attach_to_the_preceding_line() {
-    let text = "title \"A\"\nin de \"B\"\nin fr \"C\"\n\n# a remark\nservers 3\n\
-                at 1s ask \"D\" right \"E\" wrong \"F\" because \"G\"\n\
-                in de \"H\" \"I\" \"J\" \"K\"\n";
-    let scenario = Scenario::parse(text).expect("a scenario");
-    let german: Vec<&str> = scenario
-        .texts()
-        .map(|text| scenario.localize("de", text))
-        .collect();
-    assert_eq!(german, ["B", "", "H", "I", "J", "K"]);
-    assert_eq!(scenario.localize("fr", "A"), "C");
-    assert_eq!(scenario.localize("fr", "D"), "D");
-    let wrong = |line: &str| error(&format!("title \"A\"\nservers 3\nat 1s say \"B\"\n{line}"));
-    assert!(wrong("in de").starts_with("line 4, column 6: expected quoted text"));
-    assert!(wrong("in de \"C\" \"D\"").contains("column 11: expected the end of the line"));
-    assert!(wrong("in German \"C\"").contains("a language code"));
-    assert!(wrong("in de \"C\"\nin de \"D\"").contains("at most one translation per language"));
-    let nothing = error("servers 3\nin de \"A\"\n");
-    assert!(nothing.contains("a preceding line with text to translate"));
-}
-
 #[test]
 fn settings_can_appear_in_any_order() {
     let slow = Scenario::parse("heartbeat 200ms\nelection-timeout 500ms..1s\n");

@@ -26,14 +26,10 @@ fn verdict(settings: &str, faults: &str) -> LivenessVerdict {
 
 #[test]
 fn lasting_faults_are_checked_only_with_the_options_that_tolerate_them() {
-    let check_disk = "client\noption check-disk on\n";
     for (options, faults) in [
         (PROTECTED, "cut 1 -> 3"),
         (PROTECTED, "cut 2 -> 1\nthen cut 3 -> 1"),
         (PROTECTED, "cut 1 -> 3\nthen cut 3 -> 1"),
-        (check_disk, "disk 1 stuck"),
-        (check_disk, "disk 1 full"),
-        (check_disk, "disk 1 latency 400ms"),
     ] {
         let with = verdict(options, faults);
         assert!(with.guaranteed && with.holds(), "{faults}: {with}");
@@ -53,10 +49,12 @@ fn losing_a_server_is_tolerated_if_the_rest_can_elect_a_leader() {
         ("", "pause 1", true),
         ("", "isolate 1", true),
         ("", "disk 2 stuck", true),
+        ("", "disk 1 stuck", false),
+        ("", "disk 1 full", false),
+        ("", "disk 1 latency 400ms", false),
+        ("", "disk 2 latency 400ms", false),
         ("", "crash 2\nthen transfer 2", true),
-        ("option priority 1 5\n", "crash 1", true),
         ("members 1 2 learners 3\n", "crash 3", true),
-        ("members 1 2 3 witnesses 3\n", "crash 3", true),
         ("", "crash 1\nthen crash 2", false),
         ("server 2 campaign off\n", "crash 1", false),
     ] {

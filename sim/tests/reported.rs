@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use raftworks_sim::check::liveness::RecoveryMonitor;
-use raftworks_sim::fuzz::fork_search::{FaultCategory, ForkSearch};
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{EventKind, Property, Run, Scenario, Time};
+use raftworks_sim::{EventKind, Property, Run, Scenario};
 
 /// Runs a scenario to its end. Returns the results of its expectations, the reasons for any skipped
 /// actions, and the run.
@@ -47,11 +46,8 @@ scenario_tests! {
     isolating_a_second_server_keeps_the_first_isolated: "isolate-two",
     immediately_refused_read_produces_an_event: "read-refused-at-once",
     timeout_action_uses_pre_vote_when_enabled: "timeout-under-pre-vote",
-    leadership_transfers_to_a_lower_priority_server: "handover-to-lower-priority",
-    unelectable_high_priority_server_does_not_block_progress: "priority-without-an-end",
     lease_reads_succeed_after_a_failed_transfer: "lease-reads-after-a-failed-handover",
     repeated_steps_also_repeat_their_follow_up_actions: "crash-again-and-again",
-    removed_witness_is_not_ahead_of_every_eligible_leader: "removed-witness-outlives-the-log",
     followers_queue_for_snapshots: "waits-for-its-snapshot",
 }
 
@@ -142,26 +138,6 @@ fn healed_majority_recovers_despite_remaining_faults() {
     assert!(recovers(include_str!("reported/change-on-its-way.raft")));
 }
 
-/// A power cut erases votes that were already sent, so two leaders are elected in one term. The
-/// scenario hits this in 7 of 60 seeds. Fuzzing from a healthy cluster must find it every time.
-#[test]
-fn fork_search_finds_the_power_cut_that_erases_votes() {
-    let text = include_str!("reported/power-cut.raft");
-    let text = text.replace("when leader crash all\nthen after 10ms restart down", "");
-    let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
-    let found = (0..10).filter(|&seed| {
-        let mut run = Run::new(Arc::clone(&scenario), seed);
-        let now = Time(1_000_000);
-        run.seek_time(now);
-        let wanted = Some(Property::ElectionSafety);
-        let mut futures =
-            ForkSearch::new(&run, now, 5_000_000, FaultCategory::ALL.to_vec(), wanted);
-        let found = futures.advance(1_000_000);
-        found.is_some()
-    });
-    assert_eq!(found.count(), 10);
-}
-
 #[test]
 fn digest_covers_every_link_parameter() {
     let digest = |change: &str| {
@@ -226,7 +202,7 @@ fn ineffective_actions_report_a_reason() {
             "do not form a quorum",
         ),
         (
-            "members 1 2 3 witnesses 3\nat 1s write x=1\nat 2s force members 3 on 3",
+            "server 3 campaign off\nat 1s write x=1\nat 2s force members 3 on 3",
             "not eligible to be leader",
         ),
     ] {
@@ -252,6 +228,7 @@ fn recovery_allows_time_to_load_several_snapshots() {
     )));
 }
 
+/// A power cut erases votes that were already sent, so two leaders are elected in one term.
 #[test]
 fn fuzzer_finds_the_power_cut_that_erases_votes() {
     let violates_election_safety = |seed: &u64| {

@@ -24,15 +24,14 @@ fn selected(lines: &str, selector: &str) -> Vec<u64> {
     servers.into_iter().map(|id| id.0).collect()
 }
 
-/// Servers 1 to 5 are voters, 5 is a witness, 6 is a learner and 7 is not a member. Server 3 leads.
-const MEMBERS: &str = "members 1 2 3 4 5 learners 6 witnesses 5\nat 10ms timeout 3";
+/// Servers 1 to 5 are voters, 6 is a learner and 7 is not a member. Server 3 leads.
+const MEMBERS: &str = "members 1 2 3 4 5 learners 6\nat 10ms timeout 3";
 
 #[test]
 fn membership_selectors_use_the_leaders_configuration() {
     assert_eq!(selected(MEMBERS, "leader"), [3]);
     assert_eq!(selected(MEMBERS, "voters"), [1, 2, 3, 4, 5]);
     assert_eq!(selected(MEMBERS, "learners"), [6]);
-    assert_eq!(selected(MEMBERS, "witnesses"), [5]);
     let changed = format!("{MEMBERS}\nat 300ms remove 2\nat 400ms partition 3 | rest");
     assert_eq!(selected(&changed, "voters"), [1, 3, 4, 5]);
 }
@@ -82,7 +81,7 @@ fn role_selectors_match_server_states() {
 #[test]
 fn selector_lists_match_the_union() {
     assert_eq!(selected(MEMBERS, "5 1 leader"), [1, 3, 5]);
-    assert_eq!(selected(MEMBERS, "server 2 witnesses 2"), [2, 5]);
+    assert_eq!(selected(MEMBERS, "server 2 learners 2"), [2, 6]);
     let crashed = format!("{MEMBERS}\nat 900ms crash leader 1");
     assert_eq!(selected(&crashed, "down"), [1, 3]);
 }

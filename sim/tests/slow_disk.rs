@@ -1,16 +1,15 @@
-//! Tests that slow, stuck and full disks leave the cluster with a leader, under every combination of
-//! the election options.
+//! Tests that slow disks leave the cluster with a leader, under every combination of the election
+//! options.
 
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ExpectationChecker;
 use raftworks_sim::{Scenario, World};
 
-const OPTIONS: [&str; 4] = [
+const OPTIONS: [&str; 3] = [
     "option pre-vote on\n",
     "option check-quorum on\n",
     "option stickiness on\n",
-    "option priority 1 5\n",
 ];
 
 /// Settings under which server 1, which leads first, always times out before the others.
@@ -40,37 +39,6 @@ fn check(steps: &str) {
 }
 
 #[test]
-fn faster_server_replaces_a_leader_with_a_bad_disk() {
-    for fault in ["takes 320ms", "takes 2s", "stuck", "full"] {
-        for timeouts in ["", SHORTEST_TIMEOUT] {
-            check(&format!(
-                "option check-disk on\n{timeouts}at 1s disk 1 {fault}\n\
-                 expect at-least 100 replies from 10s to 20s\n\
-                 expect at-most 0 step-downs from 10s to 20s\n"
-            ));
-        }
-    }
-}
-
-#[test]
-fn server_with_a_much_longer_timeout_eventually_takes_over() {
-    check(
-        "option check-disk on\nserver 2 election-timeout 3s..4s\nserver 3 campaign off\n\
-         at 1s disk 1 latency 400ms\nexpect leader 2 by 20s\n",
-    );
-}
-
-#[test]
-fn transfer_to_a_bad_disk_does_not_last() {
-    for fault in ["takes 400ms", "stuck", "full"] {
-        check(&format!(
-            "option check-disk on\nat 1s disk 2 {fault}\nthen transfer 2\n\
-             expect at-least 100 replies from 10s to 20s\n"
-        ));
-    }
-}
-
-#[test]
 fn slow_candidate_does_not_prevent_elections() {
     check(&format!(
         "{SHORTEST_TIMEOUT}at 1s crash 1\nthen disk 1 latency 320ms\nthen restart 1\n\
@@ -82,7 +50,7 @@ fn slow_candidate_does_not_prevent_elections() {
 fn slow_server_with_the_only_complete_log_is_elected() {
     // Without PreVote, server 3 would start new terms faster than server 1 can persist them.
     check(
-        "option check-disk on\nserver 1 pre-vote on\nserver 3 pre-vote on\n\
+        "server 1 pre-vote on\nserver 3 pre-vote on\n\
          at 500ms crash 3\nat 1s crash all\nthen disk 1 latency 400ms\n\
          then restart 1\nthen restart 3\nexpect at-least 10 replies from 10s to 20s\n\
          expect at-most 0 step-downs from 10s to 20s\n",
@@ -90,14 +58,14 @@ fn slow_server_with_the_only_complete_log_is_elected() {
 }
 
 #[test]
-fn leader_stays_if_no_faster_quorum_exists() {
+fn leader_with_a_slow_disk_stays() {
     for faults in [
         "disk all latency 320ms",
         "disk all latency 200ms..500ms",
         "crash 3\nthen disk 1 latency 400ms",
     ] {
         check(&format!(
-            "option check-disk on\nat 1s {faults}\n\
+            "at 1s {faults}\n\
              expect at-least 15 replies from 10s to 20s\n\
              expect at-most 0 step-downs from 1s to 20s\n"
         ));

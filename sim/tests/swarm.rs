@@ -147,7 +147,6 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
     let server = |number: u64| ServerId(number % cluster.servers + 1);
     let (one, other) = (server(seed), server(seed / 3));
     let mut all = vec![
-        Setting::CheckDisk(seed.is_multiple_of(2)),
         Setting::Apply(seed % 4 * 500),
         Setting::Load(seed % 3 * 50_000),
         Setting::Override(one, ServerOverride::Apply(5_000)),

@@ -3,8 +3,27 @@
 
 use super::replicas::ReplicaComparison;
 use crate::check::downtime::Downtime;
-use crate::check::history::Moment;
-use crate::{Action, EventKind, Run, Time, World};
+use crate::{Action, Event, EventKind, Run, Time, World};
+
+/// The start of the period that an [`ImpactReport`] covers.
+#[derive(Clone, Copy, Debug)]
+pub struct ReportStart {
+    event: u64,
+    time: Time,
+    /// The start of the outage that was in progress, if any.
+    unavailable_since: Option<Time>,
+}
+
+impl ReportStart {
+    /// Starts a period at the event of an action. `before` is the cluster just before that event.
+    pub fn new(before: &World, action: &Event) -> ReportStart {
+        ReportStart {
+            event: action.number,
+            time: action.time,
+            unavailable_since: before.downtime().and_then(Downtime::unavailable_since),
+        }
+    }
+}
 
 /// The impact of an action on the cluster, up to some later moment.
 #[derive(Clone, PartialEq, Debug)]
@@ -15,10 +34,12 @@ pub struct ImpactReport {
     pub until: Time,
     /// Total [downtime](crate::check::downtime) since the action, in microseconds.
     pub downtime_us: u64,
+    /// Time for which writes had already been unavailable at the action, in microseconds.
+    pub earlier_downtime_us: u64,
     /// Whether writes are still unavailable.
     pub is_unavailable: bool,
-    /// Time until every running member had applied all committed entries, in microseconds. `None`
-    /// if that has not happened, or if a member has fallen behind again.
+    /// Time until every running member was within an election timeout of the leader, in
+    /// microseconds. `None` if that has not happened, or if a member has fallen behind again.
     pub caught_up_us: Option<u64>,
     /// The differences between the members.
     pub replicas: ReplicaComparison,
@@ -33,9 +54,9 @@ pub struct ImpactReport {
 }
 
 impl ImpactReport {
-    /// Measures the period from the event `action` to `until`. `world` must be the state of a
+    /// Measures the period from `action` to `until`. `world` must be the state of a
     /// [`Run`] at `until`.
-    pub fn measure(world: &World, action: Moment, until: Time) -> ImpactReport {
+    pub fn measure(world: &World, action: ReportStart, until: Time) -> ImpactReport {
         let downtime = world.downtime();
         let caught_up_at = downtime.and_then(Downtime::caught_up_at);
         let violations = world.violations().iter();
@@ -43,6 +64,7 @@ impl ImpactReport {
             at: action.time,
             until,
             downtime_us: downtime.map_or(0, |it| it.between(action.time, until)),
+            earlier_downtime_us: action.time.0 - action.unavailable_since.unwrap_or(action.time).0,
             is_unavailable: downtime.is_some_and(|it| it.unavailable_since().is_some()),
             caught_up_us: caught_up_at.map(|at| at.0.saturating_sub(action.time.0)),
             replicas: ReplicaComparison::new(world),
@@ -70,7 +92,7 @@ impl ImpactReport {
 #[derive(Default)]
 pub struct ImpactRecorder {
     completed: Vec<(String, ImpactReport)>,
-    open: Option<(String, Moment)>,
+    open: Option<(String, ReportStart)>,
 }
 
 impl ImpactRecorder {
@@ -95,12 +117,9 @@ impl ImpactRecorder {
             return;
         }
         // The previous report must not include the effects of this action.
-        self.close(&run.world_at(event.number), event.time);
-        let at = Moment {
-            event: event.number,
-            time: event.time,
-        };
-        self.open = Some((action.to_string(), at));
+        let before = run.world_at(event.number);
+        self.close(&before, event.time);
+        self.open = Some((action.to_string(), ReportStart::new(&before, event)));
     }
 
     fn close(&mut self, world: &World, until: Time) {
@@ -164,6 +183,16 @@ mod tests {
         assert_eq!(action, "crash 1, crash 2");
         assert_eq!((report.pending, report.downtime_us), (1, 2_000_000));
         assert!(report.is_unavailable && report.caught_up_us.is_none());
+    }
+
+    #[test]
+    fn repair_reports_the_outage_before_it() {
+        let reports = reports("servers 3\nuntil 4s\nat 1s crash 1 2\nat 2s restart 1\n");
+        let earlier_us: Vec<u64> = reports
+            .iter()
+            .map(|(_, report)| report.earlier_downtime_us)
+            .collect();
+        assert_eq!(earlier_us, [0, 1_000_000]);
     }
 
     #[test]

@@ -1,15 +1,19 @@
 //! Analyzes a simulation run to explain to the user what happened in it. The simulation itself does
 //! not depend on this module.
 //!
-//! - [`causes`]: causal explanations, such as why an election started.
+//! - [`causes`]: the recorded causes of an event, such as an election.
+//! - [`health_check`]: the voters and entries that would be missing after an action.
 //! - [`action_impact`]: the downtime and other costs of one action.
 //! - [`replicas`]: the differences between the members' logs and state machines.
-//! - [`diagnosis`]: whether writes will complete, the causes of a stall, and suggested repairs.
+//! - [`faults`]: the faults that are active, and the actions that undo them.
+//! - [`pending_request`]: where a client's unanswered request is.
 //! - `report`: a serializable snapshot of a cluster (requires the `report` feature).
 
 pub mod action_impact;
 pub mod causes;
-pub mod diagnosis;
+pub mod faults;
+pub mod health_check;
+pub mod pending_request;
 pub mod replicas;
 #[cfg(feature = "report")]
 pub mod report;

@@ -33,9 +33,7 @@ impl ReplicaComparison {
         let reference = QuorumAnalysis::new(world).authority();
         let members = reference.node().configuration().all();
         let members = || members.iter().filter_map(|&id| world.host(id));
-        // A server forgets its commit index in a crash, but compacts only committed entries.
-        let known = |host: &Host| host.committed().max(host.node().log().base().index);
-        let committed = members().map(known).max().unwrap_or_default();
+        let committed = members().map(known_committed).max().unwrap_or_default();
         let mut result = ReplicaComparison {
             reference: reference.id(),
             conflicting: Vec::new(),
@@ -77,8 +75,14 @@ impl ReplicaComparison {
     }
 }
 
+/// Returns the highest index that `host` has known to be committed.
+pub(super) fn known_committed(host: &Host) -> Index {
+    // A server forgets its commit index in a crash, but compacts only committed entries.
+    host.committed().max(host.node().log().base().index)
+}
+
 /// Returns the first index at which both logs have an entry, but of different terms.
-fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
+pub(super) fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
     let (one, other) = (one.node().log(), other.node().log());
     let first = one.base().index.max(other.base().index);
     let last = one.last().index.min(other.last().index);
@@ -89,10 +93,8 @@ fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
 }
 
 fn have_diverged(one: &Host, other: &Host) -> bool {
-    // Witnesses store no commands, so they have no state to compare.
-    let has_state = |host: &Host| host.is_running() && host.node().has_commands();
-    has_state(one)
-        && has_state(other)
+    one.is_running()
+        && other.is_running()
         && one.node().last_applied() == other.node().last_applied()
         && one.store().digest() != other.store().digest()
         && !one.store().values().eq(other.store().values())

@@ -224,11 +224,6 @@ pub fn decision_labels(note: &Note) -> (&'static str, &'static str) {
     DECISIONS[decision(note) as usize]
 }
 
-/// Returns the name and reason of every decision.
-pub fn all_decisions() -> &'static [(&'static str, &'static str)] {
-    DECISIONS
-}
-
 fn counter_name(index: usize) -> (&'static str, &'static str, &'static str) {
     if index < DECISIONS_OFFSET {
         let kind = MESSAGE_KINDS[index / DELIVERY_OUTCOMES.len()];
@@ -349,7 +344,6 @@ decisions! {
     PreVoteBehind: Note::PreVoteRefused { reason: VoteRefusal::LogBehind { .. }, .. } => "pre-vote-refused", "log-behind";
     PreVoteLeading: Note::PreVoteRefused { reason: VoteRefusal::Leading, .. } => "pre-vote-refused", "leading";
     PreVoteAlive: Note::PreVoteRefused { reason: VoteRefusal::LeaderAlive { .. }, .. } => "pre-vote-refused", "leader-alive";
-    PreVotePriority: Note::PreVoteRefused { reason: VoteRefusal::LowerPriority { .. }, .. } => "pre-vote-refused", "lower-priority";
     PreVotePromised: Note::PreVoteRefused { reason: VoteRefusal::LeasePromised { .. }, .. } => "pre-vote-refused", "lease-promised";
     PreVoteCounted: Note::PreVoteCounted { .. } => "pre-vote-counted", "";
     VoteGranted: Note::VoteGranted { .. } => "vote-granted", "";
@@ -358,7 +352,6 @@ decisions! {
     VoteBehind: Note::VoteRefused { reason: VoteRefusal::LogBehind { .. }, .. } => "vote-refused", "log-behind";
     VoteLeading: Note::VoteRefused { reason: VoteRefusal::Leading, .. } => "vote-refused", "leading";
     VoteAlive: Note::VoteRefused { reason: VoteRefusal::LeaderAlive { .. }, .. } => "vote-refused", "leader-alive";
-    VotePriority: Note::VoteRefused { reason: VoteRefusal::LowerPriority { .. }, .. } => "vote-refused", "lower-priority";
     VotePromised: Note::VoteRefused { reason: VoteRefusal::LeasePromised { .. }, .. } => "vote-refused", "lease-promised";
     VoteCounted: Note::VoteCounted { .. } => "vote-counted", "";
     LeaderElected: Note::LeaderElected { .. } => "leader-elected", "";
@@ -367,7 +360,6 @@ decisions! {
     DownHigherTerm: Note::SteppedDown { reason: StepDownReason::HigherTerm { .. }, .. } => "stepped-down", "higher-term";
     DownLeaderExists: Note::SteppedDown { reason: StepDownReason::LeaderExists { .. }, .. } => "stepped-down", "leader-exists";
     DownNoQuorum: Note::SteppedDown { reason: StepDownReason::NoQuorum, .. } => "stepped-down", "no-quorum";
-    DownDisk: Note::SteppedDown { reason: StepDownReason::DiskStalled, .. } => "stepped-down", "disk-stalled";
     DownRemoved: Note::SteppedDown { reason: StepDownReason::Removed { .. }, .. } => "stepped-down", "removed";
     DownOthersCanLead: Note::SteppedDown { reason: StepDownReason::OthersCanLead, .. } => "stepped-down", "others-can-lead";
     EntriesAppended: Note::EntriesAppended { .. } => "entries-appended", "";
@@ -406,7 +398,6 @@ decisions! {
     TimerCounted: Note::TimerReset { reason: TimerReason::CountedAsVoter, .. } => "timer-reset", "counted-as-voter";
     TimerGaveWay: Note::TimerReset { reason: TimerReason::GaveWay, .. } => "timer-reset", "gave-way";
     TimerSlowVote: Note::TimerReset { reason: TimerReason::SlowVote, .. } => "timer-reset", "slow-vote";
-    TimerDiskStalled: Note::TimerReset { reason: TimerReason::DiskStalled, .. } => "timer-reset", "disk-stalled";
 }
 
 #[cfg(test)]

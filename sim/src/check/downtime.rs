@@ -1,13 +1,16 @@
 //! Measures downtime. Reports, labs and the playground's timeline all use this definition.
 //!
-//! An **outage** is a period in which no leader completes writes, that is, commits and applies
-//! them so that it can respond to the client.
+//! An **outage** is a period in which no leader makes progress with writes. A leader makes
+//! progress when it commits or applies a new entry of its own term or, if it has no entry to commit
+//! and room for one, when a quorum acknowledges a heartbeat.
 //!
-//! - It starts when the serving leader crashes, is paused or deposed, loses its quorum or stops
-//!   accepting writes. If the leader instead makes no progress for a maximum election timeout, for
-//!   whatever reason, the outage is backdated to its last progress.
-//! - It ends when a leader makes progress: it applies a new entry of its own term or, if it has no
-//!   entry to commit, a quorum acknowledges a heartbeat.
+//! - An outage starts when the serving leader crashes, is paused or deposed, loses its quorum or
+//!   stops accepting writes. A flapping link counts once it has been down for a heartbeat interval.
+//!   If the leader instead makes no progress for a maximum election timeout, for whatever reason,
+//!   the outage is backdated to its last progress.
+//! - A leader can keep committing the entries that were in flight. If that takes longer than a
+//!   heartbeat interval, the start of the outage follows those commits.
+//! - An outage ends when a leader makes progress and accepts writes.
 //!
 //! The **failover time** of a leader's failure is the length of the outage that it starts.
 //!
@@ -27,10 +30,9 @@
 
 use raftworks_core::{CommitReason, Index, Note, Round, ServerId, Term, Time};
 
-use crate::check::availability::QuorumAnalysis;
+use crate::check::availability::{Contribution, QuorumAnalysis};
 use crate::node::host::Host;
 use crate::replay::chunked_vec::ChunkedVec;
-use crate::replay::digest::Digest;
 use crate::world::World;
 use crate::world::action::Action;
 use crate::world::event::EventKind;
@@ -59,8 +61,7 @@ pub struct Downtime {
     /// A summary of the state that quorums depend on, so that they are not analyzed at every event.
     epoch: u64,
     last_commit: Time,
-    /// The run's digest after the latest fault or administrative action.
-    interventions: Digest,
+    leaderless_since: Option<Time>,
     /// The commit index that the running members must apply next, and the time when it was chosen.
     catch_up_target: Option<(Index, Time)>,
     caught_up_at: Option<Time>,
@@ -69,6 +70,7 @@ pub struct Downtime {
 #[derive(Clone, Copy, Debug, Default)]
 struct LeaderProgress {
     term: Term,
+    committed: Index,
     applied: Index,
     round: Round,
     is_idle: bool,
@@ -88,7 +90,7 @@ impl Downtime {
             progress: vec![LeaderProgress::default(); world.hosts().len()],
             epoch: 0,
             last_commit: start,
-            interventions: world.digest(),
+            leaderless_since: Some(start),
             catch_up_target: None,
             caught_up_at: None,
         }
@@ -104,11 +106,6 @@ impl Downtime {
     pub fn unavailable_since(&self) -> Option<Time> {
         let ongoing = self.outages.last().filter(|outage| outage.end.is_none());
         ongoing.map(|outage| outage.start)
-    }
-
-    /// Returns whether `time` is within an outage.
-    pub fn was_unavailable_at(&self, time: Time) -> bool {
-        self.between(time, time.after_us(1)) > 0
     }
 
     /// Returns the total downtime between `from` and `to`, in microseconds. An outage in progress
@@ -139,9 +136,9 @@ impl Downtime {
         self.caught_up_at
     }
 
-    /// Returns a value that changes with every fault or administrative action.
-    pub(crate) fn interventions(&self) -> Digest {
-        self.interventions
+    /// Returns the time since which no server has considered itself leader, or `None` if one does.
+    pub fn leaderless_since(&self) -> Option<Time> {
+        self.leaderless_since
     }
 
     /// Records the latest event of `world`.
@@ -156,6 +153,17 @@ impl Downtime {
             let servers = world.hosts().len();
             self.progress.resize(servers, LeaderProgress::default());
         }
+        let mut epoch = 0_u64;
+        for host in world.hosts() {
+            let node = host.node();
+            let state = node.term().0.wrapping_add(node.configuration_index().0);
+            epoch = epoch
+                .wrapping_mul(31)
+                .wrapping_add(state ^ u64::from(host.up) << 63);
+            if host.is_leader() {
+                self.observe_leader(world, host);
+            }
+        }
         let is_commit = |(_, note): &(ServerId, Note)| {
             matches!(
                 note,
@@ -168,32 +176,15 @@ impl Downtime {
         if world.event.notes.iter().any(is_commit) {
             self.last_commit = now;
         }
-        let mut epoch = 0_u64;
-        for host in world.hosts() {
-            let node = host.node();
-            let state = node.term().0.wrapping_add(node.configuration_index().0);
-            epoch = epoch
-                .wrapping_mul(31)
-                .wrapping_add(state ^ u64::from(host.up) << 63);
-            if host.is_leader() {
-                self.observe_leader(world, host);
-            }
-        }
         let has_changed = std::mem::replace(&mut self.epoch, epoch) != epoch || intervened;
         if let Some((id, last_progress)) = self.serving {
             let leader = &world.hosts[World::host_index(id)];
-            let timeout_us = leader.node().config().election_timeout_max_us;
-            if now > last_progress.max(self.busy_since).after_us(timeout_us) {
-                self.start_outage(last_progress, applied(leader));
-            } else if !leader.accepts_writes() || (has_changed && !is_able(world, leader)) {
-                // A crash can remove entries from the leader's log that its followers still have.
-                let last = leader.is_leader().then(|| leader.node().log().last().index);
-                let term = self.progress[World::host_index(id)].term;
-                self.start_outage(now, (term, last.unwrap_or(Index(u64::MAX))));
-            }
+            self.observe_serving(world, leader, last_progress, has_changed);
         }
-        if intervened {
-            self.interventions = world.digest();
+        if world.hosts().iter().any(Host::is_leader) {
+            self.leaderless_since = None;
+        } else {
+            self.leaderless_since.get_or_insert(now);
         }
         // If the cluster has split in two, the members of one half do not speak for the other.
         let is_sole = |leader: &ServerId| {
@@ -210,13 +201,45 @@ impl Downtime {
         }
     }
 
+    /// Starts an outage if the serving `leader` has stopped. `has_changed` says whether the event
+    /// may have changed its quorum.
+    fn observe_serving(
+        &mut self,
+        world: &World,
+        leader: &Host,
+        last_progress: Time,
+        has_changed: bool,
+    ) {
+        let (now, config) = (world.now(), leader.node().config());
+        let waiting_since = last_progress.max(self.busy_since);
+        if now > waiting_since.after_us(config.election_timeout_max_us) {
+            return self.start_outage(last_progress, applied(leader));
+        }
+        // A flapping link goes down between events. A brief interruption only delays a message.
+        let is_long_ago = |time: Time| now > time.after_us(config.heartbeat_interval_us);
+        if is_long_ago(last_progress)
+            && let Some(cut_at) = quorum_flapped_down_at(world, leader)
+            && is_long_ago(cut_at)
+        {
+            return self.start_outage(cut_at.max(last_progress), applied(leader));
+        }
+        if !is_open_for_writes(leader) || (has_changed && !is_able(world, leader)) {
+            // A crash can remove entries from the leader's log that its followers still have.
+            let last = leader.is_leader().then(|| leader.node().log().last().index);
+            let term = self.progress[World::host_index(leader.id)].term;
+            self.start_outage(now, (term, last.unwrap_or(Index(u64::MAX))));
+        }
+    }
+
     /// Records the progress that `leader` has made since the previous event.
     fn observe_leader(&mut self, world: &World, leader: &Host) {
         let (now, node) = (world.now(), leader.node());
         let last = node.log().last();
+        let has_work = last.term == node.term() && last.index > node.last_applied();
         let new = LeaderProgress {
-            is_idle: last.term < node.term() || last.index <= node.last_applied(),
+            is_idle: !has_work && !has_full_log(leader),
             term: node.term(),
+            committed: node.commit_index(),
             applied: node.last_applied(),
             round: node.confirmed_round(),
         };
@@ -225,8 +248,14 @@ impl Downtime {
             self.busy_since = now;
         }
         let has_applied = (new.term, new.applied) > (old.term, old.applied);
-        let has_progressed = (has_applied && applied(leader).0 == new.term)
+        let has_committed = (new.term, new.committed) > (old.term, old.committed)
+            && node.log().term_at(new.committed) == Some(new.term);
+        let has_progressed = has_committed
+            || (has_applied && applied(leader).0 == new.term)
             || (new.is_idle && new.term == old.term && new.round > old.round);
+        let heartbeat_us = node.config().heartbeat_interval_us;
+        let is_old = |since: Time| now > since.after_us(heartbeat_us);
+        let is_late_commit = has_committed && self.unavailable_since().is_some_and(is_old);
         match &mut self.serving {
             Some((id, since)) if has_progressed && *id == leader.id => *since = now,
             // After a forced reconfiguration, two leaders can complete writes at the same time.
@@ -236,9 +265,9 @@ impl Downtime {
             None if has_progressed && is_able(world, leader) => self.end_outage(leader.id, now),
             // A write from this outage has completed, but a new one would not.
             None if has_applied && applied(leader) > self.last_submitted => {
-                self.end_outage(leader.id, now);
-                self.start_outage(now, applied(leader));
+                self.restart_outage(leader, now);
             }
+            None if is_late_commit => self.restart_outage(leader, now),
             _ => {}
         }
     }
@@ -246,6 +275,23 @@ impl Downtime {
     fn start_outage(&mut self, start: Time, last_submitted: (Term, Index)) {
         (self.serving, self.last_submitted) = (None, last_submitted);
         self.outages.push(Outage { start, end: None });
+    }
+
+    /// Records that `leader` has made progress during an outage, although it cannot continue.
+    fn restart_outage(&mut self, leader: &Host, now: Time) {
+        let heartbeat_us = leader.node().config().heartbeat_interval_us;
+        let last = self.outages.len() - 1;
+        // The outage so far was none if commits have continued throughout it.
+        if let Some(outage) = self.outages.get_mut(last)
+            && outage.start <= self.last_commit
+            && now <= self.last_commit.after_us(heartbeat_us)
+        {
+            outage.start = now;
+            self.last_submitted = applied(leader);
+            return;
+        }
+        self.end_outage(leader.id, now);
+        self.start_outage(now, applied(leader));
     }
 
     fn end_outage(&mut self, leader: ServerId, now: Time) {
@@ -296,7 +342,37 @@ fn applied(host: &Host) -> (Term, Index) {
 fn is_able(world: &World, leader: &Host) -> bool {
     // With a rule disabled, a leader may commit without a quorum, so only its progress counts.
     let needs_quorum = world.settings().options.rules.never_disabled();
-    leader.accepts_writes() && (!needs_quorum || QuorumAnalysis::new(world).can_commit(leader))
+    is_open_for_writes(leader) && (!needs_quorum || QuorumAnalysis::new(world).can_commit(leader))
+}
+
+/// Returns whether `leader` accepts writes, or may only be waiting for room in its log.
+fn is_open_for_writes(leader: &Host) -> bool {
+    // Under load, a log can be full between any two snapshots while commits continue. Only the lack
+    // of progress shows that it stays full.
+    leader.accepts_writes() || (leader.is_leader() && !leader.is_paused() && has_full_log(leader))
+}
+
+fn has_full_log(host: &Host) -> bool {
+    host.node().log().len() >= host.node().config().max_log_entries
+}
+
+/// Returns the time since which flapping links have separated `leader` from its quorum, if they do.
+fn quorum_flapped_down_at(world: &World, leader: &Host) -> Option<Time> {
+    let down_at = |id: ServerId| {
+        let links = [world.link(leader.id, id), world.link(id, leader.id)];
+        let times = links.map(|link| link?.flapped_down_at(world.now()));
+        times.into_iter().flatten().min()
+    };
+    let lacks_quorum = |time: &Time| {
+        let stores = |id| {
+            let can_store =
+                QuorumAnalysis::new(world).can_contribute(leader.id, id, Contribution::Store);
+            can_store && down_at(id).is_none_or(|down_at| down_at > *time)
+        };
+        !leader.node().configuration().missing(stores).is_empty()
+    };
+    let times = world.hosts().iter().filter_map(|host| down_at(host.id));
+    times.filter(lacks_quorum).min()
 }
 
 #[cfg(test)]
@@ -349,6 +425,40 @@ mod tests {
         );
         let full_log = outages("option limit log-entries 5; client pause 20ms");
         assert!(matches!(full_log[..], [(_, None)]), "{full_log:?}");
+    }
+
+    #[test]
+    fn flapping_links_are_an_outage_from_when_they_go_down() {
+        // The links are down from 1.2 s to 1.4 s.
+        let found = outages("at 1s flap 1 -> all every 400ms up 50%");
+        assert!(matches!(found[0], (1_200..1_230, Some(140..))), "{found:?}");
+        assert_eq!(
+            outages("option pre-vote on; at 1s flap 1 -> 3 every 400ms up 50%"),
+            []
+        );
+    }
+
+    #[test]
+    fn there_is_no_outage_while_commits_continue() {
+        for load in [
+            "client every 1ms outstanding 100",
+            "client every 5ms outstanding 100; option limit log-entries 20; option snapshots 10",
+            "client every 20ms outstanding 1000 timeout 10s; at 1s switch apply 1s",
+        ] {
+            assert_eq!(outages(load), [], "{load}");
+        }
+    }
+
+    #[test]
+    fn outage_starts_after_the_commits_that_were_in_flight() {
+        let steps = "client every 10ms outstanding 100 timeout 10s; \
+                     at 1s set 2 3 -> 1 latency 200ms; at 2s cut 2 3 -> 1";
+        let found = outages(steps);
+        assert!(
+            matches!(found.last(), Some((2_100..2_210, None))),
+            "{found:?}"
+        );
+        assert!(found.iter().rev().skip(1).all(|(start, _)| *start < 2_000));
     }
 
     #[test]

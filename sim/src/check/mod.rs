@@ -6,7 +6,6 @@
 //! - [`liveness`]: recovery within a time limit once a quorum is healed.
 //! - [`availability`]: whether the cluster can elect a leader or commit in its current state.
 //! - [`downtime`]: the periods in which the cluster completed no writes.
-//! - [`refinement`]: comparison of every step with an executable specification.
 //! - [`coverage`]: counters of the situations that a run has exercised.
 
 pub mod availability;
@@ -15,5 +14,4 @@ pub mod downtime;
 pub mod history;
 pub mod linearizability;
 pub mod liveness;
-pub mod refinement;
 pub mod safety;

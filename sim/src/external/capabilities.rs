@@ -159,16 +159,12 @@ impl Capabilities {
                 MemberChange::Replace { members, stay } => {
                     self.joint_changes && !stay && self.supports_members(members)
                 }
-                MemberChange::AddWitness(_) | MemberChange::Leave | MemberChange::Quorums(_) => {
-                    false
-                }
+                MemberChange::Leave | MemberChange::Quorums(_) => false,
             }
     }
 
     fn supports_members(&self, members: &MemberSettings) -> bool {
-        members.witnesses.is_empty()
-            && members.quorums.is_none()
-            && (self.learners || members.learners.is_empty())
+        members.quorums.is_none() && (self.learners || members.learners.is_empty())
     }
 
     /// Returns the scenario keyword of the first setting that this implementation cannot honor.

@@ -156,12 +156,6 @@ impl World {
         cluster.is_some_and(|it| it.recorded_events.is_some())
     }
 
-    /// Returns whether the nodes only [report observed states](super::Implementation::is_observed).
-    pub(super) fn is_observed(&self) -> bool {
-        let cluster = self.external.as_ref();
-        cluster.is_some_and(|cluster| cluster.implementation.is_observed())
-    }
-
     /// Returns the error of an external node that ended the run, if any.
     pub fn node_error(&self) -> Option<&NodeError> {
         self.external.as_ref()?.error.as_ref()
@@ -193,9 +187,6 @@ impl World {
     pub(super) fn start_external_cluster(&mut self, implementation: &External) {
         let cluster = ExternalCluster::new(implementation.clone());
         self.checker.set_external(cluster.capabilities);
-        if implementation.is_observed() {
-            self.checker.disable_all();
-        }
         self.external = Some(Box::new(cluster));
         self.event.is_external = true;
         for host_index in 0..self.hosts.len() {

@@ -93,12 +93,6 @@ pub trait Implementation: Any + Send + Sync {
     fn recorded_events(&self) -> Option<u64> {
         None
     }
-
-    /// Returns whether the nodes only report states that were observed elsewhere, such as in log
-    /// files. The simulator then checks no property, because it does not see every change.
-    fn is_observed(&self) -> bool {
-        false
-    }
 }
 
 /// One server, from its start until its crash. A crash drops it.
@@ -162,7 +156,7 @@ impl fmt::Debug for External {
 pub struct NodeError {
     /// The category, which determines whether the error is a finding.
     pub kind: NodeErrorKind,
-    /// An English description, such as a panic message and its location.
+    /// A description, such as a panic message and its location.
     pub message: String,
 }
 

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    CommitStatus, Config, Configuration, Entry, HardState, Index, Leave, Members, Mode, Payload,
-    Position, Role, ServerId, Snapshot, Term, Time,
+    Config, Configuration, Entry, HardState, Index, Leave, Members, Mode, Payload, Position, Role,
+    ServerId, Snapshot, Term, Time,
 };
 
 use super::driver::{ExternalCluster, NodeIo};
@@ -117,42 +117,6 @@ impl ExternalNode {
         self.io.reads.len()
     }
 
-    /// Explains why the entry at `index` is or is not committed, as far as the reports show.
-    pub(crate) fn commit_status(&self, index: Index) -> CommitStatus {
-        let Some(entry) = self.log.get(index).filter(|_| index > self.commit) else {
-            let is_committed = index <= self.commit;
-            return if is_committed {
-                CommitStatus::Committed
-            } else {
-                CommitStatus::NotInLog
-            };
-        };
-        if self.role != Role::Leader {
-            return CommitStatus::NotLeader {
-                leader: self.leader,
-            };
-        }
-        let has = |id: ServerId, index: Index| {
-            let mut followers = self.followers.iter();
-            let matched = followers.find(|it| it.id == id).map(|it| it.match_index);
-            matched.or((id == self.config.id).then_some(self.stable)) >= Some(index)
-        };
-        let missing = self.configuration.missing(|id| has(id, index));
-        if missing.is_empty() && entry.term < self.term {
-            let own = self.log.suffix(index).find(|it| it.term == self.term);
-            let waits_for = own.map_or(self.log.last().index.next(), |it| it.index);
-            let missing = self.configuration.missing(|id| has(id, waits_for));
-            return CommitStatus::OldTerm {
-                term: entry.term,
-                waits_for,
-                missing,
-            };
-        }
-        let mut have = self.configuration.all();
-        have.retain(|&id| self.configuration.is_voter(id) && has(id, index));
-        CommitStatus::NoQuorum { have, missing }
-    }
-
     /// Takes over a node's report. `servers` is the number of hosts.
     pub(super) fn update(
         &mut self,
@@ -255,7 +219,6 @@ impl ExternalNode {
             configuration: Arc::clone(&self.configuration),
             taken_by: self.config.id,
             size_bytes: 0,
-            omitted: false,
         }));
         Ok(Some(self.log.rebase(last)))
     }

@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use raftworks_core::{
-    Change as CoreChange, ChangeRefusal, Entry, Index, Payload, ServerId, Term, TransferRefusal,
+    Change as CoreChange, ChangeRefusal, ConfigurationError, Entry, Index, Payload, ServerId, Term,
+    TransferRefusal,
 };
 
 use super::node::{ExternalNode, adapter_error};
@@ -379,7 +380,7 @@ fn change_for(node: &ExternalNode, change: &CoreChange) -> Result<Change, Change
     let ids = |ids: &[ServerId]| ids.iter().map(|id| id.0).collect();
     match change {
         CoreChange::AddLearner(id) | CoreChange::Remove(id) if members.voters() == [*id] => {
-            Err(ChangeRefusal::NobodyCouldLead)
+            Err(ChangeRefusal::Configuration(ConfigurationError::NoVoters))
         }
         CoreChange::AddVoter(id) if !members.voters().contains(id) => Ok(Change::AddVoter(id.0)),
         CoreChange::AddLearner(id) if !members.learners().contains(id) => {

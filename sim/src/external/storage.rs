@@ -134,7 +134,7 @@ impl World {
                 .is_empty()
             && !result.outputs.iter().any(is_write);
         has_changed
-            && (is_flushed || !self.cluster().capabilities.persistence || self.is_observed())
+            && (is_flushed || !self.cluster().capabilities.persistence)
             && self.hosts[host_index].disk.pending().next().is_none()
     }
 

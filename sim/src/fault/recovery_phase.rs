@@ -91,23 +91,11 @@ impl World {
         // and block every other candidate.
         let mut quorum = servers.to_vec();
         quorum.retain(|&id| self.campaigns(id));
-        // A former witness that counts as a full voter cannot lead, but it may be the only server
-        // with the most up-to-date log.
-        let has_commands =
-            |&id: &ServerId| self.host(id).is_some_and(|it| it.node().has_commands());
-        let full_voters_can_lead = active.iter().all(|members| {
-            let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
-            members
-                .voters()
-                .iter()
-                .filter(is_full_voter)
-                .all(has_commands)
-        });
         // After a forced reconfiguration, only a server that has the new configuration can win.
         let locked_out = active.first().map_or(0, |it| it.locked_out().len());
         let mut hosts = quorum.iter().filter_map(|&id| self.host(id));
         let is_known = hosts.any(|it| it.node().configuration().locked_out().count() >= locked_out);
-        full_voters_can_lead && is_known && is_viable_quorum(&quorum, active)
+        is_known && is_viable_quorum(&quorum, active)
     }
 
     fn campaigns(&self, id: ServerId) -> bool {
@@ -313,31 +301,10 @@ fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>
 
 /// Returns whether `servers` can elect a leader and commit entries in every given configuration.
 fn is_viable_quorum(servers: &[ServerId], active: &[Members]) -> bool {
-    let has_witnesses = active.iter().any(|it| !it.witnesses().is_empty());
     active.iter().all(|members| {
         let is_included = |id: &&ServerId| servers.contains(id);
         let count = members.voters().iter().filter(is_included).count();
         let quorums = members.quorums();
-        // A witness votes but cannot lead. If any full voter is missing, there may be no electable
-        // server. A witness of one configuration can be ahead of all but a voter of another.
-        let is_full_voter = |id: &&ServerId| !members.witnesses().contains(id);
-        let full_voters = members.voters().iter().filter(is_full_voter);
-        let has_all_full_voters = !has_witnesses || full_voters.clone().all(|id| is_included(&id));
-        count >= quorums.election.max(quorums.commit) && has_all_full_voters
+        count >= quorums.election.max(quorums.commit)
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn incoming_witness_needs_every_outgoing_voter() {
-        let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect::<Vec<_>>();
-        let outgoing = Members::new(ids(&[1, 3, 4])).expect("valid voters");
-        let incoming = Members::new(ids(&[2, 3])).and_then(|it| it.with_witnesses(ids(&[2])));
-        let active = [outgoing, incoming.expect("a valid witness")];
-        assert!(!is_viable_quorum(&ids(&[1, 2, 3]), &active));
-        assert!(is_viable_quorum(&ids(&[1, 2, 3, 4]), &active));
-    }
 }

@@ -225,7 +225,7 @@ impl World {
         };
         self.hash_delivery(message, &packet);
         // Separate branches avoid copying a packet-sized value when the packet is omitted.
-        if self.records_packets || self.is_refinement_enabled() {
+        if self.records_packets {
             let packet = Some(packet.clone());
             self.event.kind = EventKind::Delivered { message, packet };
         } else {

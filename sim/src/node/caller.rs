@@ -139,8 +139,7 @@ impl World {
     /// Lets the state machine of a crashing server survive on its disk, at random. Otherwise, the
     /// server restarts with an older copy or with none.
     pub(crate) fn maybe_persist_state_machine(&mut self, host_index: usize) {
-        let is_sound = self.settings.options.rules.never_disabled()
-            && self.checker.has_complete_state(self.hosts[host_index].id);
+        let is_sound = self.settings.options.rules.never_disabled();
         if is_sound && self.one_in(host_index, 3) {
             let host = &mut self.hosts[host_index];
             let applied = host.node.last_applied();
@@ -158,7 +157,7 @@ impl World {
         if host.caller.unreported_snapshot.is_some() {
             return true;
         }
-        let starts = host.node.has_commands() && self.one_in(host_index, 2);
+        let starts = self.one_in(host_index, 2);
         if starts {
             let snapshot = self.serialize_store(host_index);
             self.hosts[host_index].caller.unreported_snapshot = Some(snapshot);

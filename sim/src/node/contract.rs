@@ -164,7 +164,6 @@ fn acknowledges_after_writing(
         configuration: Arc::new(Configuration::new(vec![from]).expect("one voter is valid")),
         taken_by: from,
         size_bytes: before + after + 1,
-        omitted: false,
     });
     let chunk = |offset| Body::InstallSnapshot {
         snapshot: Arc::clone(&snapshot),
@@ -486,7 +485,6 @@ fn refuses_malformed_messages(host: &Host) -> bool {
         configuration: Arc::new(node.configuration().clone()),
         taken_by: valid.from,
         size_bytes: 2,
-        omitted: false,
     });
     let chunk = |offset, done| {
         let (snapshot, data) = (Arc::clone(&snapshot), vec![0]);
@@ -528,12 +526,8 @@ fn refuses_malformed_messages(host: &Host) -> bool {
         malformed.push(append(Position { term, index }, commit, next_term));
     }
     if node.is_leader() {
-        let (match_index, lacks_commands) = (last.index.next(), false);
-        let body = Body::AppendEntriesAccepted {
-            match_index,
-            round,
-            lacks_commands,
-        };
+        let match_index = last.index.next();
+        let body = Body::AppendEntriesAccepted { match_index, round };
         malformed.push(message(node.term(), body));
         malformed.push(message(node.term(), Body::TimeoutNow));
     }
@@ -571,7 +565,7 @@ fn set_address_changes_nothing_else(host: &Host) -> bool {
 fn refuses_invalid_transfers(host: &Host) -> bool {
     let (mut server, configuration) = (host.node.core().server.clone(), host.node.configuration());
     let mut targets = configuration.all();
-    targets.retain(|&id| !configuration.is_voter(id) || configuration.is_witness(id));
+    targets.retain(|&id| !configuration.is_voter(id));
     targets.extend([host.id, ServerId(u64::MAX)]);
     let mut targets = targets.into_iter();
     targets.all(|id| {

@@ -553,7 +553,6 @@ mod tests {
             configuration: Arc::new(Configuration::joining()),
             taken_by: ServerId(1),
             size_bytes: 1,
-            omitted: false,
         })
     }
 

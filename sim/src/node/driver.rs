@@ -306,7 +306,7 @@ impl World {
         // The results of commands covered by the snapshot are unknown, so their clients get no
         // response.
         host.pending_commands = host.pending_commands.split_off(&snapshot.last.index.next());
-        let digest = (!snapshot.omitted).then(|| host.store.digest());
+        let digest = host.store.digest();
         self.checker.on_snapshot_restored(host.id, snapshot, digest);
         self.event.effects.push(Effect::Restored {
             server: host.id,
@@ -325,9 +325,6 @@ impl World {
     pub(super) fn serialize_store(&self, host_index: usize) -> (Index, Arc<[u8]>) {
         let host = &self.hosts[host_index];
         let index = host.node.last_applied();
-        if !host.node.has_commands() {
-            return (index, Arc::default());
-        }
         let rules = self.settings.options.rules;
         let image = host.store.image(rules.is_enabled(Rule::SessionsInSnapshot));
         (index, self.vary_image(host, image).into())
@@ -346,7 +343,7 @@ impl World {
         let NodeReply::Compacted(snapshot) = reply else {
             return false;
         };
-        let digest = load_image(&image).map(|store| store.digest());
+        let digest = load_image(&image).unwrap_or_default().digest();
         self.checker.on_snapshot_taken(host.id, &snapshot, digest);
         let in_use: Vec<Arc<Snapshot>> = host.node.core().snapshots_in_use().cloned().collect();
         host.disk.store_image(snapshot, image, |old| {

@@ -50,10 +50,7 @@ impl World {
         let server = self.hosts[host_index].id;
         let (client, sequence) = (command.client(), command.sequence());
         let host = &mut self.hosts[host_index];
-        // With `check_disk`, a leader accepts the command despite a full disk. The stalled write
-        // makes it step down, and a follower that has stored the entry takes over.
-        let checks_disk = host.node.is_leader() && host.node.config().check_disk;
-        if host.disk.state() == DiskState::Full && !checks_disk {
+        if host.disk.state() == DiskState::Full {
             return self.refuse(server, client, sequence, RequestRefusal::DiskFull);
         }
         let reply = host.step(self.now, NodeInput::Propose(command));

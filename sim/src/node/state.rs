@@ -21,8 +21,8 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    CommitStatus, Config, Configuration, Entry, Index, Log, Mode, Position, ReadId, ReadStatus,
-    Role, Round, ServerId, Snapshot, Term, Time,
+    Config, Configuration, Entry, Index, Log, Mode, Position, Role, Round, ServerId, Snapshot,
+    Term, Time,
 };
 
 use crate::external::log::ReportedLog;
@@ -281,11 +281,6 @@ impl SimNode {
         }
     }
 
-    /// Returns whether the node stores commands. A witness stores only their terms.
-    pub fn has_commands(&self) -> bool {
-        self.as_core().is_none_or(|node| node.has_commands())
-    }
-
     /// Returns the time of the election timeout, or of the next heartbeat for a leader.
     #[inline]
     pub fn timer(&self) -> Option<Time> {
@@ -337,14 +332,6 @@ impl SimNode {
         self.as_core()?.incoming_snapshot()
     }
 
-    /// Explains why the entry at `index` is or is not committed.
-    pub fn commit_status(&self, index: Index) -> CommitStatus {
-        match &self.0 {
-            Backend::Core(node) => node.commit_status(index),
-            Backend::External(node) => node.commit_status(index),
-        }
-    }
-
     /// Returns the number of pending reads, including those forwarded by followers.
     #[inline]
     pub fn pending_reads(&self) -> usize {
@@ -352,12 +339,6 @@ impl SimNode {
             Backend::Core(node) => node.pending_reads(),
             Backend::External(node) => node.pending_reads(),
         }
-    }
-
-    /// Explains what a pending read is waiting for.
-    pub fn read_status(&self, read: ReadId) -> ReadStatus {
-        self.as_core()
-            .map_or(ReadStatus::Unknown, |node| node.read_status(read))
     }
 }
 

@@ -111,7 +111,6 @@ fn add_change(digest: &mut Digest, change: &MemberChange) {
     match change {
         MemberChange::AddVoter(_) => digest.add(1),
         MemberChange::AddLearner(_) => digest.add(2),
-        MemberChange::AddWitness(_) => digest.add(3),
         MemberChange::Remove(_) => digest.add(4),
         MemberChange::Replace { members, stay } => {
             digest.add_all(&[5, (*stay).into()]);
@@ -123,7 +122,7 @@ fn add_change(digest: &mut Digest, change: &MemberChange) {
 }
 
 fn add_members(digest: &mut Digest, members: &MemberSettings) {
-    for list in [&members.voters, &members.learners, &members.witnesses] {
+    for list in [&members.voters, &members.learners] {
         digest.add(list.len() as u64);
         for id in list {
             digest.add(id.0);
@@ -142,7 +141,6 @@ fn add_setting(digest: &mut Digest, setting: Setting) {
     match setting {
         Setting::PreVote(on) => digest.add_all(&[1, on.into()]),
         Setting::CheckQuorum(on) => digest.add_all(&[2, on.into()]),
-        Setting::CheckDisk(on) => digest.add_all(&[3, on.into()]),
         Setting::Stickiness(on) => digest.add_all(&[4, on.into()]),
         Setting::CatchUp(on) => digest.add_all(&[5, on.into()]),
         Setting::Lease(drift_ppm) => digest.add_all(&[6, drift_ppm.map_or(ABSENT, u64::from)]),
@@ -159,7 +157,6 @@ fn add_setting(digest: &mut Digest, setting: Setting) {
         Setting::Snapshots(every) => digest.add_all(&[10, every.unwrap_or(ABSENT)]),
         Setting::Trailing(entries) => digest.add_all(&[11, entries]),
         Setting::Chunk(bytes) => digest.add_all(&[12, bytes]),
-        Setting::Priority(server, priority) => digest.add_all(&[13, server.0, priority]),
         Setting::ReadTimeout(us) => digest.add_all(&[14, us]),
         Setting::Limit(limit, max) => digest.add_all(&[15, limit as u64, max]),
         Setting::Apply(us) => digest.add_all(&[16, us]),

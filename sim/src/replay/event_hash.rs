@@ -121,12 +121,8 @@ pub(super) fn add_message(digest: &mut Digest, id: MessageId) {
 fn add_packet(digest: &mut Digest, packet: &Packet) {
     match packet {
         Packet::Raft(message) => match &message.body {
-            Body::RequestVote {
-                last,
-                priority,
-                transfer,
-            } => {
-                digest.add_all(&[last.term.0, last.index.0, *priority, u64::from(*transfer)]);
+            Body::RequestVote { last, transfer } => {
+                digest.add_all(&[last.term.0, last.index.0, u64::from(*transfer)]);
             }
             Body::AppendEntries {
                 previous,
@@ -139,11 +135,7 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
                     digest.add_all(&[entry.term.0, payload_hash(&entry.payload)]);
                 }
             }
-            // `lacks_commands` is omitted: it follows from earlier messages, which are already
-            // hashed.
-            Body::AppendEntriesAccepted {
-                match_index, round, ..
-            } => {
+            Body::AppendEntriesAccepted { match_index, round } => {
                 digest.add_all(&[1, match_index.0, round.0]);
             }
             Body::AppendEntriesRejected {
@@ -200,11 +192,7 @@ fn add_outcome(digest: &mut Digest, outcome: &CommandResult) {
 /// Hashes the remaining message bodies, most of which belong to the dissertation's extensions.
 fn add_body(digest: &mut Digest, body: &Body<Command>) {
     match body {
-        Body::RequestPreVote {
-            term,
-            last,
-            priority,
-        } => digest.add_all(&[term.0, last.term.0, last.index.0, *priority]),
+        Body::RequestPreVote { term, last } => digest.add_all(&[term.0, last.term.0, last.index.0]),
         Body::RequestPreVoteReply { term, granted } => {
             digest.add_all(&[term.0, u64::from(*granted)]);
         }
@@ -242,7 +230,6 @@ pub(crate) fn payload_hash(payload: &Payload<Command>) -> u64 {
     match payload {
         Payload::Noop => 1,
         Payload::Command(command) => command.hash(),
-        Payload::Omitted => 2,
         Payload::Configuration(configuration) => configuration_hash(configuration),
     }
 }
@@ -256,7 +243,7 @@ pub(crate) fn configuration_hash(configuration: &Configuration) -> u64 {
         .iter()
         .chain(&configuration.outgoing())
     {
-        let lists = [members.voters(), members.learners(), members.witnesses()];
+        let lists = [members.voters(), members.learners()];
         for list in lists {
             digest.add(list.len() as u64);
             for id in list {

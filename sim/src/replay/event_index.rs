@@ -6,7 +6,7 @@
 
 use std::ops::{BitOr, BitOrAssign};
 
-use raftworks_core::{Body, CommitReason, Note, Role, ServerId, Term, Time};
+use raftworks_core::{Body, CommitReason, Index, Note, Role, ServerId, Term, Time};
 
 use crate::client::{Invocation, ResponseBody};
 use crate::external::MessageInfo;
@@ -15,9 +15,8 @@ use crate::net::message::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet
 use crate::node::command::CommandKind;
 use crate::node::host::Host;
 use crate::replay::chunked_vec::ChunkedVec;
-use crate::replay::commit_metrics::CommitMetrics;
 use crate::world::World;
-use crate::world::action::{Action, Author};
+use crate::world::action::Action;
 use crate::world::event::{Effect, Event, EventKind, LossReason};
 
 /// Sentinels for an absent lane, message kind or cause.
@@ -90,14 +89,10 @@ impl EventFlags {
     pub const ACTION: EventFlags = EventFlags(1 << 10);
     /// A server granted its vote.
     pub const VOTE: EventFlags = EventFlags(1 << 11);
-    /// Entries were appended to a log.
-    pub const APPENDED: EventFlags = EventFlags(1 << 12);
     /// The message is a negative response.
-    pub const NEGATIVE: EventFlags = EventFlags(1 << 13);
-    /// The action came from the user.
-    pub const USER: EventFlags = EventFlags(1 << 14);
+    pub const NEGATIVE: EventFlags = EventFlags(1 << 12);
     /// An election timer was reset.
-    pub const TIMER: EventFlags = EventFlags(1 << 15);
+    pub const TIMER: EventFlags = EventFlags(1 << 13);
 
     /// Returns whether any of the flags in `any` is set.
     pub const fn intersects(self, any: EventFlags) -> bool {
@@ -216,7 +211,16 @@ pub struct RoleChange {
     pub term: Term,
 }
 
-/// Summaries of all events simulated so far, along with role changes and commit metrics.
+/// An advance of a leader's commit index.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct CommitRecord {
+    /// Index of the event.
+    pub number: u64,
+    /// The new commit index.
+    pub index: Index,
+}
+
+/// Summaries of all events simulated so far, along with role changes and commits.
 #[derive(Clone, Debug, Default)]
 pub struct EventIndex {
     summaries: ChunkedVec<EventSummary>,
@@ -225,14 +229,13 @@ pub struct EventIndex {
     latest: Vec<RoleChange>,
     /// Number of servers at the start of the run.
     initial_servers: usize,
-    metrics: CommitMetrics,
+    commits: ChunkedVec<CommitRecord>,
 }
 
 impl EventIndex {
     /// Creates the index for a run that has no events yet.
     pub(crate) fn new(world: &World) -> EventIndex {
         let mut event_index = EventIndex {
-            metrics: CommitMetrics::new(world),
             initial_servers: world.hosts().len(),
             ..EventIndex::default()
         };
@@ -255,9 +258,9 @@ impl EventIndex {
         &self.role_changes
     }
 
-    /// Returns the commit latency and leadership metrics.
-    pub fn metrics(&self) -> &CommitMetrics {
-        &self.metrics
+    /// Returns all commits by leaders, in order.
+    pub fn commits(&self) -> &ChunkedVec<CommitRecord> {
+        &self.commits
     }
 
     /// Returns the number of lanes that belong to servers. The remaining lanes belong to clients.
@@ -269,20 +272,6 @@ impl EventIndex {
     pub fn moment_at(&self, time: Time) -> u64 {
         self.summaries
             .partition_point(|summary| summary.time <= time) as u64
-    }
-
-    /// Returns the index of the first event whose summaries differ, or `None` if one run is a
-    /// prefix of the other.
-    pub fn first_difference(&self, other: &EventIndex) -> Option<u64> {
-        let pairs = self.summaries.iter().zip(other.summaries.iter());
-        let (ours, theirs) = (self.latest.len(), other.latest.len());
-        let common = ours.max(theirs);
-        let is_same = |(a, b): &(&EventSummary, &EventSummary)| {
-            a.with_server_lanes(ours, common) == b.with_server_lanes(theirs, common)
-        };
-        let same = pairs.take_while(is_same).count();
-        let shorter = self.summaries.len().min(other.summaries.len());
-        (same < shorter).then_some(same as u64)
     }
 
     /// Records the latest event. `violations` and `caption` are the violation count and the caption
@@ -306,7 +295,6 @@ impl EventIndex {
             summary.flags |= EventFlags::CAPTION;
         }
         self.summaries.push(summary);
-        let role_changes = self.role_changes.len();
         for (index, host) in world.hosts().iter().enumerate() {
             let change = role_change_of(host, event.number, event.time);
             let previous = self.latest[index];
@@ -317,8 +305,16 @@ impl EventIndex {
                 self.role_changes.push(change);
             }
         }
-        self.metrics
-            .observe(world, self.role_changes.len() > role_changes);
+        for (_, note) in &event.notes {
+            if let Note::CommitAdvanced {
+                index,
+                reason: CommitReason::Majority,
+            } = *note
+            {
+                let number = event.number;
+                self.commits.push(CommitRecord { number, index });
+            }
+        }
     }
 
     /// Renumbers the clients' lanes so that they follow this many servers.
@@ -337,7 +333,10 @@ impl EventIndex {
     pub(crate) fn truncate(&mut self, world: &World) {
         let moment = world.events();
         self.summaries.truncate(moment as usize);
-        self.metrics.truncate(moment);
+        let commits = self
+            .commits
+            .partition_point(|commit| commit.number < moment);
+        self.commits.truncate(commits);
         self.move_client_lanes(world.hosts().len());
         self.latest.truncate(world.hosts().len());
         let initial = self.initial_servers;
@@ -410,13 +409,10 @@ fn summarize(event: &Event, world: &World) -> EventSummary {
         EventKind::Acted {
             action,
             groups,
-            author,
             skipped,
+            ..
         } => {
             summary.flags |= EventFlags::ACTION;
-            if *author == Author::User {
-                summary.flags |= EventFlags::USER;
-            }
             if skipped.is_some() {
                 summary.tag = EventTag::Acted;
             } else {
@@ -566,7 +562,6 @@ fn flags_of(event: &Event) -> EventFlags {
             | Note::ReadRefused { .. } => EventFlags::REFUSED,
             Note::EntriesRemoved { .. } => EventFlags::REMOVED,
             Note::VoteGranted { .. } => EventFlags::VOTE,
-            Note::EntriesAppended { .. } => EventFlags::APPENDED,
             Note::TimerReset { .. } => EventFlags::TIMER,
             _ => continue,
         };

@@ -32,6 +32,7 @@ use crate::check::downtime::Downtime;
 use crate::fault::Fault;
 use crate::replay::chunked_vec::ChunkedVec;
 use crate::replay::event_index::EventIndex;
+use crate::replay::significant::SignificantEvents;
 use crate::scenario::Scenario;
 use crate::world::World;
 use crate::world::action::Action;
@@ -163,7 +164,7 @@ impl Run {
     pub fn with_event_index(mut self) -> Run {
         debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
         self.event_index = Some(EventIndex::new(&self.world));
-        self.world.significant = Some(Box::default());
+        self.world.significant = Some(Box::new(SignificantEvents::new(&self.world)));
         self.checkpoints = vec![Arc::new(self.world.clone())];
         self
     }
@@ -360,7 +361,7 @@ impl Run {
     }
 
     /// Discards everything after the playhead, including user actions.
-    pub(crate) fn truncate_at_playhead(&mut self) {
+    fn truncate_at_playhead(&mut self) {
         let moment = self.moment();
         self.actions.retain(|action| action.number < moment);
         self.checkpoints

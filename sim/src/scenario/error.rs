@@ -72,7 +72,7 @@ const SYNONYMS: [(&str, &str); 12] = [
 
 /// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if at most
 /// a third of it differs.
-pub(crate) fn nearest(found: &str, words: &[&str]) -> Option<String> {
+pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == found);
     let mut keywords = synonyms.map(|(_, word)| *word);
     if let Some(word) = keywords.find(|word| words.contains(word)) {

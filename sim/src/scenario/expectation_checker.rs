@@ -53,7 +53,7 @@ pub struct ExpectationResult {
 }
 
 impl ExpectationResult {
-    /// Returns an English description of the failure, or an empty string if the expectation passed.
+    /// Returns a description of the failure, or an empty string if the expectation passed.
     pub fn detail(&self) -> String {
         self.failure
             .as_ref()

@@ -1,7 +1,7 @@
 //! Error types that record why an assertion in a scenario, such as `expect leader by 2s`, failed.
 //!
-//! The details are structured data so that front ends can localize them. The `Display`
-//! implementations provide the English text.
+//! The details are structured data so that front ends can present them in their own words. The
+//! `Display` implementations provide the text for the command line.
 
 use std::fmt;
 

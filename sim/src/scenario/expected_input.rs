@@ -1,8 +1,8 @@
 //! Describes what the scenario parser expected to find where it reported an error, such as a
 //! keyword or a number within a limit.
 //!
-//! It is structured data so that front ends can localize it. The `Display` implementation provides
-//! the English text.
+//! It is structured data so that front ends can present it in their own words. The `Display`
+//! implementation provides the text for the command line.
 
 use std::fmt;
 
@@ -27,7 +27,7 @@ pub enum Expected {
     Members(ConfigurationError),
 }
 
-/// Defines [`SyntaxElement`] from its variants and their English descriptions.
+/// Defines [`SyntaxElement`] from its variants and their descriptions.
 macro_rules! syntax_elements {
     ($($variant:ident: $description:literal,)*) => {
         /// A kind of syntactic element that the parser can expect.
@@ -62,7 +62,7 @@ syntax_elements! {
     ServerCount: "the number of servers",
     ElectionQuorum: "the election quorum size",
     CommitQuorum: "the commit quorum size",
-    MemberKind: "server, voter, learner or witness",
+    MemberKind: "voter or learner",
     // Times and percentages.
     PositiveTime: "a time greater than zero",
     HeartbeatTime: "a time greater than zero, such as 50ms",
@@ -82,7 +82,6 @@ syntax_elements! {
     EntryIndex: "the index of an entry",
     FirstLostEntry: "the index of the first lost entry",
     EntryCount: "a number of entries",
-    Priority: "a priority",
     Maximum: "a maximum of at least 1",
     OccurrenceCount: "a number of occurrences",
     MessageNumber: "a message number, starting at 1",
@@ -121,13 +120,9 @@ syntax_elements! {
     RightChoice: "a correct choice",
     Explanation: "\u{201c}because\u{201d} and the reason, or another wrong choice",
     Topic: "a topic, such as logs",
-    // Translations.
-    PrecedingText: "a preceding line with text to translate",
-    LanguageCode: "a language code, such as de",
-    UniqueTranslation: "at most one translation per language",
 }
 
-/// Defines [`InputLimit`] from its variants and the English text before and after the bound.
+/// Defines [`InputLimit`] from its variants and the text before and after the bound.
 macro_rules! limits {
     ($($variant:ident: $before:literal, $after:literal,)*) => {
         /// A bounded quantity in a scenario.

@@ -1,8 +1,7 @@
 //! Formatter for scenario text.
 //!
-//! It normalizes spacing, replaces former keywords, puts link and client clauses in canonical
-//! order, and removes leading, trailing and repeated blank lines. Line order, comments and the
-//! spelling of times are preserved.
+//! It normalizes spacing, puts link and client clauses in canonical order, and removes leading,
+//! trailing and repeated blank lines. Line order, comments and the spelling of times are preserved.
 
 use super::error::ParseError;
 use super::keywords::{CLIENT_CLAUSES, LINK_CLAUSES};

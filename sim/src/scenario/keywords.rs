@@ -156,10 +156,9 @@ pub(super) const CLOCK_FAULTS: [(&str, u8); 4] =
     [("rate", 0), ("ahead", 1), ("back", 2), ("reset", 3)];
 
 /// Raft options.
-pub(super) const OPTIONS: [&str; 20] = [
+pub(super) const OPTIONS: [&str; 18] = [
     "pre-vote",
     "check-quorum",
-    "check-disk",
     "stickiness",
     "catch-up",
     "lease",
@@ -169,7 +168,6 @@ pub(super) const OPTIONS: [&str; 20] = [
     "snapshots",
     "trailing",
     "chunk",
-    "priority",
     "read-timeout",
     "apply",
     "load",
@@ -270,7 +268,7 @@ pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
 ];
 
 /// Keywords that start a line.
-pub(super) const STATEMENTS: [&str; 25] = [
+pub(super) const STATEMENTS: [&str; 24] = [
     "title",
     "about",
     "show",
@@ -295,7 +293,6 @@ pub(super) const STATEMENTS: [&str; 25] = [
     "when",
     "then",
     "expect",
-    "in",
 ];
 
 /// Statements that may appear at most once.
@@ -329,7 +326,7 @@ pub(super) const CONDITIONS: [&str; 8] = [
 ];
 
 /// Selector keywords. These cannot be used as names.
-pub(super) static SELECTORS: [(&str, Selector); 16] = [
+pub(super) static SELECTORS: [(&str, Selector); 15] = [
     ("leader", Selector::Leader),
     ("follower", Selector::Follower),
     ("followers", Selector::Followers),
@@ -341,7 +338,6 @@ pub(super) static SELECTORS: [(&str, Selector); 16] = [
     ("rest", Selector::Rest),
     ("voters", Selector::Voters),
     ("learners", Selector::Learners),
-    ("witnesses", Selector::Witnesses),
     ("majority", Selector::Majority),
     ("minority", Selector::Minority),
     ("newest", Selector::Newest),

@@ -8,7 +8,6 @@ use std::borrow::Cow;
 
 use super::error::{ParseError, nearest, shorten};
 use super::expected_input::{Expected, SyntaxElement};
-use super::renamed::RENAMED;
 use super::validate::{Reference, ReferenceKind};
 
 /// A lexical token.
@@ -222,17 +221,6 @@ impl<'a> TokenCursor<'a> {
         self.next += 1;
     }
 
-    /// Replaces the next word with its current spelling, if it is a former keyword whose successor
-    /// `is_valid` at this position. The formatter prints the replaced tokens.
-    pub(super) fn update_spelling(&mut self, is_valid: impl Fn(&str) -> bool) {
-        if let Some((_, Token::Word(word))) = self.tokens.get_mut(self.next)
-            && let Some(&(_, current)) = RENAMED.iter().find(|(former, _)| former == word)
-            && is_valid(current)
-        {
-            *word = current;
-        }
-    }
-
     /// Consumes the next token if it is `word`, and returns whether it was.
     pub(super) fn take_word(&mut self, word: &'static str) -> bool {
         self.suggest([word]);
@@ -296,7 +284,6 @@ impl<'a> TokenCursor<'a> {
     /// Consumes one of the keywords in `words`, if present, and returns its value.
     pub(super) fn take_one_of<T: Copy>(&mut self, words: &[(&'static str, T)]) -> Option<T> {
         self.suggest(words.iter().map(|&(word, _)| word));
-        self.update_spelling(|current| words.iter().any(|(word, _)| *word == current));
         let next = self.peek_word()?;
         let (_, value) = words.iter().find(|(word, _)| *word == next)?;
         self.skip();
@@ -309,7 +296,6 @@ impl<'a> TokenCursor<'a> {
         expected: SyntaxElement,
         words: &[(&'static str, T)],
     ) -> Result<T, ParseError> {
-        self.update_spelling(|current| words.iter().any(|(word, _)| *word == current));
         let found = self.peek_word().unwrap_or_default();
         if let Some(&(_, value)) = words.iter().find(|(word, _)| *word == found) {
             self.skip();

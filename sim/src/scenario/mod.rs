@@ -11,7 +11,6 @@
 //! - `format` and `completion`: the formatter and autocompletion.
 //! - `scheduler` and `step_runner`: decide when each step is due, and perform it.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
-//! - `translation`: a scenario's text in other languages.
 //!
 //! # Examples
 //!
@@ -35,18 +34,14 @@ mod expected_input;
 mod format;
 mod keywords;
 mod lexer;
-mod renamed;
 mod scheduler;
 mod step_runner;
 mod syntax;
 mod syntax_tree;
-mod translation;
 mod validate;
 
 pub use completion::{Completion, complete};
 pub use error::ParseError;
-#[cfg(feature = "json")]
-pub(crate) use error::nearest;
 pub use expectation_checker::{ExpectationChecker, ExpectationResult};
 pub use expectation_failure::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
@@ -63,4 +58,3 @@ pub use syntax_tree::{
     Bet, CaptionTopic, Condition, CountBound, Directive, Expectation, InitialLink, QuizQuestion,
     Scenario, ScenarioStep, Schedule, ServerScope, TimeConstraint, Trigger, TriggerKind,
 };
-pub use translation::Translation;

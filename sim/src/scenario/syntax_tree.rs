@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId, Term, Time};
 
-use super::Translation;
 use crate::check::safety::{Property, Violation};
 use crate::client::ClientId;
 use crate::external::External;
@@ -36,8 +35,6 @@ pub struct Scenario {
     pub steps: Vec<ScenarioStep>,
     /// The assertions to check during the run.
     pub expectations: Vec<Expectation>,
-    /// Translations of the user-facing text, in source order.
-    pub translations: Vec<Translation>,
     /// The implementation that the servers run, or `None` for the core. It is not part of the
     /// scenario's text.
     pub implementation: Option<External>,
@@ -428,6 +425,37 @@ impl Scenario {
     }
 }
 
+impl Scenario {
+    /// Returns all user-facing strings: the title, the description and the text of each step.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        let steps = self.steps.iter().flat_map(|step| step.directive.texts());
+        [self.title.as_str(), self.description.as_str()]
+            .into_iter()
+            .chain(steps)
+    }
+}
+
+impl Directive {
+    /// Returns the directive's user-facing strings, in source order.
+    pub fn texts(&self) -> Vec<&str> {
+        match self {
+            Directive::Say { text, bet, .. } => {
+                let explanation = bet.as_ref().and_then(|bet| bet.explanation.as_deref());
+                [&**text].into_iter().chain(explanation).collect()
+            }
+            Directive::Takeaway(text) => vec![text],
+            Directive::Ask(question) => {
+                let choices = question.choices.iter().map(String::as_str);
+                let mut texts = vec![&*question.text];
+                texts.extend(choices);
+                texts.push(&question.explanation);
+                texts
+            }
+            Directive::Act(_) | Directive::Invite(_) | Directive::Name { .. } => Vec::new(),
+        }
+    }
+}
+
 impl Default for Scenario {
     /// Returns a fault-free scenario that runs five servers for ten seconds.
     fn default() -> Self {
@@ -441,7 +469,6 @@ impl Default for Scenario {
             links: Vec::new(),
             steps: Vec::new(),
             expectations: Vec::new(),
-            translations: Vec::new(),
             implementation: None,
         }
     }

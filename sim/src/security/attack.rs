@@ -146,14 +146,12 @@ impl Forgery {
         let body = match kind {
             MessageKind::RequestVote => Body::RequestVote {
                 last,
-                priority: 0,
                 transfer: false,
             },
             MessageKind::RequestVoteReply => Body::RequestVoteReply { granted: true },
             MessageKind::RequestPreVote => Body::RequestPreVote {
                 term: Term(term.0 + 1),
                 last,
-                priority: 0,
             },
             MessageKind::RequestPreVoteReply => Body::RequestPreVoteReply {
                 term: Term(term.0 + 1),
@@ -163,7 +161,6 @@ impl Forgery {
                 match_index: last.index,
                 // The leader treats this as its latest round.
                 round: Round(u64::MAX),
-                lacks_commands: false,
             },
             MessageKind::TimeoutNow => Body::TimeoutNow,
             _ => {

@@ -47,8 +47,6 @@ pub(crate) struct TransportSecurity {
     /// encrypted.
     commands_read: u64,
     commands_hidden: u64,
-    /// The number of membership changes refused for lack of an administrator's signature.
-    changes_refused: u64,
     detector: EquivocationDetector,
 }
 
@@ -92,13 +90,6 @@ impl World {
                 items.filter(|it| it.group == "message" && it.qualifier == reason.name());
             matching.map(|it| it.count).sum()
         })
-    }
-
-    /// Returns the number of membership changes refused for lack of an administrator's signature.
-    pub fn changes_refused(&self) -> u64 {
-        self.security
-            .as_ref()
-            .map_or(0, |security| security.changes_refused)
     }
 
     /// Returns the number of key rotations so far.
@@ -195,7 +186,6 @@ impl World {
                 return Ok(());
             }
             Attack::ForgeChange(_) if protection == Protection::Signatures => {
-                security.changes_refused += 1;
                 return Err(SkipReason::NotPossible(FailedPrecondition::NotSigned));
             }
             Attack::ForgeChange(change) => {

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use raftworks_core::{Body, Entry, Index, Message, Payload, ServerId, Term, Time};
+use raftworks_core::{Body, Entry, Index, Message, ServerId, Term, Time};
 
 use crate::node::command::Command;
 use crate::replay::event_hash::payload_hash;
@@ -114,10 +114,6 @@ impl EquivocationDetector {
     }
 
     fn record_entry(&mut self, leader: ServerId, entry: &Entry<Command>) -> Option<Equivocation> {
-        if entry.payload == Payload::Omitted {
-            // Omitting the payload for a witness does not contradict the full entry.
-            return None;
-        }
         let hash = payload_hash(&entry.payload);
         let key = (entry.term, leader, entry.index);
         let first = *self.entries.entry(key).or_insert(hash);

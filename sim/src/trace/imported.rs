@@ -8,73 +8,41 @@ use std::sync::Arc;
 
 use super::{Observation, ServerName};
 
-/// The format of a trace.
+/// The format of a log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TraceFormat {
     /// The ordinary log of etcd, as JSON or text.
     EtcdLog,
     /// The ordinary log of a program that uses raft-rs.
     RaftRsLog,
-    /// Output of etcd/raft's TLA+ trace logger.
-    EtcdTla,
-    /// The implementation-neutral format, with one observation per line.
-    Observations,
-    /// A trace exported by Raftworks.
-    Raftworks,
 }
 
 impl TraceFormat {
     /// All formats, in the order in which messages list them.
-    pub const ALL: [TraceFormat; 5] = [
-        TraceFormat::EtcdLog,
-        TraceFormat::RaftRsLog,
-        TraceFormat::EtcdTla,
-        TraceFormat::Observations,
-        TraceFormat::Raftworks,
-    ];
+    pub const ALL: [TraceFormat; 2] = [TraceFormat::EtcdLog, TraceFormat::RaftRsLog];
 
-    /// Returns the name of the format, such as `etcd-tla`.
+    /// Returns the name of the format, such as `etcd-log`.
     pub fn name(self) -> &'static str {
         match self {
             TraceFormat::EtcdLog => "etcd-log",
             TraceFormat::RaftRsLog => "raft-rs-log",
-            TraceFormat::EtcdTla => "etcd-tla",
-            TraceFormat::Observations => "observations",
-            TraceFormat::Raftworks => "raftworks",
         }
-    }
-
-    /// Returns whether this is an ordinary log, which shows little besides elections.
-    pub fn is_log(self) -> bool {
-        matches!(self, TraceFormat::EtcdLog | TraceFormat::RaftRsLog)
     }
 }
 
-/// An observation parsed from a trace, with its source.
+/// An observation parsed from a log, with its source.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ImportedObservation {
     /// Line number, starting at 1 and counted through all files.
     pub line: u64,
     /// The observed server state.
     pub observation: Observation,
-    /// The message of a log, or a summary of an etcd/raft event.
-    pub text: Option<Arc<str>>,
-    /// The timestamp as it is written in the line, if that is a wall-clock time.
+    /// The message, without the prefix of its line.
+    pub text: Arc<str>,
+    /// The timestamp as it is written in the line.
     pub timestamp: Option<Arc<str>>,
     /// Whether the server's preceding observation is in another file, so that lines may be missing.
     pub follows_gap: bool,
-}
-
-impl ImportedObservation {
-    pub(super) fn new(line: u64, observation: Observation) -> ImportedObservation {
-        ImportedObservation {
-            line,
-            observation,
-            text: None,
-            timestamp: None,
-            follows_gap: false,
-        }
-    }
 }
 
 /// One file of a trace.
@@ -154,15 +122,4 @@ pub(super) fn merge_by_term(segments: Vec<Segment>) -> Vec<ImportedObservation> 
     let mut keyed: Vec<_> = keyed.collect();
     keyed.sort_by_key(|(term, _)| *term);
     keyed.into_iter().map(|(_, imported)| imported).collect()
-}
-
-/// Sorts observations by time, keeping line order for ties. An observation without a timestamp
-/// inherits that of the preceding line.
-pub(super) fn sort_by_time(all: &mut [ImportedObservation]) {
-    let mut latest = None;
-    for ImportedObservation { observation, .. } in all.iter_mut() {
-        observation.time_us = observation.time_us.or(latest);
-        latest = observation.time_us;
-    }
-    all.sort_by_key(|it| it.observation.time_us);
 }

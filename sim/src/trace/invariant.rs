@@ -1,7 +1,5 @@
-//! Lists the Raft invariants that can be checked on a trace (a recorded execution of a cluster),
-//! such as "each term has at most one leader". It also defines the results of such a check.
-
-use std::fmt;
+//! Lists the Raft invariants that logs can show, such as "each term has at most one leader". It
+//! also defines the results of checking them.
 
 use super::violation_details::{MissingData, ViolationEvidence};
 
@@ -18,38 +16,24 @@ pub enum Invariant {
     TermMonotonic,
     /// A leader never removes entries from its own log (§5.3).
     LeaderAppendOnly,
-    /// If two logs contain an entry with the same index and term, they agree on all preceding
-    /// entries (§5.3).
-    LogMatching,
     /// A leader's log contains every entry committed in earlier terms (§5.4).
     LeaderCompleteness,
-    /// Every entry that a leader commits is stored on a majority of the voters (§5.3).
-    CommittedByMajority,
     /// No two servers commit different entries at the same index (§5.4.3).
     CommitsAgree,
-    /// A running server's commit index never decreases.
-    CommitIndexMonotonic,
-    /// On every server, last applied index ≤ commit index ≤ last log index, and the last applied
-    /// index never decreases.
+    /// On every server, last applied index ≤ commit index ≤ last log index.
     IndicesInOrder,
-    /// No two servers apply different entries at the same index (§5.4.3).
-    StateMachineSafety,
 }
 
 /// All invariants, in reporting order.
-pub const INVARIANTS: [Invariant; 12] = [
+pub(super) const INVARIANTS: [Invariant; 8] = [
     Invariant::ElectionSafety,
     Invariant::ElectedByMajority,
     Invariant::OneVote,
     Invariant::TermMonotonic,
     Invariant::LeaderAppendOnly,
-    Invariant::LogMatching,
     Invariant::LeaderCompleteness,
-    Invariant::CommittedByMajority,
     Invariant::CommitsAgree,
-    Invariant::CommitIndexMonotonic,
     Invariant::IndicesInOrder,
-    Invariant::StateMachineSafety,
 ];
 
 impl Invariant {
@@ -61,37 +45,23 @@ impl Invariant {
             Invariant::OneVote => "One Vote per Term",
             Invariant::TermMonotonic => "Terms Never Decrease",
             Invariant::LeaderAppendOnly => "Leader Append-Only",
-            Invariant::LogMatching => "Log Matching",
             Invariant::LeaderCompleteness => "Leader Completeness",
-            Invariant::CommittedByMajority => "Committed by a Majority",
             Invariant::CommitsAgree => "Commits Agree",
-            Invariant::CommitIndexMonotonic => "Commit Index Never Decreases",
             Invariant::IndicesInOrder => "Indices in Order",
-            Invariant::StateMachineSafety => "State Machine Safety",
         }
     }
 
-    /// Describes the data that a trace must contain for this invariant to be checked.
-    pub fn required_data(self) -> &'static str {
+    /// Describes the data that the logs must contain for this invariant to be checked.
+    fn required_data(self) -> &'static str {
         match self {
             Invariant::ElectionSafety => "roles and terms",
-            Invariant::ElectedByMajority => "the complete voting history of every voter",
+            Invariant::ElectedByMajority => "an election, its voters and their votes",
             Invariant::OneVote => "votes and terms",
             Invariant::TermMonotonic => "two observations of a server's term",
-            Invariant::LeaderAppendOnly => "two observations of a leader's log or last index",
-            Invariant::LogMatching => "the terms of consecutive entries",
-            Invariant::LeaderCompleteness => {
-                "the terms of committed entries and the logs of later leaders"
-            }
-            Invariant::CommittedByMajority => {
-                "a leader's commit index and the complete log history of every voter"
-            }
+            Invariant::LeaderAppendOnly => "two observations of a leader's last index",
+            Invariant::LeaderCompleteness => "the terms of a new leader's entries",
             Invariant::CommitsAgree => "the term of an entry committed on two servers",
-            Invariant::CommitIndexMonotonic => "two observations of a server's commit index",
-            Invariant::IndicesInOrder => {
-                "a commit index and either a last log index or a last applied index"
-            }
-            Invariant::StateMachineSafety => "the entries applied by two servers",
+            Invariant::IndicesInOrder => "the start of a server",
         }
     }
 }
@@ -183,11 +153,5 @@ impl InvariantResult {
             InvariantStatus::Violated { violations } => violations,
             _ => &[],
         }
-    }
-}
-
-impl fmt::Display for InvariantResult {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.describe(|line| format!("line {line}")))
     }
 }

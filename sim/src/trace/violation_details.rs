@@ -1,6 +1,6 @@
-//! Defines the details reported when a trace (a recorded execution) is checked against Raft's
-//! invariants. A violation comes with evidence, such as the two leaders of one term. An undecided
-//! check says which information the trace lacks.
+//! Defines the details reported when logs are checked against Raft's invariants. A violation comes
+//! with evidence, such as the two leaders of one term. An undecided check says which information
+//! the logs lack.
 
 use std::fmt;
 
@@ -25,17 +25,6 @@ pub enum ViolationEvidence {
         /// The leader's term.
         term: u64,
         /// Voters known not to have voted for it.
-        without: Vec<ServerName>,
-        /// Total number of voters.
-        voters: usize,
-    },
-    /// A leader committed an entry that is not stored on a majority.
-    NotOnMajority {
-        /// The leader.
-        server: ServerName,
-        /// Index of the entry.
-        index: u64,
-        /// Voters known to lack the entry.
         without: Vec<ServerName>,
         /// Total number of voters.
         voters: usize,
@@ -69,19 +58,6 @@ pub enum ViolationEvidence {
         /// Index of the first removed entry.
         index: u64,
     },
-    /// Two logs contain an entry with the same index and term, but disagree on the preceding entry.
-    LogsDiffer {
-        /// The server at which the mismatch was observed.
-        server: ServerName,
-        /// Index of the shared entry.
-        index: u64,
-        /// Term of the shared entry.
-        term: u64,
-        /// Term of the preceding entry on `server`.
-        before: u64,
-        /// Term of the preceding entry in the other log.
-        elsewhere: u64,
-    },
     /// A leader lacks a committed entry.
     LeaderMissingEntry {
         /// The leader.
@@ -106,15 +82,6 @@ pub enum ViolationEvidence {
         /// Term of the entry on `other`.
         other_term: u64,
     },
-    /// A server's commit index decreased.
-    CommitDecreased {
-        /// The affected server.
-        server: ServerName,
-        /// The previous commit index.
-        before: u64,
-        /// The new, lower commit index.
-        commit: u64,
-    },
     /// A server's commit index is beyond the end of its log.
     CommitBeyondLog {
         /// The affected server.
@@ -133,27 +100,9 @@ pub enum ViolationEvidence {
         /// Its commit index.
         commit: u64,
     },
-    /// A server's last applied index decreased.
-    AppliedDecreased {
-        /// The affected server.
-        server: ServerName,
-        /// The previous last applied index.
-        before: u64,
-        /// The new, lower last applied index.
-        applied: u64,
-    },
-    /// Two servers applied different entries at the same index.
-    AppliedDiffer {
-        /// The server at which the conflict was observed.
-        server: ServerName,
-        /// The conflicting index.
-        index: u64,
-        /// The server that applied this index first.
-        other: ServerName,
-    },
 }
 
-/// Information that a trace would need to decide an inconclusive check.
+/// Information that the logs would need to decide an inconclusive check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum MissingData {
     /// The votes of some servers are unknown.
@@ -165,21 +114,8 @@ pub enum MissingData {
         /// The voters whose votes are unknown.
         voters: Vec<ServerName>,
     },
-    /// It is unknown whether some servers store an entry.
-    Entry {
-        /// Index of the entry.
-        index: u64,
-        /// The voters whose logs are unknown.
-        voters: Vec<ServerName>,
-    },
-    /// The order of events is unknown. The majority appears only in later lines, which have no
-    /// timestamps and may have been logged late.
-    Order,
     /// The set of voters is unknown.
     Members,
-    /// The files have no common clock, so it is unknown what the voters had stored at the time of a
-    /// commit.
-    CommonClock,
     /// A server lost a term or vote in a crash. That is safe if it had not been persisted yet.
     Persistence {
         /// The server.
@@ -200,24 +136,10 @@ impl fmt::Display for MissingData {
                 let voters = voters.join(", ");
                 write!(
                     f,
-                    "the trace does not show whether {voters} voted for {server} in term {term}"
+                    "the logs do not show whether {voters} voted for {server} in term {term}"
                 )
             }
-            MissingData::Entry { index, voters } => {
-                let voters = voters.join(", ");
-                write!(
-                    f,
-                    "the trace does not show whether {voters} had entry {index}"
-                )
-            }
-            MissingData::Order => f.write_str(
-                "the majority only appears in later lines, and without timestamps the order is \
-                 unknown",
-            ),
-            MissingData::Members => f.write_str("the trace does not list the voters"),
-            MissingData::CommonClock => f.write_str(
-                "separate files do not show what the voters had stored at the time of the commit",
-            ),
+            MissingData::Members => f.write_str("the logs do not list the voters"),
             MissingData::Persistence { server, term } => write!(
                 f,
                 "server {server} did not keep its term or vote of term {term}, which is safe if it \
@@ -252,18 +174,6 @@ impl fmt::Display for ViolationEvidence {
                 without.join(", "),
                 without.len()
             ),
-            ViolationEvidence::NotOnMajority {
-                server,
-                index,
-                without,
-                voters,
-            } => write!(
-                f,
-                "server {server} committed entry {index}, which is missing on {} ({} of {voters} \
-                 voters)",
-                without.join(", "),
-                without.len()
-            ),
             ViolationEvidence::TwoVotes {
                 server,
                 term,
@@ -289,18 +199,6 @@ impl fmt::Display for ViolationEvidence {
                 f,
                 "server {server}, leader of term {term}, removed its entry {index}"
             ),
-            ViolationEvidence::LogsDiffer {
-                server,
-                index,
-                term,
-                before,
-                elsewhere,
-            } => write!(
-                f,
-                "server {server} has entry {index} of term {term} preceded by entry {} of term \
-                 {before}, but on another server the preceding entry has term {elsewhere}",
-                index.saturating_sub(1)
-            ),
             ViolationEvidence::LeaderMissingEntry {
                 server,
                 term,
@@ -322,14 +220,6 @@ impl fmt::Display for ViolationEvidence {
                 "server {server} committed entry {index} of term {term}, but server {other} \
                  committed an entry of term {other_term} at that index"
             ),
-            ViolationEvidence::CommitDecreased {
-                server,
-                before,
-                commit,
-            } => write!(
-                f,
-                "the commit index of server {server} decreased from {before} to {commit}"
-            ),
             ViolationEvidence::CommitBeyondLog {
                 server,
                 commit,
@@ -345,22 +235,6 @@ impl fmt::Display for ViolationEvidence {
             } => write!(
                 f,
                 "server {server} applied entry {applied}, but its commit index is {commit}"
-            ),
-            ViolationEvidence::AppliedDecreased {
-                server,
-                before,
-                applied,
-            } => write!(
-                f,
-                "server {server} applied entry {applied} after entry {before}"
-            ),
-            ViolationEvidence::AppliedDiffer {
-                server,
-                index,
-                other,
-            } => write!(
-                f,
-                "server {server} applied a different entry at index {index} than server {other}"
             ),
         }
     }

@@ -195,7 +195,6 @@ macro_rules! selectors_of {
             Action::Change { change, by } => match change {
                 MemberChange::AddVoter(target)
                 | MemberChange::AddLearner(target)
-                | MemberChange::AddWitness(target)
                 | MemberChange::Remove(target) => [Some(target), by.into()],
                 MemberChange::Replace { .. } | MemberChange::Leave | MemberChange::Quorums(_) => {
                     [None, by.into()]
@@ -288,8 +287,6 @@ pub enum MemberChange {
     AddVoter(Selector),
     /// Adds a learner, or demotes a voter.
     AddLearner(Selector),
-    /// Adds a witness: a voter that stores no commands.
-    AddWitness(Selector),
     /// Removes a server.
     Remove(Selector),
     /// Replaces the members using joint consensus.
@@ -312,7 +309,6 @@ impl MemberChange {
         match self {
             MemberChange::AddVoter(target)
             | MemberChange::AddLearner(target)
-            | MemberChange::AddWitness(target)
             | MemberChange::Remove(target) => Some(target),
             _ => None,
         }
@@ -346,8 +342,6 @@ pub enum Selector {
     Voters,
     /// The learners in the configuration used by [`Selector::Voters`].
     Learners,
-    /// The witnesses in the configuration used by [`Selector::Voters`].
-    Witnesses,
     /// A minimal majority of the voters. Prefers the leader, then servers that are up, then lower
     /// IDs.
     Majority,

@@ -77,8 +77,7 @@ impl World {
         // This server will have the most up-to-date log, so no other could be elected. It must
         // therefore be eligible itself.
         let node = &self.hosts[host_index].node;
-        let eligible = members.voters().contains(&id) && !members.witnesses().contains(&id);
-        if !eligible || !node.has_commands() || !node.config().campaigns {
+        if !members.voters().contains(&id) || !node.config().campaigns {
             return Err(SkipReason::NotPossible(
                 crate::world::action::FailedPrecondition::MayNotLead(id),
             ));
@@ -189,7 +188,6 @@ pub(crate) fn to_core_change(
     Ok(match change {
         MemberChange::AddVoter(_) => Change::AddVoter(target()?),
         MemberChange::AddLearner(_) => Change::AddLearner(target()?),
-        MemberChange::AddWitness(_) => Change::AddWitness(target()?),
         MemberChange::Remove(_) => Change::Remove(target()?),
         MemberChange::Leave => Change::Leave,
         MemberChange::Quorums(quorums) => Change::SetQuorums(*quorums),

@@ -212,7 +212,6 @@ impl World {
         }
         self.checker.end_event(self.abort_reason.as_ref());
         self.coverage.record_event(&self.event);
-        self.check_refinement();
         if let Some(mut downtime) = self.downtime.take() {
             downtime.observe(self);
             self.downtime = Some(downtime);

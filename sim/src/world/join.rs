@@ -82,13 +82,13 @@ impl Join {
     /// Returns the change that `leader` should make next for this server, if any.
     fn next_change(&mut self, analysis: QuorumAnalysis<'_>, leader: &Host) -> Option<MemberChange> {
         let (server, node) = (self.server, leader.node());
-        let obstacle = analysis.obstacle(leader.id(), server, Contribution::Store);
+        let can_store = analysis.can_contribute(leader.id(), server, Contribution::Store);
         let previous = self.catch_up_index.take();
         if !node.configuration().contains(server) {
             return Some(MemberChange::AddLearner(server.into()));
         }
         // An unreachable voter would enlarge the quorum without helping to form it.
-        let progress = node.follower(server).filter(|_| obstacle.is_none())?;
+        let progress = node.follower(server).filter(|_| can_store)?;
         let index = previous.map_or(node.commit_index(), |it| it.min(node.commit_index()));
         self.catch_up_index = Some(index);
         (node.has_caught_up(server) && progress.match_index >= index)

@@ -63,7 +63,6 @@ use wake_up_cache::Timers;
 use crate::check::coverage::Coverage;
 use crate::check::downtime::Downtime;
 use crate::check::history::History;
-use crate::check::refinement::{RefinementChecker, RefinementViolation};
 use crate::check::safety::{Checker, Linearizability, PROPERTIES, Property, Suspicion, Violation};
 use crate::client::Client;
 use crate::external::ExternalCluster;
@@ -103,8 +102,6 @@ pub struct World {
     pub(crate) caption_count: u32,
     pub(crate) checker: Checker,
     pub(crate) coverage: Coverage,
-    /// The specification that every step must refine, if refinement checking is enabled.
-    spec: Option<Box<RefinementChecker>>,
     /// The outages so far, if they are recorded.
     downtime: Option<Box<Downtime>>,
     /// The latest events that are worth reporting, if they are recorded.
@@ -176,7 +173,6 @@ impl World {
             caption_count: 0,
             checker,
             coverage: Coverage::default(),
-            spec: None,
             downtime: None,
             significant: None,
             abort_reason: None,
@@ -345,7 +341,7 @@ impl World {
         self.checker.violations()
     }
 
-    /// Explains in English why an external node caused the violation at `position` in
+    /// Explains why an external node caused the violation at `position` in
     /// [`World::violations`], if more is known than the violation itself says.
     pub fn violation_cause(&self, position: usize) -> Option<&str> {
         self.checker.cause(position)
@@ -386,33 +382,5 @@ impl World {
     /// of the log.
     pub fn linearizability(&self, budget: u64) -> Linearizability {
         self.checker.linearizability(budget)
-    }
-}
-
-/// Refinement checking against the specification.
-impl World {
-    /// Enables or disables checking each subsequent step against the specification. The check is
-    /// slow but does not affect the run.
-    pub fn set_refinement(&mut self, on: bool) {
-        self.spec = on.then(|| Box::new(RefinementChecker::new(&self.hosts)));
-    }
-
-    /// Returns whether refinement checking is enabled.
-    pub fn is_refinement_enabled(&self) -> bool {
-        self.spec.is_some()
-    }
-
-    /// Returns the first steps that violated the specification. Empty while refinement checking is
-    /// disabled.
-    pub fn refinement_violations(&self) -> &[RefinementViolation] {
-        self.spec.as_ref().map_or(&[], |spec| spec.violations())
-    }
-
-    /// Checks the event that just ended against the specification, if enabled.
-    fn check_refinement(&mut self) {
-        if let Some(mut spec) = self.spec.take() {
-            spec.observe(self);
-            self.spec = Some(spec);
-        }
     }
 }

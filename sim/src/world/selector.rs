@@ -66,7 +66,6 @@ pub(super) fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<Serve
         Selector::Candidates => ids(&is_candidate, hosts.len()),
         Selector::Voters => members(hosts, &|members| members.voters()),
         Selector::Learners => members(hosts, &|members| members.learners()),
-        Selector::Witnesses => members(hosts, &|members| members.witnesses()),
         Selector::Majority => split_majority(hosts).0,
         Selector::Minority => split_majority(hosts).1,
         // Both use a minimum, so the lowest ID wins a tie.

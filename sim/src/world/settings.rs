@@ -86,12 +86,10 @@ pub struct InitialLog {
 /// The members of a configuration, before validation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MemberSettings {
-    /// The voters, including witnesses.
+    /// The voters.
     pub voters: Vec<ServerId>,
     /// The learners, which receive the log but do not vote.
     pub learners: Vec<ServerId>,
-    /// The witnesses: voters that store no commands.
-    pub witnesses: Vec<ServerId>,
     /// The quorum sizes, or `None` for majorities.
     pub quorums: Option<Quorums>,
 }
@@ -103,9 +101,7 @@ impl MemberSettings {
     ///
     /// Returns an error if the servers and quorum sizes do not form a valid configuration.
     pub fn build(&self) -> Result<Members, ConfigurationError> {
-        let members = Members::new(self.voters.clone())?
-            .with_learners(self.learners.clone())?
-            .with_witnesses(self.witnesses.clone())?;
+        let members = Members::new(self.voters.clone())?.with_learners(self.learners.clone())?;
         match self.quorums {
             Some(quorums) => members.with_quorums(quorums),
             None => Ok(members),
@@ -122,8 +118,6 @@ pub struct Options {
     pub pre_vote: bool,
     /// Whether a leader steps down when it loses contact with a quorum (dissertation §6.2).
     pub check_quorum: bool,
-    /// Whether a leader steps down when its disk stops completing writes.
-    pub check_disk: bool,
     /// Whether servers refuse votes while they have a live leader (dissertation §4.2.3).
     pub stickiness: bool,
     /// Whether new voters must first catch up as learners (dissertation §4.2.1).
@@ -143,8 +137,6 @@ pub struct Options {
     pub trailing: u64,
     /// The maximum size of a snapshot chunk, in bytes.
     pub chunk_bytes: u64,
-    /// Election priorities. Servers with a higher priority are preferred as leaders.
-    pub priorities: Vec<(ServerId, u64)>,
     /// The time after which a pending read is refused, in microseconds. Defaults to the maximum
     /// election timeout.
     pub read_timeout_us: Option<u64>,
@@ -255,7 +247,6 @@ impl Default for Options {
         Options {
             pre_vote: false,
             check_quorum: false,
-            check_disk: false,
             stickiness: false,
             catch_up: true,
             lease_drift_ppm: None,
@@ -265,7 +256,6 @@ impl Default for Options {
             snapshot_every: None,
             trailing: 0,
             chunk_bytes: 256,
-            priorities: Vec::new(),
             read_timeout_us: None,
             limits: Vec::new(),
             apply_latency: ApplyLatency::default(),
@@ -285,8 +275,6 @@ pub enum Setting {
     PreVote(bool),
     /// Sets [`Options::check_quorum`].
     CheckQuorum(bool),
-    /// Sets [`Options::check_disk`].
-    CheckDisk(bool),
     /// Sets [`Options::stickiness`].
     Stickiness(bool),
     /// Sets [`Options::catch_up`].
@@ -305,8 +293,6 @@ pub enum Setting {
     Trailing(u64),
     /// Sets [`Options::chunk_bytes`].
     Chunk(u64),
-    /// Sets one server's entry in [`Options::priorities`].
-    Priority(ServerId, u64),
     /// Sets [`Options::read_timeout_us`].
     ReadTimeout(u64),
     /// Sets one of [`Options::limits`].
@@ -338,7 +324,6 @@ impl ClusterSettings {
         match setting {
             Setting::PreVote(on) => options.pre_vote = on,
             Setting::CheckQuorum(on) => options.check_quorum = on,
-            Setting::CheckDisk(on) => options.check_disk = on,
             Setting::Stickiness(on) => options.stickiness = on,
             Setting::CatchUp(on) => options.catch_up = on,
             Setting::Lease(drift) => options.lease_drift_ppm = drift,
@@ -348,12 +333,6 @@ impl ClusterSettings {
             Setting::Snapshots(every) => options.snapshot_every = every,
             Setting::Trailing(entries) => options.trailing = entries,
             Setting::Chunk(bytes) => options.chunk_bytes = bytes,
-            Setting::Priority(server, priority) => {
-                options.priorities.retain(|(other, _)| *other != server);
-                if priority > 0 {
-                    options.priorities.push((server, priority));
-                }
-            }
             Setting::ReadTimeout(us) => options.read_timeout_us = Some(us),
             Setting::Limit(limit, max) => {
                 options.limits.retain(|(other, _)| *other != limit);
@@ -397,7 +376,6 @@ impl ClusterSettings {
         let mut all = vec![
             Setting::PreVote(options.pre_vote),
             Setting::CheckQuorum(options.check_quorum),
-            Setting::CheckDisk(options.check_disk),
             Setting::Stickiness(options.stickiness),
             Setting::CatchUp(options.catch_up),
             Setting::Lease(options.lease_drift_ppm),
@@ -413,8 +391,6 @@ impl ClusterSettings {
             Setting::ApiFuzzing(options.api_fuzzing),
             Setting::Protection(options.protection),
         ];
-        let priorities = options.priorities.iter();
-        all.extend(priorities.map(|&(server, n)| Setting::Priority(server, n)));
         all.extend(options.read_timeout_us.map(Setting::ReadTimeout));
         let limits = options.limits.iter();
         all.extend(limits.map(|&(limit, max)| Setting::Limit(limit, max)));
@@ -442,7 +418,6 @@ impl ClusterSettings {
 
     fn effective_settings(&self, id: ServerId) -> (Config, ApplyLatency) {
         let options = &self.options;
-        let priority = options.priorities.iter().find(|(server, _)| *server == id);
         let defaults = Config::new(id);
         let mut config = Config {
             election_timeout_min_us: self.election_timeout.min_us,
@@ -451,10 +426,8 @@ impl ClusterSettings {
             backoff: options.backoff,
             pre_vote: options.pre_vote,
             check_quorum: options.check_quorum,
-            check_disk: options.check_disk,
             // Leases are safe only with leader stickiness.
             leader_stickiness: options.stickiness || options.lease_drift_ppm.is_some(),
-            priority: priority.map_or(0, |(_, priority)| *priority),
             lease_reads: options.lease_drift_ppm.is_some(),
             max_clock_drift_ppm: options.lease_drift_ppm.map_or(0, u64::from),
             require_catch_up: options.catch_up,

@@ -398,7 +398,7 @@ impl NaiveChecker {
             let all = entries.iter().all(|entry| {
                 at(entry.index.0).is_some_and(|(t, payload)| {
                     let same = *payload == format!("{:?}", entry.payload);
-                    *t == entry.term.0 && (same || entry.payload == Payload::Omitted)
+                    *t == entry.term.0 && same
                 })
             });
             let is_own = view.term > term || (before && all);

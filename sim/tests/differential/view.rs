@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raftworks_sim::{Entry, Host, Mode, Payload, Position, Role, ServerId};
+use raftworks_sim::{Entry, Host, Mode, Position, Role, ServerId};
 
 /// A log entry as its term and the `Debug` text of its payload.
 pub(crate) type PlainEntry = (u64, String);
@@ -44,18 +44,10 @@ pub(crate) struct ServerView {
     /// The first and last index of the entries in the oldest pending write.
     pub(crate) writing: Option<(u64, u64)>,
     pub(crate) values: BTreeMap<String, String>,
-    /// Whether the server has ever held entries or a snapshot without their commands, as a witness
-    /// does.
-    pub(crate) lacks_commands: bool,
 }
 
-fn plain_entry(prefixes: &LogPrefixes, entry: &Entry<raftworks_sim::Command>) -> PlainEntry {
-    let (index, term) = (entry.index.0, entry.term.0);
-    let same = prefixes.get(&(index, term)).and_then(|log| log.last());
-    match (&entry.payload, same) {
-        (Payload::Omitted, Some(same)) => same.clone(),
-        (payload, _) => (term, format!("{payload:?}")),
-    }
+fn plain_entry(entry: &Entry<raftworks_sim::Command>) -> PlainEntry {
+    (entry.term.0, format!("{:?}", entry.payload))
 }
 
 fn prefix_up_to(prefixes: &LogPrefixes, position: Position) -> Option<Vec<PlainEntry>> {
@@ -75,17 +67,14 @@ impl ServerView {
         let server = host.node();
         let log = server.log();
         let mut full = prefix_up_to(prefixes, log.base()).unwrap_or_default();
-        let mut lacks_commands = before.is_some_and(|view| view.lacks_commands);
         for entry in log.range(log.base().index.next(), log.last().index) {
-            lacks_commands |= entry.payload == Payload::Omitted;
-            full.push(plain_entry(prefixes, entry));
+            full.push(plain_entry(entry));
         }
         let disk = host.disk();
         let snapshot = server.snapshot().map(|snapshot| {
             let configuration = format!("{:?}", snapshot.configuration);
             (snapshot.last.index.0, snapshot.last.term.0, configuration)
         });
-        lacks_commands |= server.snapshot().is_some_and(|s| s.omitted);
         let followers = server.followers().map(|progress| FollowerView {
             id: progress.id,
             matched: progress.match_index.0,
@@ -114,7 +103,6 @@ impl ServerView {
             followers: followers.collect(),
             writing: writing.map(|log| (log.first.0, log.last.0)),
             values: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
-            lacks_commands,
         }
     }
 
@@ -139,7 +127,7 @@ fn disk_log(host: &Host, prefixes: &LogPrefixes, before: Option<&ServerView>) ->
     };
     full.truncate(start);
     for entry in entries {
-        full.push(plain_entry(prefixes, entry));
+        full.push(plain_entry(entry));
     }
     full
 }

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term, Time};
 use raftworks_sim::scenario::{
-    Bet, CaptionTopic, Directive, InitialLink, QuizQuestion, ScenarioStep, Schedule, Translation,
-    Trigger, TriggerKind,
+    Bet, CaptionTopic, Directive, InitialLink, QuizQuestion, ScenarioStep, Schedule, Trigger,
+    TriggerKind,
 };
 use raftworks_sim::{
     Action, Address, ClientId, ClientSettings, ClusterSettings, DelayDistribution, InitialLog,
@@ -58,7 +58,6 @@ fn selector() -> impl Strategy<Value = Selector> {
             Selector::Candidates,
             Selector::Voters,
             Selector::Learners,
-            Selector::Witnesses,
             Selector::Minority,
             Selector::Newest,
             Selector::Oldest,
@@ -133,24 +132,23 @@ fn message() -> impl Strategy<Value = MessageId> {
 }
 
 fn members() -> impl Strategy<Value = MemberSettings> {
-    // Server 1 is a voter. Each other server is a non-member, voter, learner or witness.
-    let roles = prop::collection::vec(0..4_u8, MIN_SERVERS as usize - 1);
+    // Server 1 is a voter. Each other server is a non-member, voter or learner.
+    let roles = prop::collection::vec(0..3_u8, MIN_SERVERS as usize - 1);
     (roles, any::<bool>()).prop_map(|(roles, all_elect)| {
-        let of = |wanted: &[u8]| {
+        let of = |wanted: u8| {
             let ids = roles.iter().zip(2_u64..);
-            let ids = ids.filter(|(part, _)| wanted.contains(part));
+            let ids = ids.filter(|(part, _)| **part == wanted);
             ids.map(|(_, id)| ServerId(id)).collect::<Vec<_>>()
         };
         let mut voters = vec![ServerId(1)];
-        voters.extend(of(&[1, 3]));
+        voters.extend(of(1));
         let quorums = Quorums {
             election: voters.len(),
             commit: 1,
         };
         MemberSettings {
             voters,
-            learners: of(&[2]),
-            witnesses: of(&[3]),
+            learners: of(2),
             quorums: all_elect.then_some(quorums),
         }
     })
@@ -215,7 +213,6 @@ fn member_change() -> impl Strategy<Value = MemberChange> {
     prop_oneof![
         id().prop_map(MemberChange::AddVoter),
         id().prop_map(MemberChange::AddLearner),
-        id().prop_map(MemberChange::AddWitness),
         id().prop_map(MemberChange::Remove),
         Just(MemberChange::Leave),
         (1..9_usize, 1..9_usize)
@@ -491,12 +488,11 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
         prop::collection::vec(links, 0..4),
         prop::collection::vec(step(), 0..8),
         prop::collection::vec(expect::expectation(), 0..5),
-        any::<bool>(),
     )
         .prop_map(
-            |((title, about, seed, end), cluster, links, steps, expectations, translate)| {
+            |((title, about, seed, end), cluster, links, steps, expectations)| {
                 let ends = expectations.iter().map(|e| e.timing.end());
-                let scenario = Scenario {
+                Scenario {
                     title,
                     description: about,
                     show_commands: seed % 2 == 0,
@@ -506,28 +502,10 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                     links,
                     steps: naming_steps().chain(steps).collect(),
                     expectations,
-                    translations: Vec::new(),
                     implementation: None,
-                };
-                with_translations(scenario, translate)
+                }
             },
         )
-}
-
-/// If `translate` is set, adds a mock German translation of every text by reversing it.
-fn with_translations(mut scenario: Scenario, translate: bool) -> Scenario {
-    let mut translations: Vec<Translation> = Vec::new();
-    for of in scenario.texts().filter(|_| translate) {
-        if translations.iter().all(|known| known.source != of) {
-            translations.push(Translation {
-                language: "de".to_owned(),
-                source: of.to_owned(),
-                text: of.chars().rev().collect(),
-            });
-        }
-    }
-    scenario.translations = translations;
-    scenario
 }
 
 /// Returns the steps that define each of `NAMES`.

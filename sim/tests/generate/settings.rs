@@ -19,7 +19,6 @@ pub(super) fn setting() -> impl Strategy<Value = Setting> {
     prop_oneof![
         any::<bool>().prop_map(Setting::PreVote),
         any::<bool>().prop_map(Setting::CheckQuorum),
-        any::<bool>().prop_map(Setting::CheckDisk),
         any::<bool>().prop_map(Setting::Stickiness),
         any::<bool>().prop_map(Setting::CatchUp),
         prop::option::of(0..=1_000_000_u32).prop_map(Setting::Lease),
@@ -38,8 +37,6 @@ pub(super) fn setting() -> impl Strategy<Value = Setting> {
             .prop_map(|(limit, max)| Setting::Limit(limit, max)),
         prop::sample::select(&PROTECTIONS[..]).prop_map(Setting::Protection),
         prop::sample::select(Rule::all()).prop_map(|rule| Setting::Rule(rule, false)),
-        (1..=MIN_SERVERS, 0..99_u64)
-            .prop_map(|(id, priority)| Setting::Priority(ServerId(id), priority)),
         (1..=MIN_SERVERS, server_override())
             .prop_map(|(id, value)| Setting::Override(ServerId(id), value)),
     ]

@@ -51,12 +51,10 @@ pub struct ServerReport {
 pub struct ConfigurationReport {
     /// Index of the configuration entry, or 0 for the initial configuration.
     pub index: u64,
-    /// Voters, including witnesses.
+    /// Servers that vote.
     pub voters: Vec<u64>,
     /// Servers that receive the log but do not vote.
     pub learners: Vec<u64>,
-    /// Voters that store entries without their commands.
-    pub witnesses: Vec<u64>,
     /// Voters of the old configuration during joint consensus, otherwise empty.
     pub outgoing: Vec<u64>,
     /// Election and commit quorum sizes.
@@ -79,7 +77,7 @@ pub struct EntryReport {
     pub index: u64,
     /// Term in which the entry was created.
     pub term: u64,
-    /// `noop`, `command`, `configuration`, or `omitted` for a command on a witness.
+    /// `noop`, `command` or `configuration`.
     pub kind: &'static str,
 }
 
@@ -117,7 +115,6 @@ impl ConfigurationReport {
             index: index.0,
             voters: ids(configuration.voters()),
             learners: ids(members.map_or(&[], Members::learners)),
-            witnesses: ids(members.map_or(&[], Members::witnesses)),
             quorums: members.map_or(
                 QuorumsReport {
                     elect: 0,
@@ -162,7 +159,6 @@ impl From<&Host> for ServerReport {
                         Payload::Noop => "noop",
                         Payload::Command(_) => "command",
                         Payload::Configuration(_) => "configuration",
-                        Payload::Omitted => "omitted",
                     },
                 })
                 .collect(),

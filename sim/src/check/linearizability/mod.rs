@@ -4,8 +4,7 @@
 //! order of invocation, linearizes one that is valid for the register's current value, and
 //! backtracks when it reaches the response of an operation that it has not linearized yet. Each
 //! combination of linearized operations and register value is explored only once. Every operation
-//! accesses a single key, so keys can be checked independently. To check other kinds of operations,
-//! implement [`RegisterAccess`].
+//! accesses a single key, so keys can be checked independently.
 //!
 //! The search takes a step budget. It can be resumed, and reports an unknown result until it has a
 //! verdict.
@@ -32,28 +31,6 @@ pub use search::LinearizabilitySearch;
 
 /// A register value, interned as an integer. Zero means that the register is unset.
 pub type RegisterValue = u32;
-
-/// The semantics of an operation on a register, as far as the search needs them.
-pub trait RegisterAccess: Copy {
-    /// Returns the register's value after the operation, or `None` if the observed result is
-    /// impossible when the register holds `value`.
-    fn apply(self, value: RegisterValue) -> Option<RegisterValue>;
-
-    /// Returns whether the operation never changes the value.
-    fn is_read_only(self) -> bool;
-
-    /// Returns the value that the register must hold, if only one explains the result.
-    fn reads(self) -> Option<RegisterValue>;
-
-    /// Returns the values that the operation can write. It may omit those that no operation reads.
-    fn writes(self) -> impl Iterator<Item = RegisterValue>;
-
-    /// Returns whether the operation may have had no effect although it has a response. Unlike an
-    /// operation without a response, it cannot take effect later. An order lists it in either case.
-    fn is_optional(self) -> bool {
-        false
-    }
-}
 
 /// An operation on a register, together with the result that its client observed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -86,17 +63,13 @@ impl RegisterOp {
             }
         }
     }
-}
 
-impl RegisterAccess for RegisterOp {
-    fn apply(self, value: RegisterValue) -> Option<RegisterValue> {
-        RegisterOp::apply(self, value)
-    }
-
+    /// Returns whether the operation never changes the value.
     fn is_read_only(self) -> bool {
         matches!(self, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
     }
 
+    /// Returns the value that the register must hold, if only one explains the result.
     fn reads(self) -> Option<RegisterValue> {
         match self {
             RegisterOp::Read(found)
@@ -106,27 +79,27 @@ impl RegisterAccess for RegisterOp {
         }
     }
 
-    fn writes(self) -> impl Iterator<Item = RegisterValue> {
-        let new = match self {
+    /// Returns the value that the operation can write.
+    fn writes(self) -> Option<RegisterValue> {
+        match self {
             RegisterOp::Write(new)
             | RegisterOp::CasSucceeded(_, new)
             | RegisterOp::CasUnknown(_, new) => Some(new),
             RegisterOp::Read(_) | RegisterOp::CasFailed(..) => None,
-        };
-        new.into_iter()
+        }
     }
 }
 
 /// One operation in a register's history, with its real-time interval.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct RegisterCall<Op = RegisterOp> {
+pub struct RegisterCall {
     /// Logical time of the invocation.
     pub invoked: u64,
     /// Logical time of the response, or `None` if there was none. A response precedes any
     /// invocation with the same time.
     pub returned: Option<u64>,
     /// The operation and its observed result.
-    pub op: Op,
+    pub op: RegisterOp,
 }
 
 /// Result of a search. Operations are identified by their indexes in the searched slice.

@@ -11,7 +11,7 @@
 
 use super::value_counts::ValueCounts;
 use super::visited::VisitedStates;
-use super::{RegisterAccess, RegisterCall, RegisterOp, RegisterValue, SearchVerdict};
+use super::{RegisterCall, RegisterOp, RegisterValue, SearchVerdict};
 
 /// Total step limit for the diagnostic pass, as a multiple of the steps that the first pass took.
 const DIAGNOSTIC_STEP_FACTOR: u64 = 4;
@@ -28,8 +28,6 @@ struct ListNode {
     /// Index of the matching response. `NONE` if there is none, or if this event is itself a
     /// response.
     response: u32,
-    /// Index of the matching invocation, if this event is a response.
-    invocation: u32,
     is_response: bool,
     previous: u32,
     next: u32,
@@ -42,14 +40,14 @@ struct StackFrame {
     /// Value of the register before the operation.
     value: RegisterValue,
     /// Whether backtracking need not try alternatives. Linearizing a read-only operation now is as
-    /// good as doing so later, and omitting an optional operation is the last alternative.
+    /// good as doing so later.
     is_final: bool,
 }
 
 /// A resumable linearizability search over the history of one register.
 #[derive(Clone, Debug)]
-pub struct LinearizabilitySearch<Op = RegisterOp> {
-    ops: Vec<Op>,
+pub struct LinearizabilitySearch {
+    ops: Vec<RegisterOp>,
     /// Linked list of events. Element 0 is the head sentinel.
     entries: Vec<ListNode>,
     /// For each operation, whether it has a response, and its bit in the corresponding bit set.
@@ -75,11 +73,11 @@ pub struct LinearizabilitySearch<Op = RegisterOp> {
     finished: bool,
 }
 
-impl<Op: RegisterAccess> LinearizabilitySearch<Op> {
+impl LinearizabilitySearch {
     /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
-    pub fn new(calls: &[RegisterCall<Op>]) -> Self {
+    pub fn new(calls: &[RegisterCall]) -> Self {
         // A read-only operation without a response constrains nothing.
-        let matters = |call: &RegisterCall<Op>| call.returned.is_some() || !call.op.is_read_only();
+        let matters = |call: &RegisterCall| call.returned.is_some() || !call.op.is_read_only();
         let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(calls.len() * 2);
         let (mut bits, mut completed_count, mut pending_count) =
             (Vec::with_capacity(calls.len()), 0, 0);
@@ -133,7 +131,6 @@ impl<Op: RegisterAccess> LinearizabilitySearch<Op> {
         self.entries.push(ListNode {
             operation: NONE,
             response: NONE,
-            invocation: NONE,
             is_response: false,
             previous: NONE,
             next: if events.is_empty() { NONE } else { 1 },
@@ -148,7 +145,6 @@ impl<Op: RegisterAccess> LinearizabilitySearch<Op> {
             self.entries.push(ListNode {
                 operation: operation as u32,
                 response: NONE,
-                invocation: invocations[operation],
                 is_response: !is_invocation,
                 previous: node - 1,
                 next: if node as usize == events.len() {
@@ -249,11 +245,9 @@ impl<Op: RegisterAccess> LinearizabilitySearch<Op> {
             .filter(|e| !e.is_response)
         else {
             // Reached the response of an operation that is not linearized yet, so this branch
-            // fails unless the operation is optional.
-            if !self.omit_optional() {
-                self.update_longest();
-                self.backtrack();
-            }
+            // fails.
+            self.update_longest();
+            self.backtrack();
             return;
         };
         let before = self.value;
@@ -303,19 +297,9 @@ impl<Op: RegisterAccess> LinearizabilitySearch<Op> {
         true
     }
 
-    /// Passes the response at the cursor without applying its operation, if that is optional.
-    fn omit_optional(&mut self) -> bool {
-        let Some(&response) = self.entries.get(self.cursor as usize) else {
-            return false;
-        };
-        self.ops[response.operation as usize].is_optional()
-            && response.invocation != NONE
-            && self.push(response.invocation, self.value, true)
-    }
-
     /// Returns whether `op` survives pruning: the value it overwrites is no longer needed, or can
     /// be written again.
-    fn survives_pruning(&self, op: Op, is_completed: bool, after: RegisterValue) -> bool {
+    fn survives_pruning(&self, op: RegisterOp, is_completed: bool, after: RegisterValue) -> bool {
         self.value == after
             || self.diagnostic_limit.is_some()
             || self.values.can_overwrite(self.value, op, is_completed)

@@ -2,7 +2,7 @@
 //! each value. For example, if a remaining read returned 5 and no remaining operation writes 5, the
 //! search must not overwrite 5 yet.
 
-use super::{RegisterAccess, RegisterCall, RegisterValue};
+use super::{RegisterCall, RegisterOp, RegisterValue};
 
 /// Reader and writer counts for each value that some operation must observe.
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub(super) struct ValueCounts {
 
 impl ValueCounts {
     /// Counts the readers and writers in `calls`.
-    pub(super) fn new<Op: RegisterAccess>(calls: &[RegisterCall<Op>]) -> ValueCounts {
+    pub(super) fn new(calls: &[RegisterCall]) -> ValueCounts {
         let mut values: Vec<_> = calls.iter().filter_map(|call| call.op.reads()).collect();
         values.sort_unstable();
         values.dedup();
@@ -36,7 +36,7 @@ impl ValueCounts {
     pub(super) fn can_overwrite(
         &self,
         value: RegisterValue,
-        op: impl RegisterAccess,
+        op: RegisterOp,
         is_completed: bool,
     ) -> bool {
         let is_reader = required_value(op, is_completed) == Some(value);
@@ -45,23 +45,21 @@ impl ValueCounts {
     }
 
     /// Removes a linearized operation from the counts.
-    pub(super) fn remove(&mut self, op: impl RegisterAccess, is_completed: bool) {
+    pub(super) fn remove(&mut self, op: RegisterOp, is_completed: bool) {
         self.update(op, is_completed, |count| *count -= 1);
     }
 
     /// Adds an operation to the counts, initially or when backtracking.
-    pub(super) fn add(&mut self, op: impl RegisterAccess, is_completed: bool) {
+    pub(super) fn add(&mut self, op: RegisterOp, is_completed: bool) {
         self.update(op, is_completed, |count| *count += 1);
     }
 
-    fn update(&mut self, op: impl RegisterAccess, is_completed: bool, change: impl Fn(&mut u32)) {
+    fn update(&mut self, op: RegisterOp, is_completed: bool, change: impl Fn(&mut u32)) {
         if let Some(slot) = required_value(op, is_completed).and_then(|value| self.slot(value)) {
             change(&mut self.readers[slot]);
         }
-        for value in op.writes() {
-            if let Some(slot) = self.slot(value) {
-                change(&mut self.writers[slot]);
-            }
+        if let Some(slot) = op.writes().and_then(|value| self.slot(value)) {
+            change(&mut self.writers[slot]);
         }
     }
 
@@ -71,6 +69,6 @@ impl ValueCounts {
 }
 
 /// Returns the value that `op` observes in every linearization.
-fn required_value(op: impl RegisterAccess, is_completed: bool) -> Option<RegisterValue> {
-    op.reads().filter(|_| is_completed && !op.is_optional())
+fn required_value(op: RegisterOp, is_completed: bool) -> Option<RegisterValue> {
+    op.reads().filter(|_| is_completed)
 }

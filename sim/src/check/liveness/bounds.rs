@@ -79,9 +79,7 @@ impl LivenessBounds {
         let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
         // An old leader may first have to notice that it has lost its quorum, and a restarted
         // server must wait out its lease.
-        // A leader that stepped down because of its disk delays its next election.
-        let disk_delay = u64::from(settings.options.check_disk) * MAX_BACKOFF_FACTOR;
-        let start_us = (2 + disk_delay) * timeout.max_us;
+        let start_us = 2 * timeout.max_us;
         let steps = lag.entries + lag.snapshot_chunks + 16;
         let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
         // A server may load three snapshots: its own, one that was in flight, and the leader's
@@ -105,24 +103,6 @@ impl LivenessBounds {
                 + load_us,
             convergence_us: timeout.max_us + steps * step_us + load_us,
         })
-    }
-
-    /// Extends the election deadline by the time for which a server with a faulty disk may lead.
-    /// `write_us` is the latency of its writes, or zero if they never complete.
-    pub(super) fn allow_for_faulty_disk(&mut self, config: &Config, write_us: u64) {
-        // Each time, it leads until a client's write has stalled for up to 8 timeouts. It can be
-        // re-elected until it has delayed its elections by 8, 16, 32 and 64 timeouts.
-        let tenure_us = 2 * (self.response_us + write_us) + 9 * config.election_timeout_max_us;
-        self.leader_us += 5 * tenure_us + 2 * MAX_BACKOFF_FACTOR * config.election_timeout_max_us;
-    }
-
-    /// Extends the deadlines by the time for which a healthy follower may wait for a snapshot slot,
-    /// while a server whose writes take `write_us` holds it.
-    pub(super) fn allow_for_slow_transfer(&mut self, lag: &ReplicationLag, write_us: u64) {
-        // Each chunk is one write. The state machine may have doubled by the time it is sent.
-        let transfer_us = 2 * (lag.snapshot_chunks + 1) * write_us;
-        self.response_us += transfer_us;
-        self.convergence_us += transfer_us;
     }
 }
 

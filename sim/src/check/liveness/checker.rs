@@ -62,7 +62,7 @@ impl LivenessChecker {
         let mut liveness = LivenessChecker {
             guarantee: guarantee.unwrap_or_else(|| Guarantee {
                 healthy: healed.clone(),
-                faulty_disks: Vec::new(),
+                stuck_disks: Vec::new(),
                 keeps_leader: false,
             }),
             bounds,
@@ -213,8 +213,7 @@ impl LivenessChecker {
     fn must_stay_leader(&self, leader: &Host) -> bool {
         let members = leader.node().configuration().members();
         let id = leader.id();
-        self.guarantee.keeps_leader
-            && members.is_some_and(|it| it.voters().contains(&id) && !it.witnesses().contains(&id))
+        self.guarantee.keeps_leader && members.is_some_and(|it| it.voters().contains(&id))
     }
 
     /// Tracks the leader that the healthy servers acknowledge. Until it is established, a leader may
@@ -280,7 +279,7 @@ impl LivenessChecker {
     fn converged(&self, world: &World, tenure: AcknowledgedLeader) -> bool {
         let leader = world.host(tenure.leader).into_iter();
         let members = leader.flat_map(|leader| self.guarantee.followers(world, leader));
-        let hosts: Vec<&Host> = members.filter(|host| has_state_machine(host)).collect();
+        let hosts: Vec<&Host> = members.collect();
         let states = hosts.iter().map(|host| {
             let mut digest = Digest::new();
             for byte in host.store().image(true) {
@@ -394,20 +393,7 @@ impl LivenessChecker {
 /// Computes the time limits for the cluster's current state.
 fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
     let lag = replication_lag(world, &guarantee.healthy);
-    let mut bounds = LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)?;
-    for host in guarantee
-        .faulty_disks
-        .iter()
-        .filter_map(|&id| world.host(id))
-    {
-        let write_us = host.disk().latency().map_or(0, |latency| latency.max_us);
-        let config = host.node().config();
-        bounds.allow_for_faulty_disk(config, write_us);
-        if guarantee.faulty_disks.len() >= config.max_snapshots_in_flight as usize {
-            bounds.allow_for_slow_transfer(&lag, write_us);
-        }
-    }
-    Some(bounds)
+    LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)
 }
 
 /// Returns whether a removed server keeps starting elections, with neither pre-vote nor leader
@@ -417,7 +403,7 @@ fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
         .healthy
         .servers
         .iter()
-        .chain(&guarantee.faulty_disks);
+        .chain(&guarantee.stuck_disks);
     let hosts = || ids.clone().filter_map(|&id| world.host(id));
     let latest = hosts().max_by_key(|host| host.node().commit_index());
     let removed = |host: &Host| {
@@ -426,16 +412,7 @@ fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
         excluded && host.node().may_campaign() && !host.node().config().pre_vote
     };
     let is_disruptable = |host: &Host| !host.node().config().leader_stickiness;
-    // A server that has adopted the removed server's term may never rejoin if its disk is slow:
-    // each new term discards the reply that would make the leader catch up.
-    let has_faulty_disk = !guarantee.faulty_disks.is_empty();
-    hosts().any(removed) && (has_faulty_disk || hosts().any(is_disruptable))
-}
-
-/// Returns whether the host has a complete state machine, which current and former witnesses do
-/// not.
-fn has_state_machine(host: &Host) -> bool {
-    host.node().has_commands()
+    hosts().any(removed) && hosts().any(is_disruptable)
 }
 
 fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {

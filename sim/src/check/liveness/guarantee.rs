@@ -4,8 +4,8 @@
 //! has a faulty disk. Progress is guaranteed in two cases:
 //!
 //! - **Clean partition.** A group of running servers is fully connected, no other server can send to
-//!   it, and its members with healthy disks form a quorum. A member with a faulty disk must be unable
-//!   to stay leader, which normally takes `check-disk`.
+//!   it, and its members with healthy disks form a quorum. Any other member must be a follower
+//!   with a stuck disk, which can never become leader because it cannot persist its vote.
 //! - **Partial connectivity.** Some quorum is fully connected, and every running server has a healthy
 //!   disk, PreVote and CheckQuorum. The other links are arbitrary (dissertation §6.2 and §9.6).
 //!
@@ -18,23 +18,19 @@ use crate::fault::HealedQuorum;
 use crate::node::disk::DiskState;
 use crate::node::host::Host;
 use crate::world::World;
-use crate::world::settings::{DistributionShape, ResourceLimit};
+use crate::world::settings::ResourceLimit;
 
 /// Number of servers whose subsets are searched for a fully connected quorum. Further servers are
 /// always included.
 const MAX_SEARCHED_SERVERS: usize = 10;
-
-/// Largest share of reads, in parts per million, at which a client still writes soon enough to
-/// reveal a faulty disk.
-const MAX_READS_PPM: u32 = 900_000;
 
 /// The servers that must make progress, and the faults that they must tolerate.
 #[derive(Clone, Debug)]
 pub(super) struct Guarantee {
     /// The servers without a fault of their own. Some links between them may be cut.
     pub(super) healthy: HealedQuorum,
-    /// The servers that are connected to the healthy ones but have a slow, stuck or full disk.
-    pub(super) faulty_disks: Vec<ServerId>,
+    /// The followers that are connected to the healthy servers but have a stuck disk.
+    pub(super) stuck_disks: Vec<ServerId>,
     /// Whether no fault can legitimately depose an established leader.
     pub(super) keeps_leader: bool,
 }
@@ -44,7 +40,7 @@ impl Guarantee {
     pub(super) fn of(world: &World, healed: &HealedQuorum) -> Option<Guarantee> {
         let running = world.hosts().iter().filter(|host| host.is_running());
         let running: Vec<ServerId> = running.map(Host::id).collect();
-        let (servers, faulty_disks) = if healed.whole_cluster {
+        let (servers, stuck_disks) = if healed.whole_cluster {
             let active = world.active_configurations();
             clean_partition(world, &running, &active).or_else(|| {
                 tolerates_partial_connectivity(world, &running, &active)
@@ -66,7 +62,7 @@ impl Guarantee {
                 servers,
                 ..*healed
             },
-            faulty_disks,
+            stuck_disks,
         })
     }
 
@@ -94,16 +90,7 @@ impl Guarantee {
         let mut followers = self.followers(world, leader);
         let reaches = |id| followers.clone().any(|host| host.id() == id);
         let commits = configuration.quorum_index(|id| raftworks_core::Index(reaches(id).into()));
-        // A slow disk delays a higher term, but does not hold it back permanently.
-        let members = self
-            .faulty_disks
-            .iter()
-            .filter(|&&id| leader.node().follower(id).is_some());
-        let members = members.filter_map(|&id| world.host(id));
-        let mut slow = members.filter(|host| host.disk().state() != DiskState::Stuck);
-        commits.0 > 0
-            && followers.all(follows)
-            && slow.all(|host| follows(host) || host.disk().latency().is_none())
+        commits.0 > 0 && followers.all(follows)
     }
 }
 
@@ -134,7 +121,7 @@ fn is_closed(world: &World, group: &[ServerId], running: &[ServerId]) -> bool {
 }
 
 /// Finds a group that is cleanly partitioned from the rest and can make progress. Returns its
-/// members with healthy disks and those with faulty ones.
+/// members with healthy disks and those with stuck ones.
 fn clean_partition(
     world: &World,
     running: &[ServerId],
@@ -150,7 +137,7 @@ fn clean_partition(
             .iter()
             .partition(|&&id| world.host(id).is_some_and(has_healthy_disk));
         let mut hosts = faulty.iter().filter_map(|&id| world.host(id));
-        let is_tolerated = hosts.all(|host| cannot_stay_leader(world, host));
+        let is_tolerated = hosts.all(is_stuck_follower);
         (is_tolerated && world.can_make_progress(&healthy, active)).then_some((healthy, faulty))
     })
 }
@@ -159,21 +146,10 @@ fn has_healthy_disk(host: &Host) -> bool {
     host.disk().state() == DiskState::Healthy && host.disk().latency().is_none()
 }
 
-/// Returns whether a server with a faulty disk is sure to lose leadership, or never to gain it.
-fn cannot_stay_leader(world: &World, host: &Host) -> bool {
-    let (config, disk) = (host.node().config(), host.disk());
-    // The leader looks at its disk only when a heartbeat is due.
-    let noticed_us = config.election_timeout_max_us + config.heartbeat_interval_us;
-    let is_noticed = disk.latency().is_none_or(|latency| {
-        latency.shape == DistributionShape::Uniform && latency.min_us > noticed_us
-    });
-    let mut clients = world.settings().clients.iter();
-    let writes = clients.any(|client| client.reads_ppm <= MAX_READS_PPM);
-    match disk.state() {
-        DiskState::Failing => false,
-        DiskState::Stuck if host.node().role() == Role::Follower => true,
-        _ => config.check_disk && is_noticed && writes,
-    }
+/// Returns whether `host` has a faulty disk that also keeps it from becoming leader. With any other
+/// faulty disk, a server can lead without completing a client's write.
+fn is_stuck_follower(host: &Host) -> bool {
+    host.disk().state() == DiskState::Stuck && host.node().role() == Role::Follower
 }
 
 fn tolerates_partial_connectivity(world: &World, running: &[ServerId], active: &[Members]) -> bool {

@@ -89,8 +89,8 @@ impl Operator<'_> {
         let budgets = BUDGETS.map(|limit| Setting::Limit(limit, 1));
         let capacities = CAPACITIES.map(|limit| Setting::Limit(limit, u64::MAX));
         let timeout = Setting::ReadTimeout(self.limit_us);
-        // A server with a slow disk may still be holding reads to forward.
-        if self.guarantee.faulty_disks.is_empty() {
+        // The wait above does not cover the reads that a follower with a stuck disk forwards.
+        if self.guarantee.stuck_disks.is_empty() {
             self.act(Action::Switch(Setting::Limit(ResourceLimit::Reads, 1)));
         }
         for setting in budgets.into_iter().chain(capacities).chain([timeout]) {
@@ -128,7 +128,7 @@ impl Operator<'_> {
         self.catch_up()
     }
 
-    /// Reads from every server that has a state machine, and with the leader's lease.
+    /// Reads from every follower, and with the leader's lease.
     fn read(&mut self) -> Outcome {
         let config = self.leader().node().config();
         let million = u64::from(MILLION);
@@ -137,8 +137,7 @@ impl Operator<'_> {
         let renewal_us = config.heartbeat_interval_us + 4 * self.guarantee.healthy.max_latency_us;
         let lease =
             (config.lease_reads && renewal_us < lease_us).then_some((self.leader, ReadMode::Lease));
-        let mut readers = self.followers();
-        readers.retain(|&id| self.host(id).node().has_commands());
+        let readers = self.followers();
         for (id, mode) in readers
             .into_iter()
             .map(|id| (id, ReadMode::Index))
@@ -209,10 +208,7 @@ impl Operator<'_> {
             } else {
                 is_follower
             };
-            id != self.leader
-                && keeps_quorum
-                && self.host(id).node().has_commands()
-                && !members.witnesses().contains(&id)
+            id != self.leader && keeps_quorum
         };
         // A single-server change resets flexible quorums, which the leader may have to refuse.
         let has_majorities = members.quorums() == Quorums::majority(voters.len());
@@ -231,7 +227,6 @@ impl Operator<'_> {
         let members = MemberSettings {
             voters: voters.to_vec(),
             learners: members.learners().to_vec(),
-            witnesses: members.witnesses().to_vec(),
             quorums: None,
         };
         self.change(MemberChange::Replace {
@@ -277,7 +272,6 @@ impl Operator<'_> {
         let Some(target) = self.unreachable_voter() else {
             return Ok(());
         };
-        // The leader refuses a witness as the target, and must accept writes in that case too.
         self.start_transfer(target);
         self.wait_for(Operation::AbortTransfer(target), |operator| {
             operator.leader().node().transfer_target().is_none()

@@ -18,7 +18,7 @@ use super::hashed_log::{HashedEntry, HashedLog};
 use super::quorum::{QuorumConfig, ServerSet, server_bit};
 use super::server_record::{ObservedState, ReceivedVotes};
 use super::violation::{ConfigurationRule, SnapshotFault, ViolationDetail};
-use super::{ApplySummary, Checker, Property, hashed_log, server_slot};
+use super::{ApplySummary, Checker, Property, server_slot};
 use crate::external::node::ExternalNode;
 use crate::external::{Capabilities, MembershipModel, MessageInfo};
 use crate::node::command::Command;
@@ -91,11 +91,6 @@ impl Checker {
         let unchecked = super::PROPERTIES.into_iter();
         let unchecked = unchecked.filter(|&property| capabilities.missing_for(property).is_some());
         self.results.disable(unchecked);
-    }
-
-    /// Stops reporting violations of any property.
-    pub(crate) fn disable_all(&mut self) {
-        self.results.disable(super::PROPERTIES.into_iter());
     }
 
     /// Records that a node has lost its memory.
@@ -220,7 +215,7 @@ impl Checker {
         let Some(log) = write.log else { return };
         record.durable.truncate_from(log.first);
         for entry in &write.entries {
-            let hashed = hashed_log::append(&mut record.durable, &self.ghost_entries, entry);
+            let hashed = record.durable.append(entry);
             self.ghost_entries.add_holder(entry.index, hashed, server);
         }
     }
@@ -563,7 +558,7 @@ impl Checker {
         let mut log = known.into_iter().find(has_last).cloned().ok_or_else(|| {
             let mut log = HashedLog::default();
             for _ in 0..last.index.0 {
-                log.append(last.term, 0);
+                log.append_hashed(last.term, 0);
             }
             log
         })?;

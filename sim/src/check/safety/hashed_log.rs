@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_core::{Entry, Index, Payload, Position, ServerId, Term};
+use raftworks_core::{Entry, Index, Position, ServerId, Term};
 
 use super::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
@@ -69,20 +69,24 @@ impl HashedLog {
         }
     }
 
-    /// Returns whether the log contains exactly this entry. If the payload is omitted, as for a
-    /// witness, only the term is compared.
+    /// Returns whether the log contains exactly this entry.
     pub(super) fn contains(&self, entry: &Entry<Command>) -> bool {
         let Some(record) = self.get(entry.index) else {
             return false;
         };
-        if record.term != entry.term || entry.payload == Payload::Omitted {
-            return record.term == entry.term;
+        if record.term != entry.term {
+            return false;
         }
         let before = self.prefix_hash(entry.index.previous()).unwrap_or(0);
         record.prefix_hash == mix(before, entry_hash(entry.term, payload_hash(&entry.payload)))
     }
 
-    pub(super) fn append(&mut self, term: Term, payload: u64) -> HashedEntry {
+    pub(super) fn append(&mut self, entry: &Entry<Command>) -> HashedEntry {
+        self.append_hashed(entry.term, payload_hash(&entry.payload))
+    }
+
+    /// Appends an entry whose payload has the hash `payload`.
+    pub(super) fn append_hashed(&mut self, term: Term, payload: u64) -> HashedEntry {
         let prefix = mix(self.last_entry.prefix_hash, entry_hash(term, payload));
         self.push(HashedEntry {
             term,
@@ -153,16 +157,6 @@ impl GhostEntries {
         }
     }
 
-    /// Looks up an entry by index and term.
-    fn find(&self, index: Index, term: Term) -> Option<HashedEntry> {
-        let first = self
-            .first
-            .get(index.0 as usize - 1)
-            .map(|ghost| ghost.record);
-        let others = || self.others.get(&(index, term)).map(|ghost| ghost.record);
-        first.filter(|record| record.term == term).or_else(others)
-    }
-
     /// Returns the servers that persisted the entry while in its term.
     pub(super) fn holders(&self, index: Index, record: HashedEntry) -> ServerSet {
         let first = self.first.get(index.0 as usize - 1);
@@ -189,19 +183,4 @@ impl GhostEntries {
         ghost.holders |= server_bit(server);
         ghost.holders
     }
-}
-
-/// Appends `entry` to `log`. If the payload is omitted, as for a witness, reuses the hash seen in
-/// another server's log.
-pub(super) fn append(
-    log: &mut HashedLog,
-    ghosts: &GhostEntries,
-    entry: &Entry<Command>,
-) -> HashedEntry {
-    if entry.payload == Payload::Omitted
-        && let Some(known) = ghosts.find(entry.index, entry.term)
-    {
-        return log.push(known);
-    }
-    log.append(entry.term, payload_hash(&entry.payload))
 }

@@ -199,7 +199,7 @@ impl Checker {
 
     pub(super) fn append(&mut self, server: ServerId, entry: &Entry<Command>) {
         let record = &mut self.servers[server_slot(server)];
-        let appended = hashed_log::append(&mut record.memory, &self.ghost_entries, entry);
+        let appended = record.memory.append(entry);
         if let Payload::Configuration(configuration) = &entry.payload {
             let quorum_config = QuorumConfig::new(entry.index, configuration);
             record.configurations.push(quorum_config);
@@ -323,7 +323,7 @@ impl Checker {
         record.durable.truncate_from(first);
         record.durable_configurations.truncate_from(first);
         for entry in entries {
-            hashed_log::append(&mut record.durable, &self.ghost_entries, entry);
+            record.durable.append(entry);
             if let Payload::Configuration(configuration) = &entry.payload {
                 let quorum_config = QuorumConfig::new(entry.index, configuration);
                 record.durable_configurations.push(quorum_config);

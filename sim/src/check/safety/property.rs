@@ -328,7 +328,7 @@ properties! {
         cost: "O(servers)",
         statement: "A follower stores, commits and acknowledges exactly what a request verified. \
                     A leader commits exactly what a quorum acknowledged, and observes the rules \
-                    for witnesses and new members.",
+                    for new members.",
     }
     ReadRules {
         number: "I27",

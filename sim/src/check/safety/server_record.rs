@@ -196,8 +196,6 @@ pub(super) struct ServerRecord {
     pub(super) observed: ObservedState,
     /// Index of the last entry that the state machine applied or was restored to.
     pub(super) applied: Index,
-    /// Whether the state machine is incomplete because the server is or was a witness.
-    pub(super) lacks_state: bool,
     pub(super) leadership: LeaderRecord,
     /// Whether the configuration may have changed since it was last checked.
     pub(super) configuration_dirty: bool,
@@ -218,7 +216,6 @@ impl ServerRecord {
             vote_request: None,
             observed: ObservedState::default(),
             applied: Index::ZERO,
-            lacks_state: false,
             leadership: LeaderRecord::new(servers),
             configuration_dirty: true,
             external: Box::default(),
@@ -240,7 +237,6 @@ impl ServerRecord {
         self.received_votes = ReceivedVotes::default();
         self.vote_request = None;
         self.applied = Index::ZERO;
-        self.lacks_state = false;
         self.configuration_dirty = true;
     }
 }

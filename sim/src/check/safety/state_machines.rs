@@ -3,7 +3,7 @@
 //!
 //! These are properties I13 and I20, and the parts of I14 and I21 that concern applying entries.
 
-use raftworks_core::{Entry, Index, Payload, ServerId, Snapshot};
+use raftworks_core::{Entry, Index, ServerId, Snapshot};
 
 use super::exactly_once::{ApplySummary, DuplicateError};
 use super::property::Property;
@@ -45,24 +45,15 @@ impl Checker {
                     before,
                 }
             });
-        if entry.payload == Payload::Omitted {
-            // A witness has no state machine. If it gets one later, that one lacks the earlier
-            // commands.
-            record.lacks_state = true;
-            return;
-        }
-        let lacks_state = record.lacks_state;
         let current = AppliedEntry {
             entry_hash: hashed_log::entry_hash(entry.term, payload_hash(&entry.payload)),
             digest,
             effect,
         };
         match self.applied.get(index.0 as usize - 1).copied() {
-            None if lacks_state || self.applied.len() as u64 + 1 != index.0 => {}
+            None if self.applied.len() as u64 + 1 != index.0 => {}
             None => self.record_first_application(entry, current),
-            Some(first) => {
-                self.check_repeat_application(server, entry, current, first, lacks_state);
-            }
+            Some(first) => self.check_repeat_application(server, entry, current, first),
         }
     }
 
@@ -85,14 +76,13 @@ impl Checker {
         entry: &Entry<Command>,
         current: AppliedEntry,
         first: AppliedEntry,
-        lacks_state: bool,
     ) {
         let index = entry.index;
         let same = current.entry_hash == first.entry_hash;
         self.results.check(Property::StateMachineSafety, same, || {
             ViolationDetail::AppliedDifferently { server, index }
         });
-        if !same || lacks_state {
+        if !same {
             return;
         }
         if let Some(command) = entry.command() {
@@ -132,25 +122,14 @@ impl Checker {
             });
     }
 
-    /// Returns whether a server's state machine reflects every command up to its applied index.
-    pub(crate) fn has_complete_state(&self, server: ServerId) -> bool {
-        !self.record(server).lacks_state
-    }
-
     /// Records that a server restarted with a durable state machine, as of index `applied`.
     pub(crate) fn on_state_recovered(&mut self, server: ServerId, applied: Index) {
         self.record_mut(server).applied = applied;
     }
 
-    /// Checks a snapshot that a server has just taken. `digest` is the hash of its state machine,
-    /// if it has one.
-    pub(crate) fn on_snapshot_taken(
-        &mut self,
-        server: ServerId,
-        snapshot: &Snapshot,
-        digest: Option<u64>,
-    ) {
-        let fault = self.snapshot_fault(server, snapshot, digest);
+    /// Checks a snapshot that a server has just taken. `digest` is the hash of its state machine.
+    pub(crate) fn on_snapshot_taken(&mut self, server: ServerId, snapshot: &Snapshot, digest: u64) {
+        let fault = self.snapshot_fault(snapshot, Some(digest));
         self.check_snapshot(server, snapshot, fault);
     }
 
@@ -166,27 +145,25 @@ impl Checker {
         } else if kept && !self.committed.log().agrees_with(&record.memory, last) {
             Some(SnapshotFault::Suffix)
         } else {
-            self.snapshot_fault(server, snapshot, None)
+            self.snapshot_fault(snapshot, None)
         };
         self.check_snapshot(server, snapshot, fault);
         self.replace_log_with_snapshot(server, snapshot);
     }
 
-    /// Checks a state machine that was restored from a snapshot. `digest` is its hash, if the
-    /// server has one.
+    /// Checks a state machine that was restored from a snapshot. `digest` is its hash.
     pub(crate) fn on_snapshot_restored(
         &mut self,
         server: ServerId,
         snapshot: &Snapshot,
-        digest: Option<u64>,
+        digest: u64,
     ) {
         let record = self.record_mut(server);
         let before = std::mem::replace(&mut record.applied, snapshot.last.index);
-        record.lacks_state = digest.is_none();
         let fault = if before > snapshot.last.index {
             Some(SnapshotFault::LowersIndices)
         } else {
-            self.snapshot_fault(server, snapshot, digest)
+            self.snapshot_fault(snapshot, Some(digest))
         };
         self.check_snapshot(server, snapshot, fault);
     }
@@ -208,12 +185,7 @@ impl Checker {
     }
 
     /// Returns the first mismatch between a snapshot and the committed log, if any.
-    fn snapshot_fault(
-        &self,
-        server: ServerId,
-        snapshot: &Snapshot,
-        digest: Option<u64>,
-    ) -> Option<SnapshotFault> {
+    fn snapshot_fault(&self, snapshot: &Snapshot, digest: Option<u64>) -> Option<SnapshotFault> {
         let last = snapshot.last;
         let committed = self.committed.log().get(last.index);
         if committed.is_none_or(|entry| entry.term != last.term) {
@@ -228,7 +200,6 @@ impl Checker {
             (Some(digest), Some(expected)) => digest != expected.digest,
             _ => false,
         };
-        let has_state = !self.record(server).lacks_state;
-        (differs && has_state).then_some(SnapshotFault::State)
+        differs.then_some(SnapshotFault::State)
     }
 }

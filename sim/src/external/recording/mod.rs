@@ -210,7 +210,7 @@ pub enum RecordingError {
         line: usize,
         /// The column in bytes, starting at 1.
         column: usize,
-        /// An English description of what was found and what was expected.
+        /// A description of what was found and what was expected.
         message: String,
     },
     /// The scenario in the file is invalid. The position is within the scenario's text.

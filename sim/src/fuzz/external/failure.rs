@@ -19,7 +19,7 @@ pub struct Failure {
     pub event: u64,
     /// The time of the event.
     pub time: Time,
-    /// An English description.
+    /// A description.
     pub detail: String,
 }
 

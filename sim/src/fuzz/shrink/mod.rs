@@ -6,7 +6,7 @@
 //!
 //! Every candidate is printed, parsed and run before it is accepted, so the resulting text
 //! reproduces the failure. The search needs only the scenario and runs incrementally through
-//! [`Shrinker::step`], so it also works in a web worker.
+//! [`Shrinker::step`], so that the caller can report progress or stop.
 //!
 //! A scenario with an [`implementation`](Scenario::implementation) keeps it. A candidate must then
 //! violate the same property, or panic at the same location, and cause no adapter error before.

@@ -33,10 +33,6 @@ pub(super) fn remove_server(best: &Scenario, _: &FailurePoint, cursor: usize) ->
         cluster
             .logs
             .retain_mut(|log| renumber(&mut log.server, removed));
-        cluster
-            .options
-            .priorities
-            .retain_mut(|(id, _)| renumber(id, removed));
         let overrides = &mut cluster.options.overrides;
         overrides.retain_mut(|(id, _)| renumber(id, removed));
         for client in &mut cluster.clients {
@@ -64,11 +60,7 @@ fn renumber(id: &mut ServerId, removed: ServerId) -> bool {
 }
 
 fn renumber_members(members: &mut MemberSettings, removed: ServerId) {
-    for list in [
-        &mut members.voters,
-        &mut members.learners,
-        &mut members.witnesses,
-    ] {
+    for list in [&mut members.voters, &mut members.learners] {
         list.retain_mut(|id| renumber(id, removed));
     }
     // Quorum sizes that are now invalid are rejected when the candidate is parsed.
@@ -134,9 +126,7 @@ fn renumber_action(action: &mut Action, removed: ServerId) -> bool {
             renumber_members(members, removed);
             !members.voters.is_empty()
         }
-        Action::Switch(Setting::Priority(id, _) | Setting::Override(id, _)) => {
-            renumber(id, removed)
-        }
+        Action::Switch(Setting::Override(id, _)) => renumber(id, removed),
         Action::Fault(fault) => renumber_fault(fault, removed),
         Action::Attack(attack) => renumber_attack(attack, removed),
         Action::Drop(id) | Action::Duplicate(id) | Action::Hold(id) | Action::Release(id) => {
@@ -180,7 +170,6 @@ fn renumber_attack(attack: &mut Attack, removed: ServerId) -> bool {
         | Attack::ForgeChange(
             MemberChange::AddVoter(target)
             | MemberChange::AddLearner(target)
-            | MemberChange::AddWitness(target)
             | MemberChange::Remove(target),
         ) => keep(target),
         Attack::ForgeChange(_) | Attack::RenewKeys => true,
@@ -214,7 +203,6 @@ mod tests {
             "disk N stuck",
             "clock N rate 101%",
             "deliver append 1 from 1 to N in term 1",
-            "switch priority N 5",
             "switch server N campaign off",
             "tap 1 -> N",
             "replay append from 1 to N",

@@ -93,7 +93,6 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
         .then(|| rng.choose([0, 10_000, 100_000, 500_000]));
     options.pre_vote = rng.percent(50);
     options.check_quorum = rng.percent(50);
-    options.check_disk = rng.percent(30);
     options.stickiness = options.lease_drift_ppm.is_some() || rng.percent(25);
     options.catch_up = rng.percent(40);
     options.snapshot_every = rng.percent(60).then(|| rng.log_uniform(1, 40));
@@ -235,7 +234,6 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
         Setting::Trailing(few - 1),
         Setting::PreVote(on),
         Setting::CheckQuorum(on),
-        Setting::CheckDisk(on),
         Setting::Stickiness(on),
         Setting::CatchUp(on),
         Setting::Backoff(backoff),
@@ -245,7 +243,6 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
         Setting::Window(few as u32),
         Setting::Chunk(chunk_bytes),
         Setting::Chunk(chunk_bytes),
-        Setting::Priority(server, few),
         Setting::ReadTimeout(few * 200_000),
         Setting::Apply(few * 250),
         Setting::Load(load_us),

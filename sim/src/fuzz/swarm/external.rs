@@ -47,7 +47,7 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
     world.omit_packets();
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| is_allowed(kind, capabilities, leases);
-    let mut injector = FaultInjector::new(rng, &world, Time(0), is_allowed);
+    let mut injector = FaultInjector::new(rng, &world, is_allowed);
     let settle_at = Time(injector.choose_duration_us().min(MAX_CHAOS_US));
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world| {

@@ -19,7 +19,7 @@ const KEY: &str = "x";
 
 /// A type of fault or administrative action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::fuzz) enum FaultKind {
+pub(super) enum FaultKind {
     Crash,
     Pause,
     Slow,

@@ -31,7 +31,7 @@ const MAX_FAULTS: u64 = 400;
 /// Call [`next_action`](Self::next_action) before each event, and [`observe`](Self::observe) after
 /// it.
 #[derive(Clone, Debug)]
-pub(in crate::fuzz) struct FaultInjector {
+pub(super) struct FaultInjector {
     rng: SwarmRng,
     /// The enabled types of fault, each repeated according to its weight.
     kinds: Vec<FaultKind>,
@@ -107,11 +107,10 @@ enum Task {
 }
 
 impl FaultInjector {
-    /// Creates an injector that starts at `from` and uses a random subset of the allowed faults.
-    pub(in crate::fuzz) fn new(
+    /// Creates an injector that uses a random subset of the allowed faults.
+    pub(super) fn new(
         mut rng: SwarmRng,
         world: &World,
-        from: Time,
         is_allowed: impl Fn(FaultKind) -> bool,
     ) -> FaultInjector {
         let mut kinds = Vec::new();
@@ -130,7 +129,7 @@ impl FaultInjector {
             watched_percent: rng.choose([5, 15, 40]),
             sticky_percent: rng.choose([0, 50, 100]),
         };
-        let first = from.after_us(rng.between(1, 2 * pace.period_us));
+        let first = Time(rng.between(1, 2 * pace.period_us));
         let mut injector = FaultInjector {
             probes: is_allowed(FaultKind::Probe) && rng.percent(70),
             held: Vec::new(),
@@ -149,7 +148,7 @@ impl FaultInjector {
         let leases = world.settings().options.lease_drift_ppm.is_some();
         if leases && is_allowed(FaultKind::Clock) && injector.rng.percent(40) {
             for _ in 0..2 * injector.servers.len() {
-                injector.plan(from, Task::Inject(FaultKind::Clock, Focus::default()));
+                injector.plan(Time(0), Task::Inject(FaultKind::Clock, Focus::default()));
             }
         }
         injector
@@ -185,11 +184,7 @@ impl FaultInjector {
     /// Returns the action to perform before the world's next event, if one is due before `until`.
     ///
     /// A scenario step at the returned time runs at exactly this point of the run.
-    pub(in crate::fuzz) fn next_action(
-        &mut self,
-        world: &World,
-        until: Time,
-    ) -> Option<(Time, Action)> {
+    pub(super) fn next_action(&mut self, world: &World, until: Time) -> Option<(Time, Action)> {
         if let Some(action) = self.ready.pop_front() {
             return Some((world.now(), action));
         }
@@ -212,7 +207,7 @@ impl FaultInjector {
     }
 
     /// Looks for triggers in the world's last event.
-    pub(in crate::fuzz) fn observe(&mut self, world: &World) {
+    pub(super) fn observe(&mut self, world: &World) {
         let Some(event) = world.last_event() else {
             return;
         };

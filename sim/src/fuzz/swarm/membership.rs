@@ -1,7 +1,7 @@
 //! Generates configurations: a cluster's initial members, membership changes, and the members of
 //! a forced reconfiguration.
 
-use raftworks_core::{Configuration, Members, Quorums, ServerId};
+use raftworks_core::{Configuration, Quorums, ServerId};
 
 use super::rng::SwarmRng;
 use crate::external::Capabilities;
@@ -20,22 +20,15 @@ pub(super) fn initial(rng: &mut SwarmRng, servers: u64) -> MemberSettings {
     let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
     let voters = rng.between(1, servers).max(rng.between(1, servers));
     let (voters, spares) = all.split_at(voters as usize);
-    let witnesses = rng.subset(&voters[1..], 15);
-    with_roles(rng, voters.to_vec(), witnesses, spares)
+    with_roles(rng, voters.to_vec(), spares)
 }
 
 /// Completes a configuration with learners from `spares` and, sometimes, flexible quorums.
-fn with_roles(
-    rng: &mut SwarmRng,
-    voters: Vec<ServerId>,
-    witnesses: Vec<ServerId>,
-    spares: &[ServerId],
-) -> MemberSettings {
+fn with_roles(rng: &mut SwarmRng, voters: Vec<ServerId>, spares: &[ServerId]) -> MemberSettings {
     MemberSettings {
         learners: rng.subset(spares, 30),
         quorums: rng.percent(15).then(|| quorums(rng, voters.len())),
         voters,
-        witnesses,
     }
 }
 
@@ -66,9 +59,6 @@ pub(super) fn change(
     let now = leader.clock.local_time(world.now());
     (0..ATTEMPTS).find_map(|_| {
         let change = candidate(rng, leader.node.configuration(), servers)?;
-        if promotes_former_witness(world, &change) && rng.percent(85) {
-            return None;
-        }
         let target = change.target().map(|target| world.resolve(target));
         let request = to_core_change(&change, &target.unwrap_or_default()).ok()?;
         let reply = node.step(now, NodeInput::ChangeMembership(request));
@@ -101,40 +91,24 @@ pub(super) fn external_change(
     })
 }
 
-/// Returns whether `change` makes a full voter of a server that lacks commands. That is safe, but
-/// liveness can no longer be checked.
-fn promotes_former_witness(world: &World, change: &MemberChange) -> bool {
-    let lacks_commands = |id| world.host(id).is_some_and(|it| !it.node.has_commands());
-    match change {
-        MemberChange::AddVoter(Selector::Server(id)) => lacks_commands(*id),
-        MemberChange::Replace { members, .. } => {
-            let mut voters = members.voters.iter();
-            voters.any(|id| !members.witnesses.contains(id) && lacks_commands(*id))
-        }
-        _ => false,
-    }
-}
-
 /// Returns a random change, which the leader may refuse.
 pub(super) fn candidate(
     rng: &mut SwarmRng,
     configuration: &Configuration,
     servers: &[ServerId],
 ) -> Option<MemberChange> {
-    let members = configuration.members()?;
-    let voters = members.voters();
+    let voters = configuration.members()?.voters();
     let id = rng.pick(servers)?;
     // Keep most clusters large enough for their servers to disagree.
     let may_shrink = voters.len() > 2 || !voters.contains(&id) || rng.percent(20);
-    let change = match rng.between(0, 11) {
+    let change = match rng.between(0, 10) {
         _ if configuration.is_joint() && rng.percent(50) => MemberChange::Leave,
         0..=2 => MemberChange::AddVoter(id.into()),
         3..=4 if may_shrink => MemberChange::AddLearner(id.into()),
         5..=6 if may_shrink => MemberChange::Remove(id.into()),
-        7 => MemberChange::AddWitness(id.into()),
-        8 => MemberChange::Quorums(quorums(rng, voters.len())),
-        9.. => MemberChange::Replace {
-            members: Some(replacement(rng, members, servers)).filter(|it| it.build().is_ok())?,
+        7 => MemberChange::Quorums(quorums(rng, voters.len())),
+        8.. => MemberChange::Replace {
+            members: Some(replacement(rng, servers)).filter(|it| it.build().is_ok())?,
             stay: rng.percent(25),
         },
         _ => return None,
@@ -142,16 +116,12 @@ pub(super) fn candidate(
     Some(change)
 }
 
-fn replacement(rng: &mut SwarmRng, members: &Members, servers: &[ServerId]) -> MemberSettings {
+fn replacement(rng: &mut SwarmRng, servers: &[ServerId]) -> MemberSettings {
     let (voters, spares): (Vec<_>, Vec<_>) = servers.iter().partition(|_| rng.percent(60));
     if voters.is_empty() {
-        return with_roles(rng, spares, Vec::new(), &[]);
+        return with_roles(rng, spares, &[]);
     }
-    let mut witnesses = voters.clone();
-    witnesses.retain(|id| {
-        members.witnesses().contains(id) || (!members.contains(*id) && rng.percent(15))
-    });
-    with_roles(rng, voters, witnesses, &spares)
+    with_roles(rng, voters, &spares)
 }
 
 /// Chooses the survivors of a permanent loss of quorum, or returns `None` if the documented
@@ -168,7 +138,7 @@ pub(super) fn survivors(rng: &mut SwarmRng, world: &World) -> Option<Vec<ServerI
             voters.count() < members.quorums().election.min(members.quorums().commit)
         })
     };
-    let can_lead = |host: &Host| host.node.has_commands() && host.node.config().campaigns;
+    let can_lead = |host: &Host| host.node.config().campaigns;
     let mut survivors = vec![newest.id];
     if !can_lead(newest) || !newest.node.may_campaign() || !lack_quorum(&survivors) {
         return None;

@@ -8,8 +8,7 @@
 //!
 //! The faults are chosen while the cluster runs, from its current state, and recorded as the steps
 //! of an ordinary [`Scenario`]. That scenario replays the run exactly, and can be printed, opened in
-//! the playground and shrunk. It ends with a recovery phase that checks liveness. To fuzz from a
-//! state of an existing run, use [`fork_search`](super::fork_search).
+//! the playground and shrunk. It ends with a recovery phase that checks liveness.
 //!
 //! - `cluster_settings` and `membership`: the cluster, its options and its configurations.
 //! - `injector`: when faults are injected and repaired.
@@ -31,11 +30,11 @@
 
 mod cluster_settings;
 pub(super) mod external;
-pub(super) mod faults;
-pub(super) mod injector;
+mod faults;
+mod injector;
 mod membership;
 mod recovery;
-pub(super) mod rng;
+mod rng;
 
 use std::sync::Arc;
 
@@ -156,7 +155,7 @@ pub fn generate(
     world.omit_packets();
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| profile.membership || kind != FaultKind::MembershipChange;
-    let mut injector = FaultInjector::new(rng, &world, Time(0), is_allowed);
+    let mut injector = FaultInjector::new(rng, &world, is_allowed);
     let settle_at = Time(injector.choose_duration_us().min(profile.chaos_us));
     if profile.membership {
         injector.plan_loss_of_quorum(settle_at);

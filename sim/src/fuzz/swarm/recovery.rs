@@ -11,7 +11,7 @@ use super::rng::SwarmRng;
 use crate::fault::{DiskFault, Fault};
 use crate::world::World;
 use crate::world::action::{Action, Selector};
-use crate::world::settings::{DelayDistribution, ResourceLimit, ServerOverride, Setting};
+use crate::world::settings::{ResourceLimit, ServerOverride, Setting};
 
 /// Longest time from healing to the lasting faults, in microseconds. A new leader usually exists by
 /// then.
@@ -54,7 +54,7 @@ fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> 
             vec![Setting::PreVote(true), Setting::CheckQuorum(true)],
             generator.partial_connectivity(),
         ),
-        6..=7 => generator.faulty_disk(world),
+        6 => (Vec::new(), generator.stuck_disk()),
         _ => (Vec::new(), generator.lost_server()),
     };
     let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
@@ -109,39 +109,11 @@ impl Generator<'_> {
         cuts
     }
 
-    /// Returns the settings to switch to, and the faults.
-    fn faulty_disk(&mut self, world: &World) -> (Vec<Setting>, Vec<Action>) {
-        let fault = match self.between(0, 2) {
-            0 => DiskFault::Stuck,
-            1 => DiskFault::Full,
-            _ => DiskFault::Latency(DelayDistribution::exactly(self.between(401, 1_500) * 1_000)),
-        };
-        let target = self.target();
-        let mut settings = vec![Setting::CheckDisk(true)];
-        // A leader sends a snapshot only once it is durable. With a slow disk and frequent snapshots,
-        // a follower may never catch up, and the leader rightly stays for lack of a faster quorum.
-        if world.settings().options.snapshot_every.is_some() {
-            let room = Setting::Limit(ResourceLimit::LogEntries, 1_000_000);
-            settings.extend([room, Setting::Trailing(10_000)]);
-        }
-        // Let the faulty server always time out first. Leases need equal timeouts.
-        if let Selector::Server(victim) = target
-            && world
-                .script
-                .scenario()
-                .cluster
-                .options
-                .lease_drift_ppm
-                .is_none()
-        {
-            let long =
-                ServerOverride::ElectionTimeout(DelayDistribution::between(1_600_000, 2_000_000));
-            let others = (1..=self.servers).map(ServerId).filter(|&id| id != victim);
-            settings.extend(others.map(|id| Setting::Override(id, long)));
-        }
-        let faults =
-            self.with_transfer(target.clone(), Action::Fault(Fault::Disk { target, fault }));
-        (settings, faults)
+    /// Makes the disk of a random voter stuck. Progress is guaranteed if that voter is a follower.
+    fn stuck_disk(&mut self) -> Vec<Action> {
+        let target = self.voter();
+        let fault = DiskFault::Stuck;
+        self.with_transfer(target.clone(), Action::Fault(Fault::Disk { target, fault }))
     }
 
     fn lost_server(&mut self) -> Vec<Action> {
@@ -166,6 +138,10 @@ impl Generator<'_> {
         if self.between(0, 1) == 0 {
             return Selector::Leader;
         }
+        self.voter()
+    }
+
+    fn voter(&mut self) -> Selector {
         let voter = self.rng.pick(&self.voters);
         voter.map_or(Selector::Leader, Selector::Server)
     }

@@ -5,13 +5,13 @@ use crate::rng::{KeyedRng, Purpose};
 
 /// A stream of random numbers that depends only on its seed.
 #[derive(Clone, Debug)]
-pub(in crate::fuzz) struct SwarmRng {
+pub(super) struct SwarmRng {
     rng: KeyedRng,
     count: u64,
 }
 
 impl SwarmRng {
-    pub(in crate::fuzz) fn new(seed: u64) -> SwarmRng {
+    pub(super) fn new(seed: u64) -> SwarmRng {
         SwarmRng {
             rng: KeyedRng(seed),
             count: 0,

@@ -27,7 +27,6 @@ use crate::world::action::{Action, FailedPrecondition, MemberChange, Selector, S
 use crate::world::settings::MAX_SERVERS;
 
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    line.update_spelling(|word| VERBS.contains(&word));
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
         return Err(line.expected_one_of(SyntaxElement::Action, &VERBS));
@@ -168,11 +167,13 @@ fn optional_target(line: &mut TokenCursor<'_>, word: &'static str) -> Parsed<Opt
 pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
     Ok(match verb {
         "add" => {
-            const KINDS: [(&str, u8); 3] = [("voter", 0), ("learner", 1), ("witness", 2)];
-            match line.require_one_of(SyntaxElement::MemberKind, &KINDS)? {
-                0 => MemberChange::AddVoter(single_selector(line)?),
-                1 => MemberChange::AddLearner(single_selector(line)?),
-                _ => MemberChange::AddWitness(single_selector(line)?),
+            const KINDS: [(&str, bool); 2] = [("voter", true), ("learner", false)];
+            let is_voter = line.require_one_of(SyntaxElement::MemberKind, &KINDS)?;
+            let target = single_selector(line)?;
+            if is_voter {
+                MemberChange::AddVoter(target)
+            } else {
+                MemberChange::AddLearner(target)
             }
         }
         "remove" => MemberChange::Remove(single_selector(line)?),
@@ -438,7 +439,6 @@ impl Display for MemberChange {
         match self {
             MemberChange::AddVoter(id) => write!(f, "add voter {id}"),
             MemberChange::AddLearner(id) => write!(f, "add learner {id}"),
-            MemberChange::AddWitness(id) => write!(f, "add witness {id}"),
             MemberChange::Remove(id) => write!(f, "remove {id}"),
             MemberChange::Leave => f.write_str("leave"),
             MemberChange::Quorums(quorums) => {

@@ -140,7 +140,6 @@ fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
         let at = server_scope(line)?;
         return Ok(Condition::Value { key, value, at });
     }
-    line.update_spelling(|word| CONDITIONS.contains(&word));
     let word = line.peek_word().unwrap_or_default();
     if !CONDITIONS.contains(&word) {
         return Err(line.expected_one_of(SyntaxElement::Condition, &CONDITIONS));

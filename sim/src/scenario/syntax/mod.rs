@@ -15,7 +15,6 @@ mod expect;
 mod fault;
 mod option;
 mod step;
-mod translation;
 mod value;
 
 use std::borrow::Cow;
@@ -27,7 +26,6 @@ use expect::expectation;
 use option::{heartbeat, members, option, rule, server_override};
 use raftworks_core::{ServerId, Term};
 use step::step;
-use translation::{translatable_texts, translation};
 use value::{delay_distribution, number, percentage, quoted_text, span, time};
 
 pub(super) use self::value::Quoted;
@@ -85,20 +83,11 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     let mut references = Vec::new();
     let mut errors = Vec::new();
     let mut unparsed = Vec::new();
-    // Translatable strings of the preceding statement, or `None` if it failed to parse.
-    let mut source_texts = Some(Vec::new());
     for (text, number) in lines(text).zip(1_u32..) {
         let line = TokenCursor::new(number, text).and_then(|mut line| {
             if !line.is_at_end() {
                 check_unique(&line, &mut seen)?;
-                match line.first_word() {
-                    Some("in") => translation(&mut scenario, &mut line, source_texts.as_deref())?,
-                    word => {
-                        statement(&mut scenario, &mut line)?;
-                        source_texts =
-                            Some(translatable_texts(word.unwrap_or_default(), &scenario));
-                    }
-                }
+                statement(&mut scenario, &mut line)?;
                 line.require_end()?;
             }
             Ok(line)
@@ -107,7 +96,6 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
             Ok(line) => references.extend(line.into_references()),
             Err(error) => {
                 errors.push(error);
-                source_texts = None;
                 unparsed.extend(text.split_whitespace().next());
                 references.extend(recover_name(number, text));
             }
@@ -241,7 +229,6 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
             line.skip();
             scenario.expectations.push(expectation(line)?);
         }
-        "in" => translation(scenario, line, None)?,
         setting => {
             line.skip();
             self::setting(setting, scenario, line)?;
@@ -384,9 +371,7 @@ fn terms(line: &mut TokenCursor<'_>) -> Parsed<Vec<Term>> {
 impl Display for Scenario {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(f, "title {}", Quoted(&self.title))?;
-        self.write_translations(f, &[&self.title])?;
         writeln!(f, "about {}", Quoted(&self.description))?;
-        self.write_translations(f, &[&self.description])?;
         if self.show_commands {
             writeln!(f, "show commands")?;
         }
@@ -398,7 +383,6 @@ impl Display for Scenario {
         }
         for step in &self.steps {
             writeln!(f, "{step}")?;
-            self.write_translations(f, &step.directive.texts())?;
         }
         for expectation in &self.expectations {
             writeln!(f, "{expectation}")?;

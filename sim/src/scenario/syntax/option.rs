@@ -19,7 +19,7 @@ use crate::world::settings::{
     DelayDistribution, MAX_SERVERS, MemberSettings, ServerOverride, Setting,
 };
 
-/// Parses a configuration, such as `1 2 3 learners 4 witnesses 3 quorums 2 2`.
+/// Parses a configuration, such as `1 2 3 learners 4 quorums 2 2`.
 pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
     let at = line.clone();
     let mut members = MemberSettings {
@@ -28,9 +28,6 @@ pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
     };
     if line.take_word("learners") {
         members.learners = servers(line)?;
-    }
-    if line.take_word("witnesses") {
-        members.witnesses = servers(line)?;
     }
     if line.take_word("quorums") {
         members.quorums = Some(quorums(line)?);
@@ -144,7 +141,6 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     Ok(match name {
         "pre-vote" => Setting::PreVote(on_or_off(line)?),
         "check-quorum" => Setting::CheckQuorum(on_or_off(line)?),
-        "check-disk" => Setting::CheckDisk(on_or_off(line)?),
         "stickiness" => Setting::Stickiness(on_or_off(line)?),
         "catch-up" => Setting::CatchUp(on_or_off(line)?),
         "lease" => lease(line)?,
@@ -174,11 +170,10 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
             })?;
             Setting::Limit(limit, max)
         }
-        "protection" => {
+        _ => {
             let words = PROTECTIONS.map(|it| (it.name(), it));
             Setting::Protection(line.require_one_of(SyntaxElement::Protection, &words)?)
         }
-        _ => Setting::Priority(server(line)?, number(line, SyntaxElement::Priority)?),
     })
 }
 
@@ -228,10 +223,8 @@ impl Display for MemberSettings {
             ids.join(" ")
         };
         f.write_str(&list(&self.voters))?;
-        for (word, ids) in [("learners", &self.learners), ("witnesses", &self.witnesses)] {
-            if !ids.is_empty() {
-                write!(f, " {word} {}", list(ids))?;
-            }
+        if !self.learners.is_empty() {
+            write!(f, " learners {}", list(&self.learners))?;
         }
         match self.quorums {
             Some(quorums) => write!(f, " quorums {} {}", quorums.election, quorums.commit),
@@ -246,7 +239,6 @@ impl Display for Setting {
         match *self {
             Setting::PreVote(on) => write!(f, "pre-vote {}", on_off_keyword(on)),
             Setting::CheckQuorum(on) => write!(f, "check-quorum {}", on_off_keyword(on)),
-            Setting::CheckDisk(on) => write!(f, "check-disk {}", on_off_keyword(on)),
             Setting::Stickiness(on) => write!(f, "stickiness {}", on_off_keyword(on)),
             Setting::CatchUp(on) => write!(f, "catch-up {}", on_off_keyword(on)),
             Setting::Lease(None) => f.write_str("lease off"),
@@ -273,7 +265,6 @@ impl Display for Setting {
             Setting::Snapshots(Some(every)) => write!(f, "snapshots {every}"),
             Setting::Trailing(entries) => write!(f, "trailing {entries}"),
             Setting::Chunk(bytes) => write!(f, "chunk {bytes}"),
-            Setting::Priority(server, priority) => write!(f, "priority {server} {priority}"),
             Setting::ReadTimeout(us) => write!(f, "read-timeout {}", DisplayMicros(us)),
             Setting::Limit(limit, max) => {
                 write!(f, "limit {} {max}", keyword_for(&LIMITS, &limit))

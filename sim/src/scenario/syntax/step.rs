@@ -53,7 +53,6 @@ pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
 
 /// Parses a trigger. If `counted` is true, the event name may be plural, as in `2 elections`.
 pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigger> {
-    line.update_spelling(|word| counted && word == "abandons");
     let plural = line.peek_word().unwrap_or_default();
     let is_plural_of = |word: &str| match word.strip_suffix('y') {
         Some(stem) => plural.strip_suffix("ies") == Some(stem),
@@ -99,7 +98,6 @@ fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientId> {
 }
 
 fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
-    line.update_spelling(|word| DIRECTIVES.contains(&word) || VERBS.contains(&word));
     match line.peek_word() {
         Some("say") => {
             line.skip();

@@ -3,10 +3,9 @@
 
 use std::sync::Arc;
 
-use super::TraceChecker;
+use super::{ObservedServer, TraceChecker};
 use crate::trace::invariant::Invariant;
 use crate::trace::observation::{Observation, ObservedRole, ServerName};
-use crate::trace::observed_server::ObservedServer;
 use crate::trace::violation_details::{MissingData, ViolationEvidence};
 
 /// A vote, as the voter or the candidate reported it.

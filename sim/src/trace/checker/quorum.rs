@@ -1,139 +1,119 @@
-//! Decides whether a leader had a quorum when it won an election or committed an entry. The
-//! evidence is a trace (a recorded execution) that may be incomplete, so the answer is yes, no or
-//! unknown.
+//! Decides whether a leader had a majority when it won its election (§5.2). The logs may be
+//! incomplete, so the answer is yes, no or unknown.
 //!
-//! Each voter is known to have contributed, known not to have, or unknown. A check fails only if
-//! the known non-contributors make a quorum impossible, whatever the unknown voters did.
+//! Each voter is known to have voted for the leader, known to have voted for another candidate, or
+//! unknown. The check fails only if the votes for others make a majority impossible.
 
 use std::sync::Arc;
 
-use crate::trace::invariant::Invariant;
-use crate::trace::observation::{ObservedVoters, ServerName};
-use crate::trace::violation_details::{MissingData, ViolationEvidence};
+use super::{ObservedServer, TraceChecker};
+use crate::trace::observation::VoterSets;
+use crate::trace::{Invariant, MissingData, Observation, ServerName, ViolationEvidence};
 
-/// An election or commit that requires a quorum.
-#[derive(Clone, Debug)]
-pub(super) struct QuorumCheck {
-    /// Line number in the trace.
-    pub line: u64,
-    /// The leader.
-    pub server: ServerName,
-    /// The leader's term.
-    pub term: u64,
-    /// Index and, if known, term of the committed entry. `None` for an election.
-    pub entry: Option<(u64, Option<u64>)>,
-    /// The configurations that may apply. There are two if the configuration changed in the same
-    /// observation, and a quorum in either is enough.
-    pub members: Vec<Arc<[ObservedVoters]>>,
+/// An election that a server has won.
+#[derive(Debug)]
+pub(super) struct Election {
+    line: u64,
+    leader: ServerName,
+    term: u64,
+    /// The leader's configuration.
+    members: VoterSets,
 }
 
-/// A voter's contribution to a quorum, as far as the trace shows.
+/// A voter's part in an election, as far as the logs show.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum VoterStatus {
-    /// It voted for the leader or stored the entry.
-    Contributed,
-    /// It provably did not.
-    NotContributed,
-    /// The trace does not show either.
+enum VoterStatus {
+    ForLeader,
+    ForAnother,
     Unknown,
 }
 
-/// The result of a [`QuorumCheck`].
-#[derive(Clone, Debug)]
-pub(super) enum QuorumResult {
-    /// A quorum is confirmed.
-    Confirmed,
-    /// A quorum is impossible.
-    Impossible(ViolationEvidence),
-    /// The result depends on information that is not in the trace.
-    Unknown(MissingData),
-}
+impl TraceChecker {
+    /// Notes that the observed server has become the leader of `term`.
+    pub(super) fn record_election(
+        &mut self,
+        state: &ObservedServer,
+        term: u64,
+        observation: &Observation,
+    ) {
+        // A crash may have undone the election before any other server learned of it.
+        if observation.tentative {
+            return;
+        }
+        self.elections.push(Election {
+            line: self.line,
+            leader: Arc::clone(&observation.server),
+            term,
+            members: Arc::clone(&state.members),
+        });
+    }
 
-impl QuorumCheck {
-    /// Returns the invariant that this check belongs to.
-    pub(super) fn invariant(&self) -> Invariant {
-        match self.entry {
-            None => Invariant::ElectedByMajority,
-            Some(_) => Invariant::CommittedByMajority,
+    /// Checks all elections. Call this once all votes are known.
+    pub(super) fn check_majorities(&mut self) {
+        for election in std::mem::take(&mut self.elections) {
+            self.line = election.line;
+            self.check_majority(&election);
         }
     }
 
-    /// Evaluates the check, given each voter's status.
-    pub(super) fn evaluate(&self, status: impl Fn(&ServerName) -> VoterStatus) -> QuorumResult {
-        let mut result = None;
-        for members in &self.members {
-            match self.evaluate_configuration(members, &status) {
-                QuorumResult::Confirmed => return QuorumResult::Confirmed,
-                QuorumResult::Impossible(_) if result.is_some() => {}
-                other => result = Some(other),
-            }
-        }
-        result.unwrap_or(QuorumResult::Unknown(MissingData::Members))
-    }
-
-    /// Evaluates the check for one configuration. Joint consensus needs a quorum in both voter
-    /// sets.
-    fn evaluate_configuration(
-        &self,
-        members: &[ObservedVoters],
-        status: &impl Fn(&ServerName) -> VoterStatus,
-    ) -> QuorumResult {
-        // Some implementations always report two voter sets and leave one empty.
-        let groups = || members.iter().filter(|voters| !voters.names.is_empty());
-        if groups().next().is_none() {
-            return QuorumResult::Unknown(MissingData::Members);
+    fn check_majority(&mut self, election: &Election) {
+        const INVARIANT: Invariant = Invariant::ElectedByMajority;
+        if election.members.is_empty() {
+            self.record_inconclusive(INVARIANT, MissingData::Members);
+            return;
         }
         let mut unknown = Vec::new();
-        let mut is_undecided = false;
-        for voters in groups() {
-            let needed = self.entry.map_or(voters.election, |_| voters.commit);
-            let with_status = |wanted: VoterStatus| {
-                let names = voters.names.iter().filter(|name| status(name) == wanted);
-                names.cloned().collect::<Vec<ServerName>>()
-            };
-            let without = with_status(VoterStatus::NotContributed);
-            if voters.names.len() - without.len() < needed {
-                return QuorumResult::Impossible(self.evidence(without, voters.names.len()));
+        // Joint consensus needs a majority of both voter sets (§6).
+        for voters in election.members.iter() {
+            let majority = voters.len() / 2 + 1;
+            let without = self.voters_with(VoterStatus::ForAnother, voters, election);
+            if voters.len() - without.len() < majority {
+                let evidence = ViolationEvidence::NotElected {
+                    server: Arc::clone(&election.leader),
+                    term: election.term,
+                    without,
+                    voters: voters.len(),
+                };
+                self.record_violation(INVARIANT, evidence, None);
+                return;
             }
-            if with_status(VoterStatus::Contributed).len() < needed {
-                is_undecided = true;
-                unknown.extend(with_status(VoterStatus::Unknown));
+            let supporters = self.voters_with(VoterStatus::ForLeader, voters, election);
+            if supporters.len() < majority {
+                unknown.extend(self.voters_with(VoterStatus::Unknown, voters, election));
             }
         }
-        if !is_undecided {
-            return QuorumResult::Confirmed;
+        if unknown.is_empty() {
+            *self.checks.entry(INVARIANT).or_default() += 1;
+            return;
         }
         unknown.sort_unstable();
         unknown.dedup();
-        QuorumResult::Unknown(self.missing(unknown))
+        let missing = MissingData::Votes {
+            server: Arc::clone(&election.leader),
+            term: election.term,
+            voters: unknown,
+        };
+        self.record_inconclusive(INVARIANT, missing);
     }
 
-    fn evidence(&self, without: Vec<ServerName>, voters: usize) -> ViolationEvidence {
-        let server = Arc::clone(&self.server);
-        match self.entry {
-            None => ViolationEvidence::NotElected {
-                server,
-                term: self.term,
-                without,
-                voters,
-            },
-            Some((index, _)) => ViolationEvidence::NotOnMajority {
-                server,
-                index,
-                without,
-                voters,
-            },
+    fn voters_with(
+        &self,
+        status: VoterStatus,
+        voters: &[ServerName],
+        election: &Election,
+    ) -> Vec<ServerName> {
+        let has_status = |voter: &&ServerName| self.voter_status(voter, election) == status;
+        voters.iter().filter(has_status).cloned().collect()
+    }
+
+    fn voter_status(&self, voter: &ServerName, election: &Election) -> VoterStatus {
+        if *voter == election.leader {
+            return VoterStatus::ForLeader;
         }
-    }
-
-    fn missing(&self, voters: Vec<ServerName>) -> MissingData {
-        match self.entry {
-            None => MissingData::Votes {
-                server: Arc::clone(&self.server),
-                term: self.term,
-                voters,
-            },
-            Some((index, _)) => MissingData::Entry { index, voters },
+        match self.votes.get(&(Arc::clone(voter), election.term)) {
+            Some((candidate, _)) if *candidate == election.leader => VoterStatus::ForLeader,
+            Some(_) => VoterStatus::ForAnother,
+            None => VoterStatus::Unknown,
         }
     }
 }

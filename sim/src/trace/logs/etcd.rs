@@ -74,7 +74,6 @@ fn configured(line: &str) -> Option<(&str, Message)> {
     let message = Message::Configured {
         voters: ids("voters=(")?,
         outgoing: outgoing.unwrap_or_default(),
-        learners: ids("learners=(").unwrap_or_default(),
     };
     Some((server, message))
 }

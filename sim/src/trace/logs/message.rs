@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::trace::{Observation, ObservedRole, ObservedVoters, ServerName};
+use crate::trace::{Observation, ObservedRole, ServerName};
 
 /// The meaning of a log message. `term` is the server's current term.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -21,7 +21,6 @@ pub(super) enum Message {
     Configured {
         voters: Vec<ServerName>,
         outgoing: Vec<ServerName>,
-        learners: Vec<ServerName>,
     },
     /// The candidate has requested a vote.
     RequestedVote { term: u64, last_index: u64 },
@@ -55,12 +54,10 @@ impl Message {
         Some(Message::Became { role, term })
     }
 
-    /// Returns what the message says about `server`. The observations are samples, because a log
-    /// omits most changes.
+    /// Returns what the message says about `server`.
     pub(super) fn into_observations(self, server: &ServerName) -> Vec<Observation> {
         let sample = Observation {
             server: Arc::clone(server),
-            sampled: true,
             ..Observation::default()
         };
         let state = |role: ObservedRole, term: u64| Observation {
@@ -82,19 +79,14 @@ impl Message {
                 commit_index: Some(commit),
                 last_applied: Some(applied),
                 last_index: Some(last_index),
-                has: entry(last_index, last_term),
+                entry: entry(last_index, last_term),
                 ..state(ObservedRole::Follower, term)
             },
             Message::Became { role, term } => state(role, term),
-            Message::Configured {
-                voters,
-                outgoing,
-                learners,
-            } => {
-                let groups = [voters, outgoing].into_iter().filter(|it| !it.is_empty());
+            Message::Configured { voters, outgoing } => {
+                let sets = [voters, outgoing].into_iter();
                 Observation {
-                    members: Some(groups.map(ObservedVoters::majority).collect()),
-                    learners,
+                    members: Some(sets.filter(|set| !set.is_empty()).collect()),
                     ..sample
                 }
             }
@@ -135,7 +127,7 @@ impl Message {
                 last_term,
             } => Observation {
                 commit_index: Some(last_index),
-                has: entry(last_index, last_term),
+                entry: entry(last_index, last_term),
                 ..sample
             },
         }]
@@ -143,7 +135,7 @@ impl Message {
 }
 
 /// Returns the entry with this index and term. Zero stands for an empty log or an unknown term.
-fn entry(index: u64, term: u64) -> Vec<(u64, u64)> {
+fn entry(index: u64, term: u64) -> Option<(u64, u64)> {
     let exists = index > 0 && term > 0;
-    exists.then_some((index, term)).into_iter().collect()
+    exists.then_some((index, term))
 }

@@ -14,7 +14,7 @@ mod etcd;
 mod message;
 mod raft_rs;
 mod scan;
-pub(super) mod timestamp;
+mod timestamp;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -83,10 +83,13 @@ impl LogReader {
         for mut observation in observations {
             complete(&mut observation, history);
             observation.time_us = time_us;
-            let mut imported = ImportedObservation::new(number, observation);
-            imported.text = Some(message_text(line));
-            imported.timestamp = timestamp.map(|it| it.text.into());
-            history.push(imported);
+            history.push(ImportedObservation {
+                line: number,
+                observation,
+                text: message_text(line),
+                timestamp: timestamp.map(|timestamp| timestamp.text.into()),
+                follows_gap: false,
+            });
         }
         raft_rs::group(line)
     }
@@ -160,7 +163,6 @@ fn complete(observation: &mut Observation, history: &mut Vec<ImportedObservation
         let is_configuration = |it: &Observation| it.members.is_some() && !it.started;
         if let Some(configuration) = history.pop_if(|it| is_configuration(&it.observation)) {
             observation.members = configuration.observation.members;
-            observation.learners = configuration.observation.learners;
         }
     } else if observation.role == Some(ObservedRole::Leader) {
         // A candidate's log does not change, so a new leader has the log of its vote request.
@@ -171,7 +173,7 @@ fn complete(observation: &mut Observation, history: &mut Vec<ImportedObservation
     }
 }
 
-/// Returns the part of a line that is worth displaying.
+/// Returns the part of a line that identifies its message.
 fn message_text(line: &str) -> Arc<str> {
     const MAX_CHARS: usize = 240;
     // The formats of etcd, in which only the timestamp and the level precede the message.

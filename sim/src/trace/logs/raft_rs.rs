@@ -67,7 +67,6 @@ fn configured(line: &str) -> Option<Message> {
     Some(Message::Configured {
         voters: ids("incoming: Configuration { voters: {")?,
         outgoing: ids("outgoing: Configuration { voters: {")?,
-        learners: ids("learners: {")?,
     })
 }
 

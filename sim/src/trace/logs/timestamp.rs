@@ -1,6 +1,6 @@
 //! Finds the timestamp in a line of a log.
 //!
-//! Timestamps only place events on the timeline. No check depends on them, so a missing year or
+//! Timestamps only serve to estimate clock skew. No check depends on them, so a missing year or
 //! time zone does no harm.
 
 const SECOND_US: u64 = 1_000_000;
@@ -12,16 +12,16 @@ const DEFAULT_YEAR: u64 = 2000;
 
 /// A timestamp in a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Timestamp<'a> {
+pub(super) struct Timestamp<'a> {
     /// Microseconds since 1970. A time without a zone counts as UTC.
-    pub(crate) us: u64,
+    pub(super) us: u64,
     /// The timestamp as it is written.
-    pub(crate) text: &'a str,
+    pub(super) text: &'a str,
 }
 
 impl<'a> Timestamp<'a> {
     /// Returns the `ts` field of a JSON logger, or else the first timestamp in `line`.
-    pub(crate) fn find(line: &'a str) -> Option<Timestamp<'a>> {
+    pub(super) fn find(line: &'a str) -> Option<Timestamp<'a>> {
         let field = line.split_once("\"ts\":").and_then(|(_, value)| {
             let value = value.trim_start_matches([' ', '"']);
             Timestamp::parse(value, date_time).or_else(|| Timestamp::parse(value, unix_time))

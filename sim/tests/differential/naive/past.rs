@@ -42,7 +42,7 @@ impl NaiveChecker {
         let mut same = true;
         for (old, new) in before.iter().zip(&self.servers) {
             let moved = new.applied != old.applied && new.applied > 0;
-            if new.up && moved && !new.lacks_commands {
+            if new.up && moved {
                 let known = self.states.entry(new.applied);
                 same &= *known.or_insert_with(|| new.values.clone()) == new.values;
             }

@@ -5,7 +5,6 @@ use raftworks_core::{Backoff, Body, Index, Message, Position, Role, ServerId, Te
 
 use super::follower::ResponseKind;
 use super::input::{Input, Received, Rpc, VoteRequest};
-use super::leader::Unfit;
 use super::{Monitor, Promise, Step};
 use crate::check::safety::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
@@ -14,18 +13,13 @@ use crate::node::raft::CoreNode;
 /// Largest factor by which exponential backoff extends a timeout.
 const MAX_BACKOFF: u64 = 64;
 
-/// Smallest and largest factor by which a leader with a slow disk delays its next election.
-const DISK_DELAY: (u64, u64) = (8, 64);
-
 /// The history that determines how a server must act in elections.
 #[derive(Clone, Debug)]
 pub(super) struct Elections {
     started_at: Time,
     /// Time of the last request from a current leader, or else the start time.
     leader_contact: Time,
-    /// Whether the election timer has fired since the server last knew a leader.
-    timed_out: bool,
-    /// Whether a candidate has requested a vote since then.
+    /// Whether a candidate has requested a vote since the server last knew a leader.
     vote_requested: bool,
     /// Whether the server is waiting for its vote to become durable, and knows no leader.
     writing_vote: bool,
@@ -46,7 +40,6 @@ impl Elections {
         Elections {
             started_at: now,
             leader_contact: now,
-            timed_out: false,
             vote_requested: false,
             writing_vote: false,
             answered: 0,
@@ -104,21 +97,18 @@ impl Monitor {
         };
         self.check(Promise::Role, (after.role, after.leader) == (role, leader));
 
-        let unfit = self.unfit_to_lead(step);
         let restarts = campaigns || contact.is_some() || granted_to.is_some();
-        self.check_timer(step, restarts, unfit);
+        self.check_timer(step, restarts);
 
         let undecided = contact.is_none() && vote.is_some() && !self.vote_is_durable();
         let elections = &mut self.elections;
         elections.writing_vote =
             undecided && (elections.writing_vote || campaigns || vote != kept_vote);
-        elections.timed_out |=
-            times_out || matches!(unfit, Some(Unfit::SlowDisk | Unfit::StuckDisk));
         if contact.is_some() {
             elections.leader_contact = self.now;
         }
         if contact.is_some() || after.leads() && !before.leads() {
-            (elections.timed_out, elections.vote_requested) = (false, false);
+            elections.vote_requested = false;
         }
         self.check_eligibility(step);
     }
@@ -149,16 +139,10 @@ impl Monitor {
             }
         };
         let rank = |last: Position| (last.term, last.index);
-        let outranks = request.priority < self.config.priority
-            && !request.transfer
-            && request.last == before.last
-            && before.may_campaign
-            && !self.elections.timed_out;
         let grants = !protects
             && available
             && (is_new_term || !before.leads())
-            && rank(request.last) >= rank(before.last)
-            && !outranks;
+            && rank(request.last) >= rank(before.last);
         // A candidate whose older log diverges may count this learner as a voter, and then the
         // learner may be the only server that can win.
         let (node, id) = (step.node, self.config.id);
@@ -168,8 +152,10 @@ impl Monitor {
             && !node.log().contains(request.last)
             && node.configuration().contains(id)
         {
-            let is_able = self.config.campaigns && node.has_commands();
-            self.check(Promise::Eligibility, step.after.may_campaign || !is_able);
+            self.check(
+                Promise::Eligibility,
+                step.after.may_campaign || !self.config.campaigns,
+            );
         }
         self.elections.vote_requested = true;
         self.expect_response(message.from, ResponseKind::Vote(request.proposed), grants);
@@ -256,7 +242,7 @@ impl Monitor {
     }
 
     /// Checks that the timer restarts when it must, and otherwise keeps running.
-    fn check_timer(&mut self, step: &Step<'_>, restarts: bool, unfit: Option<Unfit>) {
+    fn check_timer(&mut self, step: &Step<'_>, restarts: bool) {
         let (before, after, config) = (&step.before, &step.after, &self.config);
         let usual = (
             config.election_timeout_min_us,
@@ -271,10 +257,6 @@ impl Monitor {
             (Role::Candidate, Backoff::Exponential) => {
                 (usual.0, usual.1.saturating_mul(MAX_BACKOFF))
             }
-            _ if unfit == Some(Unfit::SlowDisk) => (
-                usual.0.saturating_mul(DISK_DELAY.0),
-                usual.1.saturating_mul(DISK_DELAY.1),
-            ),
             _ => usual,
         };
         let restarted = (self.now.after_us(min_us), self.now.after_us(max_us));
@@ -304,11 +286,11 @@ impl Monitor {
         self.check(Promise::Timer, on_time && wakes_up);
     }
 
-    /// Checks that voters with all commands may campaign, and that other servers do so only while
+    /// Checks that voters may campaign, and that other servers do so only while
     /// a configuration in which they vote may still be in use (dissertation 4.2.2).
     fn check_eligibility(&mut self, step: &Step<'_>) {
         let after = &step.after;
-        let is_voter = can_lead(step.node, self.config.id);
+        let is_voter = step.node.configuration().is_voter(self.config.id);
         let committed = after.configuration <= after.commit;
         if committed {
             self.elections.voter_at = is_voter.then_some(after.commit);
@@ -317,16 +299,10 @@ impl Monitor {
             self.config.campaigns && (is_voter || !committed || self.elections.vote_requested)
         } else {
             let needed = is_voter || self.elections.voter_at == Some(after.commit);
-            !(needed && self.config.campaigns && step.node.has_commands())
+            !(needed && self.config.campaigns)
         };
-        let hides_gaps = self.storage.lacks_commands && (step.node.has_commands() || after.leads());
-        self.check(Promise::Eligibility, holds && !hides_gaps);
+        self.check(Promise::Eligibility, holds);
     }
-}
-
-/// Returns whether `server` is a voter but not a witness in the node's configuration.
-pub(super) fn can_lead(node: &CoreNode, server: ServerId) -> bool {
-    node.configuration().is_voter(server) && !node.configuration().is_witness(server)
 }
 
 /// Returns whether the node asks to be woken at or before `time`.

@@ -33,8 +33,8 @@ struct Response {
     to: ServerId,
     term: Term,
     kind: ResponseKind,
-    /// Whether a vote is granted, or an acknowledgement must report missing commands.
-    flag: bool,
+    /// Whether the response grants a vote.
+    granted: bool,
     /// Number of snapshot changes when the request was handled.
     snapshot_changes: usize,
 }
@@ -61,16 +61,15 @@ impl Monitor {
                     if let Some(first) = append.first_new {
                         last = append.last;
                         self.storage.log_changed(first);
-                        self.storage.lacks_commands |= append.omits_commands;
                     }
                     let kind = ResponseKind::Accepted(append.last.index, append.round);
-                    self.expect_response(message.from, kind, self.storage.lacks_commands);
+                    self.expect_response(message.from, kind, false);
                     let stable = step.node.stable_index().min(append.last.index);
                     if self.must_reassure_leader()
                         && (stable < append.last.index || !self.vote_is_durable())
                     {
                         let kind = ResponseKind::Accepted(stable, append.round);
-                        self.expect_response(message.from, kind, self.storage.lacks_commands);
+                        self.expect_response(message.from, kind, false);
                     }
                 }
                 Rpc::Append(append) => {
@@ -115,7 +114,7 @@ impl Monitor {
     }
 
     /// Records that the server owes a response in its current term.
-    pub(super) fn expect_response(&mut self, to: ServerId, kind: ResponseKind, flag: bool) {
+    pub(super) fn expect_response(&mut self, to: ServerId, kind: ResponseKind, granted: bool) {
         let (responses, term) = (&mut self.responses, self.state.term);
         responses.overflowed |= responses.owed.len() >= MAX_HELD_RESPONSES;
         if responses.overflowed {
@@ -125,24 +124,22 @@ impl Monitor {
                 to,
                 term,
                 kind,
-                flag,
+                granted,
                 snapshot_changes: self.snapshots.count(),
             });
         }
     }
 
     pub(super) fn check_response(&mut self, message: &Message<Command>) {
-        let (kind, flag) = match message.body {
+        let (kind, granted) = match message.body {
             _ if self.responses.overflowed => return,
             Body::RequestVoteReply { granted } => (ResponseKind::Vote(None), granted),
             Body::RequestPreVoteReply { term, granted } => {
                 (ResponseKind::Vote(Some(term)), granted)
             }
-            Body::AppendEntriesAccepted {
-                match_index,
-                round,
-                lacks_commands,
-            } => (ResponseKind::Accepted(match_index, round), lacks_commands),
+            Body::AppendEntriesAccepted { match_index, round } => {
+                (ResponseKind::Accepted(match_index, round), false)
+            }
             Body::AppendEntriesRejected { probed, round, .. } => {
                 (ResponseKind::Rejected(probed, round), false)
             }
@@ -159,15 +156,14 @@ impl Monitor {
         let position = owed.iter().position(|it| (it.to, it.term, it.kind) == sent);
         match position.and_then(|position| owed.remove(position)) {
             Some(owed) if matches!(kind, ResponseKind::Vote(_)) => {
-                self.check(Promise::Vote, flag == owed.flag);
+                self.check(Promise::Vote, granted == owed.granted);
             }
             // `check_acknowledgement` covers the acknowledgement of a complete snapshot.
             Some(owed) if matches!(kind, ResponseKind::Chunk(_, _, 1.., false)) => {
                 let is_durable = self.snapshots.durable >= owed.snapshot_changes;
                 self.check(Promise::SnapshotDurable, is_durable);
             }
-            Some(owed) => self.check(Promise::Response, flag || !owed.flag),
-            None => self.check(Promise::Response, false),
+            owed => self.check(Promise::Response, owed.is_some()),
         }
     }
 

@@ -2,8 +2,8 @@
 //! its contents or on the previous log is computed in advance.
 
 use raftworks_core::{
-    Body, Command as _, Entry, Index, Message, Payload, Position, ReadId, ReadKind, Round,
-    ServerId, Term, WriteId,
+    Body, Command as _, Entry, Index, Message, Position, ReadId, ReadKind, Round, ServerId, Term,
+    WriteId,
 };
 
 use super::snapshots::SnapshotId;
@@ -25,36 +25,19 @@ pub(crate) enum Input {
     TimeOut,
     Campaign,
     Transfer(ServerId),
-    /// A request to change the given members.
-    ChangeMembership(MemberSets),
+    /// A request to change the members, with the servers that were locked out before it.
+    ChangeMembership {
+        locked_out: ServerSet,
+    },
     Compact(Index),
     /// An input that tells the server no time and must not change its term, role or log.
     Other,
 }
 
-/// The servers that a configuration names, by kind.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct MemberSets {
-    pub(super) witnesses: ServerSet,
-    /// The members that store commands.
-    pub(super) replicas: ServerSet,
-    pub(super) locked_out: ServerSet,
-}
-
-impl MemberSets {
-    pub(super) fn of(node: &CoreNode) -> MemberSets {
-        let configuration = node.configuration();
-        let add = |set, id| set | server_bit(id);
-        let members = || configuration.all().into_iter();
-        let witnesses = members()
-            .filter(|&id| configuration.is_witness(id))
-            .fold(0, add);
-        MemberSets {
-            witnesses,
-            replicas: members().fold(0, add) & !witnesses,
-            locked_out: configuration.locked_out().fold(0, add),
-        }
-    }
+/// Returns the servers that the node's configuration locks out.
+pub(super) fn locked_out(node: &CoreNode) -> ServerSet {
+    let servers = node.configuration().locked_out();
+    servers.fold(0, |set, id| set | server_bit(id))
 }
 
 /// A summary of a received message.
@@ -85,8 +68,8 @@ pub(super) enum Rpc {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Outcome {
-    /// The follower has stored the log up to this index, and may report that it lacks commands.
-    Stored(Index, Option<bool>),
+    /// The follower has stored the log up to this index.
+    Stored(Index),
     /// The follower lacks the entry at this index.
     Lacks(Index),
     /// The follower has only `received` bytes of a snapshot. If the leader is sending that snapshot,
@@ -109,7 +92,6 @@ pub(super) struct VoteRequest {
     /// The proposed term, if this is a request for a pre-vote.
     pub(super) proposed: Option<Term>,
     pub(super) last: Position,
-    pub(super) priority: u64,
     pub(super) transfer: bool,
 }
 
@@ -122,8 +104,6 @@ pub(super) struct Append {
     pub(super) first_new: Option<Index>,
     /// The request's last entry or, if it has none, the previous one.
     pub(super) last: Position,
-    /// Whether any of the new entries lacks its command.
-    pub(super) omits_commands: bool,
     pub(super) commit: Index,
     pub(super) round: Round,
 }
@@ -151,7 +131,9 @@ impl Input {
             NodeInput::TimeOut => Input::TimeOut,
             NodeInput::Campaign => Input::Campaign,
             NodeInput::TransferLeadership(target) => Input::Transfer(*target),
-            NodeInput::ChangeMembership(_) => Input::ChangeMembership(MemberSets::of(node)),
+            NodeInput::ChangeMembership(_) => Input::ChangeMembership {
+                locked_out: locked_out(node),
+            },
             NodeInput::Compact { index, .. } => Input::Compact(*index),
             NodeInput::Readmit(_)
             | NodeInput::DiscardUnwritten { .. }
@@ -168,24 +150,14 @@ impl Rpc {
         let has =
             |at: Position| at.index < log.base().index || log.term_at(at.index) == Some(at.term);
         match message.body {
-            Body::RequestPreVote {
-                term,
-                last,
-                priority,
-            } => Rpc::VoteRequest(VoteRequest {
+            Body::RequestPreVote { term, last } => Rpc::VoteRequest(VoteRequest {
                 proposed: Some(term),
                 last,
-                priority,
                 transfer: false,
             }),
-            Body::RequestVote {
-                last,
-                priority,
-                transfer,
-            } => Rpc::VoteRequest(VoteRequest {
+            Body::RequestVote { last, transfer } => Rpc::VoteRequest(VoteRequest {
                 proposed: None,
                 last,
-                priority,
                 transfer,
             }),
             Body::RequestPreVoteReply { term, granted } => Rpc::PreVote { term, granted },
@@ -203,7 +175,6 @@ impl Rpc {
                     matches: has(previous),
                     first_new: new.first().map(|entry| entry.index),
                     last: entries.last().map_or(previous, Entry::position),
-                    omits_commands: new.iter().any(is_omitted),
                     commit,
                     round,
                 })
@@ -221,11 +192,9 @@ impl Rpc {
                 in_log: has(snapshot.last),
                 round,
             }),
-            Body::AppendEntriesAccepted {
-                match_index,
-                round,
-                lacks_commands,
-            } => Rpc::Response(round, Outcome::Stored(match_index, Some(lacks_commands))),
+            Body::AppendEntriesAccepted { match_index, round } => {
+                Rpc::Response(round, Outcome::Stored(match_index))
+            }
             Body::AppendEntriesRejected { probed, round, .. } => {
                 Rpc::Response(round, Outcome::Lacks(probed))
             }
@@ -234,7 +203,7 @@ impl Rpc {
                 installed: true,
                 round,
                 ..
-            } => Rpc::Response(round, Outcome::Stored(last.index, None)),
+            } => Rpc::Response(round, Outcome::Stored(last.index)),
             Body::InstallSnapshotReply {
                 last,
                 received,
@@ -243,8 +212,6 @@ impl Rpc {
             } => {
                 let sent = node.outgoing_snapshot(message.from);
                 let sent = sent.filter(|it| it.0.last == last);
-                // A late reply may be from before the follower became a witness, which gets no data.
-                let received = sent.map_or(received, |it| received.min(it.0.size_bytes));
                 let known = sent.map(|it| it.1);
                 Rpc::Response(round, Outcome::Partial { received, known })
             }
@@ -253,9 +220,4 @@ impl Rpc {
             Body::ReadIndexReply { read, index } => Rpc::ReadIndexReply(read, index),
         }
     }
-}
-
-/// Returns whether `entry` is a witness's placeholder for a command.
-pub(super) fn is_omitted(entry: &Entry<Command>) -> bool {
-    matches!(entry.payload, Payload::Omitted)
 }

@@ -7,10 +7,9 @@ use raftworks_core::{
     Body, ChangeRefusal, Command as _, Config, Entry, Index, Message, Mode, Round, ServerId, Time,
 };
 
-use super::elections::{can_lead, wakes_by};
-use super::input::{Input, MemberSets, Outcome, Received, Rpc, is_omitted};
+use super::elections::wakes_by;
+use super::input::{Input, Outcome, Received, Rpc, locked_out};
 use super::snapshots::Transfer;
-use super::storage::STUCK_TIMEOUTS;
 use super::{Monitor, Promise, Step};
 use crate::check::safety::quorum::{ServerSet, server_bit};
 use crate::node::command::Command;
@@ -33,22 +32,10 @@ pub(super) struct Follower {
     round_after_ack: Option<Round>,
     /// Target and start of the current catch-up round, or `None` once it has caught up.
     catch_up: Option<(Index, Time)>,
-    lacks_commands: bool,
     /// Last index and size of each pipelined request that is not acknowledged yet.
     in_flight: VecDeque<(Index, u64)>,
     regressed: bool,
-    /// Whether the follower stored its latest entry promptly and before the leader did.
-    is_faster: bool,
     pub(super) transfer: Transfer,
-}
-
-/// A reason for a leader to step down when its heartbeat timer fires.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Unfit {
-    NoQuorum,
-    /// The disk is slow, and followers with faster disks can take over.
-    SlowDisk,
-    StuckDisk,
 }
 
 /// The record of a server's latest term as leader.
@@ -170,17 +157,11 @@ impl Monitor {
         if round > follower.round {
             (follower.round, follower.round_sent_at) = (round, sent_at);
         }
-        if let Outcome::Stored(_, Some(lacks_commands)) = outcome {
-            follower.lacks_commands = lacks_commands;
-        }
         let is_recent = |at: Time| self.now < at.after_us(self.config.election_timeout_min_us);
         match outcome {
-            Outcome::Stored(index, _) if !follower.regressed => {
+            Outcome::Stored(index) if !follower.regressed => {
                 if index > follower.acknowledged {
                     (follower.acknowledged, follower.round_after_ack) = (index, None);
-                    follower.is_faster = self.config.check_disk
-                        && index > step.node.stable_index()
-                        && self.storage.write_of(index).is_none_or(is_recent);
                 }
                 let (stored, last) = (follower.acknowledged, step.before.last.index);
                 if let Some((_, since)) = follower.catch_up.filter(|it| it.0 <= stored) {
@@ -253,49 +234,26 @@ impl Monitor {
         self.check(Promise::Admission, accepted == allowed);
     }
 
-    /// Returns the reason why the leader must step down in this step, if any.
+    /// Returns whether CheckQuorum requires the leader to step down in this step.
     ///
     /// This uses the quorums after the step. A transfer that expires in the same step does so first,
     /// and the leader may then leave a joint configuration.
-    pub(super) fn unfit_to_lead(&self, step: &Step<'_>) -> Option<Unfit> {
-        let (config, timeout_us) = (&self.config, self.config.election_timeout_max_us);
-        if !step.before.leads() || !step.timer_fires(self.now) {
-            return None;
-        }
-        if config.check_quorum && !self.heard_from_quorum(timeout_us) {
-            return Some(Unfit::NoQuorum);
-        }
-        let since = self.storage.oldest_write().filter(|_| config.check_disk)?;
-        let timeouts = (self.now.0 - since.0) / timeout_us;
-        let faster = |it: &Follower| it.is_faster && it.acknowledged > step.node.stable_index();
-        let responsive = self.servers(false, |it| self.now < it.heard_at.after_us(timeout_us));
-        let configuration = step.node.configuration();
-        let successors = responsive
-            & self.servers(false, |it| {
-                faster(it)
-                    && !configuration.is_witness(it.id)
-                    && configuration.voters().contains(&it.id)
-            });
-        let helpers =
-            responsive & self.servers(false, |it| faster(it) || configuration.is_witness(it.id));
-        if timeouts >= 1
-            && successors != 0
-            && self.quorums.is_election_quorum(helpers)
-            && self.quorums.is_commit_quorum(helpers)
-        {
-            return Some(Unfit::SlowDisk);
-        }
-        (timeouts >= STUCK_TIMEOUTS).then_some(Unfit::StuckDisk)
+    fn has_lost_quorum(&self, step: &Step<'_>) -> bool {
+        self.config.check_quorum
+            && step.before.leads()
+            && step.timer_fires(self.now)
+            && !self.heard_from_quorum(self.config.election_timeout_max_us)
     }
 
     fn check_step_down(&mut self, step: &Step<'_>) {
         let (after, config) = (&step.after, &self.config);
-        let unfit = self.unfit_to_lead(step).is_some();
-        let removed = after.configuration <= after.commit && !can_lead(step.node, config.id);
+        let lost_quorum = self.has_lost_quorum(step);
+        let is_voter = step.node.configuration().is_voter(config.id);
+        let removed = after.configuration <= after.commit && !is_voter;
         let holds = if after.leads() {
-            !unfit && (!removed || after.commit < self.leadership.first_index)
+            !lost_quorum && (!removed || after.commit < self.leadership.first_index)
         } else {
-            unfit || removed
+            lost_quorum || removed
         };
         self.check(Promise::StepDown, holds);
     }
@@ -303,7 +261,7 @@ impl Monitor {
     /// Checks that a leader appends one entry for each reason to do so, and no others.
     fn check_own_entries(&mut self, step: &Step<'_>) {
         let (before, after) = (&step.before, &step.after);
-        let changes = matches!(step.input, Input::ChangeMembership(_)) && step.accepted();
+        let changes = matches!(step.input, Input::ChangeMembership { .. }) && step.accepted();
         // Stepping down also ends a transfer, but too late to append anything.
         let expires =
             matches!(step.input, Input::Timer) && self.leadership.transfer_deadline <= self.now;
@@ -321,14 +279,14 @@ impl Monitor {
             Promise::Log,
             (after.last.term, after.last.index.0) == (after.term, last),
         );
-        if let Input::ChangeMembership(members) = step.input {
-            self.check_change(step, members);
+        if let Input::ChangeMembership { locked_out } = step.input {
+            self.check_change(step, locked_out);
         }
     }
 
     /// Checks that the leader accepts a membership change only if it is safe, and that the reason
     /// for a refusal is true.
-    fn check_change(&mut self, step: &Step<'_>, old: MemberSets) {
+    fn check_change(&mut self, step: &Step<'_>, locked_out_before: ServerSet) {
         let (before, node) = (&step.before, step.node);
         let is_free = before.configuration.max(self.leadership.first_index) <= before.commit
             && before.transfer.is_none();
@@ -337,16 +295,11 @@ impl Monitor {
         });
         let holds = match step.reply {
             NodeReply::Accepted => {
-                let (new, voters) = (MemberSets::of(node), self.quorums.voters());
-                let added = voters & !step.quorums_before.voters() & new.replicas;
-                let incomplete = self.servers(false, |it| it.lacks_commands) | new.witnesses;
-                let mut incoming = node.configuration().voters().iter();
+                let added = self.quorums.voters() & !step.quorums_before.voters();
                 is_free
                     && (added & !ready == 0 || !self.config.require_catch_up)
                     && !step.quorums_before.has_overlap_hazard(&self.quorums)
-                    && (old.witnesses & new.replicas) | (old.replicas & new.witnesses) == 0
-                    && old.locked_out == new.locked_out
-                    && incoming.any(|&id| incomplete & server_bit(id) == 0)
+                    && locked_out_before == locked_out(node)
             }
             NodeReply::Refused(AdminRefusal::Change(refusal)) => match refusal {
                 ChangeRefusal::NothingCommittedYet { .. }
@@ -435,10 +388,8 @@ impl Monitor {
                             },
                             self.now,
                         )),
-                        lacks_commands: false,
                         in_flight: VecDeque::new(),
                         regressed: false,
-                        is_faster: false,
                         transfer: Transfer::default(),
                     },
                 );
@@ -479,13 +430,10 @@ impl Monitor {
         let mut target = step.before.transfer;
         match step.input {
             Input::Transfer(new) => {
-                let is_complete = self
-                    .leadership
-                    .follower(new)
-                    .is_some_and(|it| !it.lacks_commands);
+                let is_follower = self.leadership.follower(new).is_some();
                 self.check(
                     Promise::Transfer,
-                    step.accepted() == (is_complete && can_lead(step.node, new)),
+                    step.accepted() == (is_follower && step.node.configuration().is_voter(new)),
                 );
                 if step.accepted() && target.replace(new) != Some(new) {
                     self.leadership.transfer_deadline =
@@ -559,7 +507,6 @@ impl Monitor {
             self.check(Promise::LeaderCommit, *commit <= self.state.commit);
             if let Some(last) = entries.last().filter(|_| !self.leadership.outbox_is_stale) {
                 self.check_flow_control(node, message.to, entries, last.index);
-                self.check_witness(node, message.to, entries, last.index);
             }
         }
     }
@@ -584,26 +531,6 @@ impl Monitor {
             in_flight.push_back((last, bytes));
         }
         self.check(Promise::FlowControl, allowed);
-    }
-
-    /// Checks that only witnesses receive placeholders, and only for entries that are durable on a
-    /// server that can lead.
-    fn check_witness(
-        &mut self,
-        node: &CoreNode,
-        to: ServerId,
-        entries: &[Entry<Command>],
-        last: Index,
-    ) {
-        let holds = if node.configuration().is_witness(to) {
-            let stored = |it: &Follower| it.acknowledged >= last && can_lead(node, it.id);
-            let own = can_lead(node, self.config.id) && node.stable_index() >= last;
-            self.servers(own, stored) != 0 && entries.iter().all(|it| it.command().is_none())
-        } else {
-            // The follower may still be a witness in the committed configuration.
-            self.state.commit < self.state.configuration || !entries.iter().any(is_omitted)
-        };
-        self.check(Promise::Witness, holds);
     }
 
     /// Checks that an idle leader has sent its heartbeats and any `TimeoutNow` that is due.

@@ -50,7 +50,6 @@ promises! {
         Response: "sent a response that matches no request, or left a request unanswered",
         Regression: "incorrectly determined whether a follower has lost data",
         SnapshotProgress: "tracked a follower's snapshot progress incorrectly",
-        Witness: "sent unnecessary data to a witness, or withheld commands from a non-witness",
         Membership: "violated the membership change protocol",
     }
     ReadRules {

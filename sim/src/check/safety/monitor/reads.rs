@@ -147,10 +147,7 @@ impl Monitor {
     pub(super) fn check_read_served(&mut self, node: &CoreNode, id: ReadId, index: Index) {
         let read = self.reads.take(None, id);
         self.check_read_allowed(read, index);
-        self.check(
-            Promise::ReadIndex,
-            index <= node.last_applied() && node.has_commands(),
-        );
+        self.check(Promise::ReadIndex, index <= node.last_applied());
     }
 
     pub(super) fn check_read_index(&mut self, to: ServerId, id: ReadId, index: Option<Index>) {

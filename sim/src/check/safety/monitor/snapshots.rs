@@ -241,15 +241,6 @@ impl Monitor {
             **sent == *snapshot && (received..received.saturating_add(window)).contains(&offset)
         });
         self.check(Promise::FlowControl, (has_slot || !starts) && in_window);
-        if starts {
-            // The follower may still be a witness in the committed configuration.
-            let holds = if node.configuration().is_witness(to) {
-                snapshot.omitted
-            } else {
-                !snapshot.omitted || self.state.commit < self.state.configuration
-            };
-            self.check(Promise::Witness, holds);
-        }
     }
 
     /// Checks that `follower` waits for a snapshot only while responsive followers hold every slot.

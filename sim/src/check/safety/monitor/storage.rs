@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use raftworks_core::{HardState, Index, Install, Position, SnapshotWrite, Time, Write, WriteId};
 
-use super::input::{Input, is_omitted};
+use super::input::Input;
 use super::{Monitor, Promise, Step};
 use crate::node::disk::Disk;
 use crate::node::raft::{CoreNode, NodeReply};
@@ -45,8 +45,6 @@ pub(super) struct Storage {
     /// The issued writes, starting with the oldest that has not been reported as durable.
     pending: VecDeque<IssuedWrite>,
     pub(super) apply_limit: Index,
-    /// Whether the server has stored placeholders instead of commands.
-    pub(super) lacks_commands: bool,
 }
 
 impl Storage {
@@ -60,7 +58,6 @@ impl Storage {
             install: None,
             pending: VecDeque::new(),
             apply_limit: Index(u64::MAX),
-            lacks_commands: false,
         }
     }
 
@@ -94,26 +91,12 @@ impl Storage {
                 .iter_mut()
                 .for_each(|write| write.last = Index::ZERO);
         }
-        self.lacks_commands = lacks_commands(node);
     }
 
     /// Returns the time at which the oldest pending write was issued.
     pub(super) fn oldest_write(&self) -> Option<Time> {
         self.pending.front().map(|write| write.at)
     }
-
-    /// Returns the time at which the pending write of the entry at `index` was issued.
-    pub(super) fn write_of(&self, index: Index) -> Option<Time> {
-        self.pending
-            .iter()
-            .find(|write| write.last >= index)
-            .map(|write| write.at)
-    }
-}
-
-fn lacks_commands(node: &CoreNode) -> bool {
-    let mut entries = node.log().range(Index(1), node.log().last().index);
-    node.snapshot().is_some_and(|it| it.omitted) || entries.any(is_omitted)
 }
 
 fn snapshot_end(node: &CoreNode) -> Position {
@@ -122,7 +105,6 @@ fn snapshot_end(node: &CoreNode) -> Position {
 
 impl Monitor {
     pub(super) fn check_recovery(&mut self, node: &CoreNode, disk: &Disk) {
-        self.storage.lacks_commands = lacks_commands(node);
         let (state, covered) = (self.state, self.storage.snapshot);
         // The stored entries are stale unless they include or directly follow the snapshot's end.
         let first = disk.entries().next().map(|entry| entry.index);
@@ -168,8 +150,7 @@ impl Monitor {
                 let base = Index(index.0.saturating_sub(self.config.trailing_entries));
                 let compacted = snapshot.last.index == index
                     && index <= step.node.last_applied()
-                    && step.after.base == base.max(step.before.base)
-                    && (snapshot.omitted || !self.storage.lacks_commands);
+                    && step.after.base == base.max(step.before.base);
                 self.check(Promise::Compaction, compacted);
                 self.snapshots.on_taken(index);
             }

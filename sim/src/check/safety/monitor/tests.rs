@@ -109,7 +109,6 @@ fn behavior_that_contradicts_the_records_is_a_breach() {
             it.check_vote_request(&message(Body::RequestPreVote {
                 term: Term(9),
                 last: Position::default(),
-                priority: 0,
             }));
         }),
         (Promise::Timeout, |it| it.state.transfer = None),

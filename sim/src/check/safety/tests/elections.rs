@@ -48,7 +48,6 @@ fn i2_self_vote_counts_as_a_vote() {
     cast_vote(&mut checker, S1, S1, 1);
     let body = Body::RequestVote {
         last: position(0, 0),
-        priority: 0,
         transfer: false,
     };
     checker.on_sent(&message(S1, S2, 1, body));
@@ -98,7 +97,6 @@ fn request_and_grant_vote(
 ) {
     let body = Body::RequestVote {
         last,
-        priority: 0,
         transfer: false,
     };
     checker.on_delivered(&message(candidate, voter, term, body));

@@ -70,7 +70,6 @@ fn send_ack(checker: &mut Checker, follower: ServerId, leader: ServerId, term: u
     let body = Body::AppendEntriesAccepted {
         match_index: Index(index),
         round: raftworks_core::Round(1),
-        lacks_commands: false,
     };
     let term_only = HardState {
         term: Term(term),

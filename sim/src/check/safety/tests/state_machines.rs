@@ -39,28 +39,12 @@ fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
     );
 }
 
-/// A witness has no state machine, and that of a former witness is incomplete.
-#[test]
-fn i13_witness_state_is_not_compared() {
-    let mut checker = checker_for(3);
-    checker.on_applied(S1, &entry(1, 1), executed(), 10);
-    let omitted = Entry {
-        payload: Payload::Omitted,
-        ..entry(1, 1)
-    };
-    checker.on_applied(S3, &omitted, deduplicated(), 0);
-    checker.on_applied(S1, &entry(2, 1), executed(), 20);
-    checker.on_applied(S3, &entry(2, 1), executed(), 5);
-    assert_eq!(all_violations(&checker), []);
-}
-
 fn snapshot(index: u64, term: u64) -> Snapshot {
     Snapshot {
         last: position(index, term),
         configuration: Arc::new(configuration(&[1, 2, 3])),
         taken_by: S1,
         size_bytes: 9,
-        omitted: false,
     }
 }
 
@@ -86,10 +70,10 @@ fn fault(checker: &Checker) -> Option<SnapshotFault> {
 #[test]
 fn i20_snapshot_matches_the_committed_log() {
     let mut checker = with_two_entries();
-    checker.on_snapshot_taken(S1, &snapshot(2, 1), Some(20));
+    checker.on_snapshot_taken(S1, &snapshot(2, 1), 20);
     checker.on_snapshot_installed(S3, &snapshot(2, 1));
     checker.on_snapshot_persisted(S3, &snapshot(2, 1));
-    checker.on_snapshot_restored(S3, &snapshot(2, 1), Some(20));
+    checker.on_snapshot_restored(S3, &snapshot(2, 1), 20);
     assert_eq!(all_violations(&checker), []);
     assert_eq!(
         checker.last_log_position(S3),
@@ -98,7 +82,7 @@ fn i20_snapshot_matches_the_committed_log() {
     );
     let taken = |snapshot: &Snapshot, digest| {
         let mut checker = checker.clone();
-        checker.on_snapshot_taken(S1, snapshot, Some(digest));
+        checker.on_snapshot_taken(S1, snapshot, digest);
         fault(&checker)
     };
     assert_eq!(taken(&snapshot(3, 1), 20), Some(SnapshotFault::LastEntry));
@@ -123,7 +107,7 @@ fn i20_installing_never_lowers_commit_or_applied_index() {
     let mut installs = checker.clone();
     installs.on_snapshot_installed(S2, &snapshot(1, 1));
     assert_eq!(fault(&installs), Some(SnapshotFault::LowersIndices));
-    checker.on_snapshot_restored(S1, &snapshot(1, 1), Some(10));
+    checker.on_snapshot_restored(S1, &snapshot(1, 1), 10);
     assert_eq!(fault(&checker), Some(SnapshotFault::LowersIndices));
 }
 

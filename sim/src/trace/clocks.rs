@@ -1,23 +1,20 @@
-//! Puts observations from several clocks on one timeline.
+//! Estimates the skew between the clocks that wrote the servers' logs.
 //!
 //! Raft's own causality reveals skew. A vote follows the candidacy and precedes its receipt, and a
 //! follower recognizes a leader after its election. If `m2.log` has a vote an hour before `m1.log`
-//! has the candidacy, all files of that server are moved by that hour. If no single offset fits a
-//! server, its clock may have jumped, so its observations are split into segments with an offset
-//! each. Any remaining contradiction is resolved by delaying single observations, as with Lamport
-//! clocks, and is reported if it is large.
+//! has the candidacy, the voter's clock is an hour behind. If no single offset fits a server, its
+//! clock may have jumped, so its observations are split into segments with an offset each. Any
+//! remaining contradiction is measured by delaying single observations, as with Lamport clocks, and
+//! is reported if it is large.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use raftworks_core::{ServerId, Time};
+use super::{ImportedObservation, Observation, ObservedRole, ServerName};
 
-use super::{ClockCorrection, PlaybackStep};
-use crate::trace::{ImportedObservation, Observation, ObservedRole, ServerName};
-
-/// The least time between two steps. It leaves room for a crash before each one.
-const MIN_SPACING_US: i64 = 2;
+/// The largest number of servers for which skew is estimated. The cost is cubic in their number.
+const MAX_SERVERS: usize = 64;
 /// The time between two observations that have no timestamps.
 const DEFAULT_SPACING_US: i64 = 10_000;
 /// The largest contradiction that does not prove skew. Some logs have only whole seconds.
@@ -34,49 +31,66 @@ const SEARCH_BUDGET: usize = 1_000_000;
 /// The limit on timestamps, which keeps sums of them from overflowing. It is the year 2255.
 const MAX_TIME_US: i64 = 1 << 53;
 
-type Ids = BTreeMap<ServerName, ServerId>;
-
-/// Observations on one timeline.
-pub(super) struct Timeline {
-    pub(super) steps: Vec<PlaybackStep>,
-    pub(super) corrections: Vec<ClockCorrection>,
-    pub(super) contradiction_us: Option<u64>,
+/// The disagreement between the servers' clocks.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ClockSkew {
+    /// The clocks that the logs contradict. There is at most one correction for each server, and
+    /// none if a contradiction remains.
+    pub corrections: Vec<ClockCorrection>,
+    /// The longest delay that is needed to put effects after their causes, if it is too long for
+    /// the timestamps to be reliable.
+    pub contradiction_us: Option<u64>,
 }
 
-/// Returns the timeline of observations that are in order and share a clock.
-pub(super) fn in_order(all: Vec<ImportedObservation>, ids: &Ids) -> Timeline {
-    let times = local_times(&all);
-    Timeline {
-        steps: into_steps(times.into_iter().zip(all), ids),
-        corrections: Vec::new(),
-        contradiction_us: None,
-    }
+/// An amount to add to the timestamps of one server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ClockCorrection {
+    /// The server.
+    pub server: ServerName,
+    /// The line of the first affected observation.
+    pub line: u64,
+    /// The amount, in microseconds.
+    pub by_us: i64,
+    /// Whether the clock jumped before that line. The amount is then relative to the earlier lines.
+    pub is_jump: bool,
 }
 
-/// Returns the timeline of observations that are in order only within each server.
-pub(super) fn align(mut all: Vec<ImportedObservation>, ids: &Ids) -> Timeline {
-    all.sort_by(|a, b| a.observation.server.cmp(&b.observation.server));
-    let mut all = order_files(&all);
-    remove_overlaps(&mut all);
-    let files = ranges(&all, |next| !next.follows_gap);
-    let local = files.into_iter().flat_map(|it| local_times(&all[it]));
-    let local: Vec<i64> = local.collect();
-    let causes = causes(&all);
-    let servers = ranges(&all, |_| true);
-    let Fit { times, .. } = best_fit(&all, &local, &causes);
-    let order = merge(servers.clone(), &times, &causes);
-    let delay_us = longest_delay_us(order.iter().map(|&index| times[index]));
-    let contradiction_us = (delay_us > MAX_RESIDUAL_US).then_some(delay_us.unsigned_abs());
-    let corrected = servers.into_iter().filter(|_| contradiction_us.is_none());
-    let corrections = corrected.filter_map(|it| correction(&all[it.clone()], &times[it], ids));
-    let corrections = corrections.collect();
-    let mut all: Vec<_> = all.into_iter().map(Some).collect();
-    let merged = order.into_iter();
-    let merged = merged.filter_map(|index| Some((times[index], all[index].take()?)));
-    Timeline {
-        steps: into_steps(merged, ids),
-        corrections,
-        contradiction_us,
+impl ClockSkew {
+    /// Estimates the skew from observations that are in order within each server.
+    ///
+    /// Finds none if a file has no timestamps, or if there are more than 64 servers.
+    pub fn estimate(observed: &[ImportedObservation]) -> ClockSkew {
+        let mut all = observed.to_vec();
+        all.sort_by(|a, b| a.observation.server.cmp(&b.observation.server));
+        let mut all = order_files(&all);
+        remove_overlaps(&mut all);
+        let servers = ranges(&all, |_| true);
+        if servers.len() > MAX_SERVERS {
+            return ClockSkew::default();
+        }
+        let mut local = Vec::with_capacity(all.len());
+        for file in ranges(&all, |next| !next.follows_gap) {
+            let Some(times) = local_times(&all[file]) else {
+                return ClockSkew::default();
+            };
+            local.extend(times);
+        }
+        let causes = causes(&all);
+        let Fit { times, .. } = best_fit(&all, &local, &causes);
+        let order = merge(servers.clone(), &times, &causes);
+        let delay_us = longest_delay_us(order.iter().map(|&index| times[index]));
+        if delay_us > MAX_RESIDUAL_US {
+            // No offsets fit, so naming any would be a guess.
+            return ClockSkew {
+                corrections: Vec::new(),
+                contradiction_us: Some(delay_us.unsigned_abs()),
+            };
+        }
+        let correction_of = |server: Range<usize>| correction(&all[server.clone()], &times[server]);
+        ClockSkew {
+            corrections: servers.into_iter().filter_map(correction_of).collect(),
+            contradiction_us: None,
+        }
     }
 }
 
@@ -92,7 +106,7 @@ fn longest_delay_us(times: impl Iterator<Item = i64>) -> i64 {
 
 /// Describes how one server's `times` differ from its timestamps: by the first jump, or else by the
 /// constant offset.
-fn correction(all: &[ImportedObservation], times: &[i64], ids: &Ids) -> Option<ClockCorrection> {
+fn correction(all: &[ImportedObservation], times: &[i64]) -> Option<ClockCorrection> {
     let shifts = all.iter().zip(times);
     let shifts = shifts.filter_map(|(it, time)| Some((it, time - stamp(it)?)));
     let shifts: Vec<_> = shifts.collect();
@@ -101,7 +115,7 @@ fn correction(all: &[ImportedObservation], times: &[i64], ids: &Ids) -> Option<C
     let jump = changes.find(|(_, by_us)| by_us.abs() > MAX_RESIDUAL_US);
     let (imported, by_us) = jump.or(shifts.first().copied())?;
     (by_us != 0).then(|| ClockCorrection {
-        server: ids[&imported.observation.server],
+        server: imported.observation.server.clone(),
         line: imported.line,
         by_us,
         is_jump: jump.is_some(),
@@ -198,23 +212,6 @@ fn largest_gaps(all: &[ImportedObservation]) -> Vec<usize> {
     gaps.into_iter().map(|(_, index)| index).collect()
 }
 
-/// Makes the times strictly increasing, and relative to the first one.
-fn into_steps(
-    all: impl Iterator<Item = (i64, ImportedObservation)>,
-    ids: &Ids,
-) -> Vec<PlaybackStep> {
-    let (mut origin, mut latest) = (None, 0);
-    let steps = all.map(|(time, source)| {
-        latest = (time - *origin.get_or_insert(time)).max(latest + MIN_SPACING_US);
-        PlaybackStep {
-            time: Time(latest as u64),
-            server: ids[&source.observation.server],
-            source,
-        }
-    });
-    steps.collect()
-}
-
 /// Sorts each server's files by their terms, and by time where the terms do not decide.
 fn order_files(all: &[ImportedObservation]) -> Vec<ImportedObservation> {
     let term_range = |file: &[ImportedObservation]| Extent::of(file).terms;
@@ -302,7 +299,7 @@ fn remove_overlaps(all: &mut Vec<ImportedObservation>) {
             (server, reached, is_overlap) = (imported.observation.server.clone(), None, false);
             lines.clear();
         }
-        let line = imported.timestamp.clone().zip(imported.text.clone());
+        let line = imported.timestamp.clone().zip(Some(imported.text.clone()));
         let is_repeated = line.as_ref().is_some_and(|it| lines.contains(it));
         imported.follows_gap |= is_overlap;
         is_overlap = imported.follows_gap && (is_repeated || (term.is_some() && term < reached));
@@ -333,9 +330,10 @@ fn stamp(imported: &ImportedObservation) -> Option<i64> {
     Some(i64::try_from(time_us).map_or(MAX_TIME_US, |us| us.min(MAX_TIME_US)))
 }
 
-/// Returns the time of each observation on one clock, without the clock's jumps backward.
-fn local_times(all: &[ImportedObservation]) -> Vec<i64> {
-    let mut latest = all.iter().find_map(stamp).unwrap_or(0);
+/// Returns the time of each observation on one clock, without the clock's jumps backward, or
+/// `None` if none has a timestamp.
+fn local_times(all: &[ImportedObservation]) -> Option<Vec<i64>> {
+    let mut latest = all.iter().find_map(stamp)?;
     let mut carry = 0;
     let times = all.iter().map(|imported| {
         let time = stamp(imported).map_or(latest + DEFAULT_SPACING_US, |time| time + carry);
@@ -345,7 +343,7 @@ fn local_times(all: &[ImportedObservation]) -> Vec<i64> {
         latest = time.max(latest).min(MAX_TIME_US);
         latest
     });
-    times.collect()
+    Some(times.collect())
 }
 
 /// Returns, for each observation, the observation of another server that must precede it.

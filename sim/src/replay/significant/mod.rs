@@ -15,10 +15,18 @@
 //! assert!(matches!(latest, Some(SignificantEvent::Elected { .. })));
 //! ```
 
-use raftworks_core::{Body, Index, Note, Role, ServerId, StepDownReason, Term, VoteRefusal};
+mod user_requests;
 
-use crate::client::ClientId;
+use raftworks_core::{
+    Body, Entry, Index, Note, Position, Role, ServerId, StepDownReason, Term, TransferEnd,
+    VoteRefusal,
+};
+
+use self::user_requests::{UserRequests, stale_read};
+use crate::client::{ClientId, Invocation};
+use crate::fault::{DiskFault, Fault};
 use crate::net::message::{Address, InFlightMessage, MessageId, MessageKind, Packet};
+use crate::node::host::Host;
 use crate::world::World;
 use crate::world::action::{Action, Author, MemberChange, SkipReason};
 use crate::world::event::{Effect, Event, EventKind};
@@ -40,7 +48,7 @@ pub enum SignificantEvent {
         /// The reason, such as a higher term.
         reason: StepDownReason,
     },
-    /// A server timed out, but PreVote kept it in the term of a leader that stayed in office.
+    /// A server timed out and asked for pre-votes, but stayed in the term of the current leader.
     DisruptionPrevented {
         /// The server that timed out.
         server: ServerId,
@@ -55,8 +63,8 @@ pub enum SignificantEvent {
         servers: Vec<ServerId>,
         /// The first index that they removed.
         first: Index,
-        /// The last index that they removed.
-        last: Index,
+        /// The last entry that they removed.
+        last: Position,
         /// The sender of the new entries.
         leader: ServerId,
     },
@@ -66,8 +74,8 @@ pub enum SignificantEvent {
         leader: ServerId,
         /// The receiver.
         follower: ServerId,
-        /// The last index that the snapshot covers.
-        last: Index,
+        /// The last entry that the snapshot covers.
+        last: Position,
         /// Whether the follower has installed the snapshot.
         is_installed: bool,
     },
@@ -76,17 +84,17 @@ pub enum SignificantEvent {
         /// The message.
         message: MessageId,
         /// The first entry that it carried, if any.
-        entry: Option<Index>,
+        entry: Option<Position>,
         /// Whether the loss has been made up for: the receiver has appended a resent `entry`, the
         /// client has retried or, for any other message, a later one of its kind has arrived.
         is_retried: bool,
     },
     /// A request of the user's client reached a leader again, which appended it again.
     AppendedAgain {
-        /// The leader and the index of the previous entry.
-        earlier: (ServerId, Index),
-        /// The leader and the index of the new entry.
-        later: (ServerId, Index),
+        /// The leader and the previous entry.
+        earlier: (ServerId, Position),
+        /// The leader and the new entry.
+        later: (ServerId, Position),
     },
     /// The user's client followed a redirect for its latest request.
     Redirected {
@@ -95,8 +103,80 @@ pub enum SignificantEvent {
         /// The server that it named as the leader.
         to: ServerId,
     },
+    /// A write that the user had abandoned was applied.
+    AbandonedWriteApplied {
+        /// The write.
+        write: Invocation,
+    },
+    /// The last copy of a write that the user had abandoned was overwritten before it was applied.
+    AbandonedWriteOverwritten {
+        /// The write.
+        write: Invocation,
+        /// The entry that contained it.
+        entry: Position,
+    },
+    /// A read of the user missed a write that had been acknowledged before the read began.
+    StaleRead {
+        /// The read.
+        read: Invocation,
+        /// The server that responded.
+        server: ServerId,
+        /// The first write that it missed.
+        missed: Invocation,
+    },
+    /// A leader gave up a leadership transfer that took too long.
+    TransferTimedOut {
+        /// The leader.
+        leader: ServerId,
+        /// The intended successor.
+        target: ServerId,
+    },
+    /// An action erased persistent state of these servers.
+    DataErased(Vec<ServerId>, DataLoss),
+    /// A configuration without these former members was committed.
+    Removed(Vec<ServerId>),
     /// A server that [`Action::AddServer`] started has reached this stage.
     Joining(ServerId, JoinStage),
+}
+
+/// The way in which an action erases persistent state.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DataLoss {
+    /// The disk was wiped.
+    Wiped,
+    /// The disk was restored from a backup.
+    RolledBack,
+    /// The end of the log was deleted.
+    Truncated,
+}
+
+impl DataLoss {
+    /// Returns the servers whose data the latest event of `world` erased, and how.
+    pub fn in_last_event(world: &World) -> Option<(Vec<ServerId>, DataLoss)> {
+        let EventKind::Acted {
+            action,
+            groups,
+            skipped: None,
+            ..
+        } = &world.last_event()?.kind
+        else {
+            return None;
+        };
+        let loss = match action {
+            Action::Wipe(_) => DataLoss::Wiped,
+            Action::Fault(Fault::RollBack(_)) => DataLoss::RolledBack,
+            Action::Fault(Fault::Disk {
+                fault: DiskFault::Truncate(_),
+                ..
+            }) => DataLoss::Truncated,
+            _ => return None,
+        };
+        let mut servers = groups.first()?.clone();
+        if loss == DataLoss::RolledBack {
+            servers.retain(|&id| world.host(id).is_some_and(Host::has_backup));
+        }
+        Some((servers, loss))
+    }
 }
 
 /// A stage on the way from a new machine to a voter.
@@ -129,6 +209,17 @@ impl SignificantEvent {
             _ => self == earlier,
         }
     }
+
+    /// Returns whether the user's next request makes this event irrelevant.
+    fn concerns_one_request(&self) -> bool {
+        matches!(
+            self,
+            SignificantEvent::Redirected { .. }
+                | SignificantEvent::AbandonedWriteApplied { .. }
+                | SignificantEvent::AbandonedWriteOverwritten { .. }
+                | SignificantEvent::StaleRead { .. }
+        )
+    }
 }
 
 /// The latest significant events of a run, and the state needed to recognize the next one.
@@ -141,8 +232,11 @@ pub(crate) struct SignificantEvents {
     dropped_in: u64,
     /// The pre-candidates that were refused in their current round because there is a leader.
     refused: Vec<ServerId>,
-    /// The sequence number, leader and index of the user's last request to be appended.
-    last_appended: Option<(u64, ServerId, Index)>,
+    requests: UserRequests,
+    /// The last entry of each server's log before the latest event.
+    log_ends: Vec<Position>,
+    /// The index and the members of the latest configuration to be committed or forced.
+    members: (Index, Vec<ServerId>),
 }
 
 impl World {
@@ -155,12 +249,23 @@ impl World {
 }
 
 impl SignificantEvents {
+    /// Creates the tracker for a run that has no events yet.
+    pub(crate) fn new(world: &World) -> SignificantEvents {
+        let mut tracker = SignificantEvents::default();
+        tracker.remember_log_ends(world);
+        let nodes = world.hosts().iter().map(Host::node);
+        if let Some(node) = nodes.max_by_key(|node| node.configuration().all().len()) {
+            tracker.members = (node.configuration_index(), node.configuration().all());
+        }
+        tracker
+    }
+
     /// Records that event `number` is about to drop a message. The event itself does not contain
     /// the payload.
     pub(crate) fn on_drop(&mut self, number: u64, dropped: &InFlightMessage) {
         let entry = match &dropped.packet {
             Packet::Raft(message) => match &message.body {
-                Body::AppendEntries { entries, .. } => entries.first().map(|entry| entry.index),
+                Body::AppendEntries { entries, .. } => entries.first().map(Entry::position),
                 _ => None,
             },
             _ => None,
@@ -176,13 +281,13 @@ impl SignificantEvents {
     /// Records that the user's client follows a redirect. The event itself does not contain the
     /// response.
     pub(crate) fn on_redirect(&mut self, from: ServerId, to: ServerId) {
-        self.forget_redirect();
+        self.forget(|event| matches!(event, SignificantEvent::Redirected { .. }));
         self.push(SignificantEvent::Redirected { from, to });
     }
 
-    fn forget_redirect(&mut self) {
+    fn forget(&mut self, is_obsolete: impl Fn(&SignificantEvent) -> bool) {
         let recent = std::mem::take(&mut self.recent).into_iter().flatten();
-        let mut kept = recent.filter(|it| !matches!(it, SignificantEvent::Redirected { .. }));
+        let mut kept = recent.filter(|event| !is_obsolete(event));
         self.recent = [kept.next(), kept.next()];
     }
 
@@ -190,21 +295,34 @@ impl SignificantEvents {
     pub(crate) fn observe(&mut self, world: &World) {
         let event = &world.event;
         self.observe_action(event);
-        self.observe_retry(event);
-        let is_new_request =
-            |it: &Effect| matches!(it, Effect::Invoked { client, .. } if *client == ClientId::USER);
-        if event.effects.iter().any(is_new_request) {
-            self.forget_redirect();
+        self.observe_forced_members(world);
+        if let Some((servers, loss)) = DataLoss::in_last_event(world) {
+            self.push(SignificantEvent::DataErased(servers, loss));
         }
+        self.observe_retry(event);
+        self.observe_user(world);
         for &(server, note) in &event.notes {
             self.observe_election(world, server, note);
             self.observe_replication(world, server, note);
+        }
+        for fate in self.requests.decided_writes(world) {
+            self.push(fate);
         }
         for server in world.joining_servers() {
             if world.is_committed_voter(server) {
                 self.record_promotion(world, server);
             }
         }
+        // A round can also end without a leader's message, for example in a crash.
+        self.refused.retain(|&id| is_pre_candidate(world, id));
+        self.remember_log_ends(world);
+    }
+
+    fn remember_log_ends(&mut self, world: &World) {
+        let hosts = world.hosts().iter();
+        self.log_ends.clear();
+        self.log_ends
+            .extend(hosts.map(|host| host.node().log().last()));
     }
 
     fn push(&mut self, event: SignificantEvent) {
@@ -246,6 +364,37 @@ impl SignificantEvents {
         }
     }
 
+    /// Takes over a forced configuration, so that its commit is not mistaken for a removal.
+    fn observe_forced_members(&mut self, world: &World) {
+        if let EventKind::Acted {
+            action: Action::ForceMembers { .. },
+            groups,
+            skipped: None,
+            ..
+        } = &world.event.kind
+            && let Some(host) = groups.iter().flatten().find_map(|&id| world.host(id))
+        {
+            let node = host.node();
+            self.members = (node.configuration_index(), node.configuration().all());
+        }
+    }
+
+    fn observe_user(&mut self, world: &World) {
+        let effects = world.event.effects.iter();
+        let effects = effects.filter(|effect| effect.client() == Some(ClientId::USER));
+        for effect in effects {
+            match *effect {
+                Effect::Invoked { .. } => self.forget(SignificantEvent::concerns_one_request),
+                Effect::Completed { sequence, .. } => {
+                    if let Some(read) = stale_read(world, sequence) {
+                        self.push(read);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
     fn observe_retry(&mut self, event: &Event) {
         for recent in self.recent.iter_mut().flatten() {
             if let SignificantEvent::Dropped {
@@ -268,7 +417,16 @@ impl SignificantEvents {
                     self.push(SignificantEvent::Elected { leader, term });
                 }
             }
+            Note::TransferEnded {
+                target,
+                end: TransferEnd::TimedOut,
+            } => {
+                let leader = server;
+                self.push(SignificantEvent::TransferTimedOut { leader, target });
+            }
             Note::SteppedDown { was, reason } => match (was, reason) {
+                // The removal says it all, and should still be known after the next election.
+                (Role::Leader, StepDownReason::Removed { .. }) if self.was_removed(server) => {}
                 (Role::Leader, _) => {
                     let leader = server;
                     self.push(SignificantEvent::SteppedDown { leader, reason });
@@ -308,21 +466,33 @@ impl SignificantEvents {
             (Note::EntriesRemoved { first, last }, Some(Address::Server(leader)))
                 if appends(&world.event, first) =>
             {
-                self.record_overwrite(server, (first, last), leader);
+                let log_end = self.log_ends[World::host_index(server)];
+                // With a rule disabled, a server may remove entries from the middle of its log.
+                if log_end.index == last {
+                    self.record_overwrite(server, (first, log_end), leader);
+                }
             }
             (Note::EntriesAppended { last, .. }, Some(Address::Client(ClientId::USER))) => {
-                self.record_request(world, server, last);
+                if let Some(again) = self.requests.on_appended(world, server, last) {
+                    self.push(again);
+                }
             }
-            (Note::SnapshotStarted { follower, last }, _) => {
-                self.push(snapshot(server, follower, last.index, false));
+            // The leader may have nothing to send yet, or step down before it does.
+            (Note::SnapshotStarted { follower, last }, _)
+                if sends_snapshot(&world.event, follower) =>
+            {
+                self.push(snapshot(server, follower, last, false));
             }
             (Note::SnapshotInstalled { last, .. }, Some(Address::Server(leader))) => {
-                self.push(snapshot(leader, server, last.index, true));
+                self.push(snapshot(leader, server, last, true));
             }
             (Note::CaughtUp { follower, .. }, _)
                 if world.joining_servers().any(|id| id == follower) =>
             {
                 self.push(SignificantEvent::Joining(follower, JoinStage::CaughtUp));
+            }
+            (Note::ConfigurationCommitted { index }, _) => {
+                self.record_configuration(world, server, index);
             }
             _ => {}
         }
@@ -344,7 +514,7 @@ impl SignificantEvents {
     }
 
     /// Records an overwrite, together with those of the same entries on other servers.
-    fn record_overwrite(&mut self, server: ServerId, range: (Index, Index), sender: ServerId) {
+    fn record_overwrite(&mut self, server: ServerId, range: (Index, Position), sender: ServerId) {
         // A deposed leader may step down between its follower's overwrite and its own.
         let same = self.recent.iter_mut().find(|it| {
             matches!(it, Some(SignificantEvent::Overwritten { first, last, leader, .. })
@@ -365,18 +535,27 @@ impl SignificantEvents {
         });
     }
 
-    fn record_request(&mut self, world: &World, leader: ServerId, index: Index) {
-        let entry = world.host(leader).and_then(|it| it.node().log().get(index));
-        let Some(sequence) = entry.and_then(|it| Some(it.command()?.sequence())) else {
+    /// Records that `server` has learned that the configuration in entry `index` is committed.
+    fn record_configuration(&mut self, world: &World, server: ServerId, index: Index) {
+        let Some(node) = world.host(server).map(Host::node) else {
             return;
         };
-        let previous = self.last_appended.replace((sequence, leader, index));
-        if let Some((_, server, at)) = previous.filter(|(other, ..)| *other == sequence) {
-            self.push(SignificantEvent::AppendedAgain {
-                earlier: (server, at),
-                later: (leader, index),
-            });
+        // Every server reports the commit, and may have appended the next configuration already.
+        if index <= self.members.0 || index != node.configuration_index() {
+            return;
         }
+        let members = node.configuration().all();
+        let (_, mut removed) = std::mem::replace(&mut self.members, (index, members));
+        removed.retain(|&id| !node.configuration().contains(id));
+        if !removed.is_empty() {
+            self.push(SignificantEvent::Removed(removed));
+        }
+    }
+
+    fn was_removed(&self, server: ServerId) -> bool {
+        self.recent.iter().flatten().any(
+            |event| matches!(event, SignificantEvent::Removed(servers) if servers.contains(&server)),
+        )
     }
 
     fn record_promotion(&mut self, world: &World, server: ServerId) {
@@ -396,6 +575,13 @@ fn is_pre_candidate(world: &World, server: ServerId) -> bool {
     host.is_some_and(|host| host.node().role() == Role::PreCandidate)
 }
 
+/// Returns whether `event` sent a part of a snapshot to `follower`.
+fn sends_snapshot(event: &Event, follower: ServerId) -> bool {
+    event.sent.iter().any(|message| {
+        message.kind == MessageKind::InstallSnapshot && message.to == Address::Server(follower)
+    })
+}
+
 /// Returns whether `event` appended an entry at `index`.
 fn appends(event: &Event, index: Index) -> bool {
     event.notes.iter().any(|(_, note)| {
@@ -404,7 +590,7 @@ fn appends(event: &Event, index: Index) -> bool {
 }
 
 /// Returns whether `event` makes up for a message that was dropped in the event `dropped_in`.
-fn is_retry(event: &Event, dropped: MessageId, entry: Option<Index>, dropped_in: u64) -> bool {
+fn is_retry(event: &Event, dropped: MessageId, entry: Option<Position>, dropped_in: u64) -> bool {
     if matches!(dropped.kind, MessageKind::Request | MessageKind::Response) {
         let is_end = |id| [dropped.from, dropped.to].contains(&Address::Client(id));
         let mut effects = event.effects.iter();
@@ -415,5 +601,5 @@ fn is_retry(event: &Event, dropped: MessageId, entry: Option<Index>, dropped_in:
     };
     (message.from, message.to, message.kind) == (dropped.from, dropped.to, dropped.kind)
         && event.cause > Some(dropped_in)
-        && entry.is_none_or(|index| message.term == dropped.term && appends(event, index))
+        && entry.is_none_or(|entry| message.term == dropped.term && appends(event, entry.index))
 }
