@@ -190,7 +190,7 @@ fn catches_persistence_mistakes() {
     assert_caught(
         no_sync,
         "replication",
-        "The likely cause is that no server ever synced its records",
+        "The check also found that no server ever synced its records",
     );
     let late_sync = textbook(|_, result| result.outputs.sort_by_key(|it| *it == Output::Sync));
     assert_caught(late_sync, "replication", "sync them before sending");

@@ -22,29 +22,7 @@ const NOT_EXPRESSIBLE: [Rule; 5] = [
 /// Without this rule, a leader only resends entries. Figure 2 allows that, so it is a warning.
 const ONLY_A_WARNING: &str = "ignore-old-refusals";
 
-/// Replaces the rule's own scenario, which needs a witness. While server 2 waits for a snapshot,
-/// the leader's heartbeats verify none of its stale entries.
-const ACK_VERIFIED: &str = "
-    rule ack-verified off
-    servers 3
-    latency 10ms
-    election-timeout 10s..11s
-    heartbeat 30ms
-    log 1: 1
-    log 2: 1 1 1
-    log 3: 1
-    at 0s cut 1 -> 2
-    at 10ms timeout 1
-    at 100ms write x=1
-    at 190ms disk 1 stuck
-    at 200ms snapshot 1
-    at 300ms heal
-    until 3s";
-
 fn scenario_text(rule: &str) -> String {
-    if rule == "ack-verified" {
-        return ACK_VERIFIED.to_owned();
-    }
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios/rules");
     std::fs::read_to_string(folder.join(rule).with_extension("raft")).unwrap()
 }

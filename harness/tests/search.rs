@@ -157,8 +157,12 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
 #[test]
 fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
     let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
-    let first = harness.clone().shrink_runs(0).fuzz().seeds();
-    let report = harness.clone().seeds(first..first + 600).fuzz();
+    // Most failures shrink well, so look for a range of seeds whose first failure does not.
+    let report = (0..2_000)
+        .step_by(100)
+        .map(|first| harness.clone().seeds(first..first + 600).fuzz())
+        .find(|report| report.to_string().contains("The scenario comes from seed"))
+        .expect("a later seed replaces the first failure in one of the ranges");
     assert_contains(&report, "and shrinks further.");
     let failure = report.failure().unwrap();
     assert!(failure.steps() <= 10, "{report}");
@@ -201,10 +205,7 @@ fn a_run_continues_past_an_ignored_failure_but_ends_at_one_that_is_set_aside() {
         kind(&ignoring),
         Some(&FailureKind::Violation(Property::LeaderCompleteness))
     );
-    assert_contains(
-        &ignoring,
-        "what was ignored earlier in the run: Up-to-Date Vote.",
-    );
+    assert_contains(&ignoring, "Ignored earlier in the run: Up-to-Date Vote.");
 
     let setting_aside = harness.set_aside("up-to-date-vote").fuzz();
     setting_aside.assert_passed();

@@ -116,7 +116,7 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<()
     }
     let advice = match mistake {
         Some((_, (detail, advice))) if detail == failure.detail => advice.to_owned(),
-        Some((_, (detail, advice))) => format!("The likely cause is that {detail}. {advice}"),
+        Some((_, (detail, advice))) => format!("The check also found that {detail}. {advice}"),
         None => advice(check, &failure.kind, &harness.implementation.capabilities()),
     };
     failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));

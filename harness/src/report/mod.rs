@@ -55,7 +55,7 @@ pub struct Failure {
     pub seed: u64,
     /// The category, such as the violated property.
     pub kind: FailureKind,
-    /// An English description, such as a panic message.
+    /// A description, such as a panic message.
     pub detail: String,
     /// The reason for a violation, if more is known than `detail` says.
     pub cause: Option<String>,

@@ -183,7 +183,7 @@ impl Report {
         }
         let earlier = (!failure.earlier.is_empty()).then(|| {
             let names = failure.earlier.join("; ");
-            format!("This may be a consequence of what was ignored earlier in the run: {names}.")
+            format!("Ignored earlier in the run: {names}.")
         });
         for text in earlier
             .iter()

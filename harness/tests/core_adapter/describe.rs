@@ -45,7 +45,7 @@ pub(super) fn entry(entry: &Entry<Command>) -> EntryInfo {
         kind: match &entry.payload {
             Payload::Command(command) => EntryKind::Command(command.0),
             Payload::Configuration(it) => EntryKind::Membership(Some(Box::new(membership(it)))),
-            Payload::Noop | Payload::Omitted => EntryKind::Noop,
+            Payload::Noop => EntryKind::Noop,
         },
     }
 }

@@ -6,8 +6,8 @@ mod storage;
 use std::collections::BTreeMap;
 
 use raftworks_core::{
-    Config, Configuration, Index, Leave, Members, Message, Output, Payload, ReadId, ReadKind,
-    Server, ServerId, Time, WriteId,
+    Config, Configuration, Index, Leave, Members, Message, Output, ReadId, ReadKind, Server,
+    ServerId, Time, WriteId,
 };
 use raftworks_harness::{
     Adapter, Capabilities, Change, EntryInfo, Input, Io, MembershipModel, MessageInfo, RaftNode,
@@ -38,14 +38,11 @@ pub(crate) struct CoreNode {
 /// Returns `scenario` with its servers behind the adapter.
 ///
 /// The adapter takes over the settings that the trait cannot carry: disabled rules, initial logs
-/// and the core's own options. Witnesses become ordinary voters.
+/// and the core's own options.
 pub(crate) fn behind_adapter(mut scenario: Scenario) -> Scenario {
     scenario.implementation = Some(External::new(with_settings(scenario.cluster.clone())));
     scenario.cluster.options.rules = Rules::default();
     scenario.cluster.logs.clear();
-    if let Some(members) = &mut scenario.cluster.members {
-        members.witnesses.clear();
-    }
     scenario
 }
 
@@ -201,7 +198,6 @@ impl CoreNode {
             Output::Restore(snapshot) => io.restore(storage::decode(self.storage.image(&snapshot))),
             Output::Apply { first, last } => {
                 for entry in self.server.log().range(first, last) {
-                    assert_ne!(entry.payload, Payload::Omitted, "there are no witnesses");
                     io.apply(entry.index.0, entry.command().map(|command| command.0));
                 }
             }
