@@ -5,12 +5,12 @@
 //!
 //! - [`quorum`]: fault tolerance, leader placement and membership plans.
 //! - [`failover`]: election time, timeout recommendations and Figure 16 of the Raft paper.
-//! - [`performance`]: benchmarks, tuning and load tests of the user's scenario.
+//! - [`performance`]: benchmarks and load tests of the user's scenario.
 //! - [`crdt`]: Raft compared with CRDTs.
 //! - [`security`]: attacks and the protections against them.
 //!
-//! [`experiment`] has the machinery that `failover` and `performance` share, and [`worker`] the
-//! protocol for running it in Web Workers. [`gallery`] lists the labs for the playground.
+//! [`experiment`] has the machinery that `failover` and `performance` share. [`gallery`] lists the
+//! labs for the playground.
 
 #![cfg_attr(
     not(test),
@@ -26,7 +26,6 @@ mod parameters;
 pub mod performance;
 pub mod quorum;
 pub mod security;
-pub mod worker;
 
 pub use gallery::{LAB_TABS, commands, restore_from_url};
 pub use parameters::LabParameters;

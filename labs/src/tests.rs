@@ -81,7 +81,6 @@ fn changes() -> [(UiChange, &'static str); 8] {
     let performance = PerformanceParameters {
         goal: PerformanceGoal::MaxLoad,
         overrides: "latency 1ms,5ms".to_owned(),
-        tunes: true,
     };
     let (timing, baseline) = (Some(ElectionTiming::PAPER), Some(ElectionTiming::PAPER));
     let timeouts = TimeoutParameters::default().with(ConditionField::RoundTrip, "80ms");
@@ -105,7 +104,7 @@ fn changes() -> [(UiChange, &'static str); 8] {
         ),
         (
             performance.into_change(),
-            "metric=load&tune=latency+1ms%2C5ms",
+            "metric=load&compare=latency+1ms%2C5ms",
         ),
         (
             ElectionParameters { timing, baseline }.into_change(),

@@ -17,8 +17,6 @@ use raftworks_sim::{Host, Run, Scenario, Time};
 #[derive(Clone, Copy, Debug)]
 enum QuorumKind {
     Majorities,
-    /// The last server is a witness.
-    WithWitness,
     /// The election quorum is this much larger than a majority, and the commit quorum
     /// correspondingly smaller.
     Flexible(u64),
@@ -27,7 +25,6 @@ enum QuorumKind {
 fn quorum_kind() -> impl Strategy<Value = QuorumKind> {
     prop_oneof![
         Just(QuorumKind::Majorities),
-        Just(QuorumKind::WithWitness),
         (0..4_u64).prop_map(QuorumKind::Flexible),
     ]
 }
@@ -42,13 +39,12 @@ fn scenario(servers: u64, quorum_kind: QuorumKind, affected: u8, is_partition: b
     let all = list(u8::MAX);
     let mut text = format!("servers {servers}\nclient pause 100ms\nuntil 10s\nmembers {all}");
     match quorum_kind {
-        QuorumKind::WithWitness if servers > 2 => write!(text, " witnesses {servers}").unwrap(),
         QuorumKind::Flexible(extra) => {
             // Election quorums must overlap each other and every commit quorum.
             let election = (servers / 2 + 1 + extra).min(servers);
             write!(text, " quorums {election} {}", servers + 1 - election).unwrap();
         }
-        _ => {}
+        QuorumKind::Majorities => {}
     }
     let affected = list(affected);
     match is_partition && affected != all {

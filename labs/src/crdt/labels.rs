@@ -1,10 +1,10 @@
-//! Provides the captions and labels, in the user's language, for each example application in the
+//! Provides the captions and labels, for each example application in the
 //! CRDT lab, such as a bank account.
 
 use crate::crdt::comparison::ExampleApp;
 use crate::t;
 
-/// The localized captions and labels of one example application.
+/// The captions and labels of one example application.
 #[derive(Clone, Copy)]
 pub struct AppTexts {
     /// Name of the application, such as "Bank account".
@@ -29,7 +29,7 @@ pub struct AppTexts {
     pub button: &'static str,
 }
 
-/// Returns the texts of `app` in the current language.
+/// Returns the texts of `app`.
 pub fn app_texts(app: ExampleApp) -> AppTexts {
     macro_rules! app_texts {
         ($id:literal, $conflict:expr, $gets:expr) => {

@@ -1,4 +1,4 @@
-//! Provides localized text for the reports of the failover and performance labs. It names each
+//! Provides text for the reports of the failover and performance labs. It names each
 //! metric and its chart, and formats durations.
 
 use raftworks_view::i18n::decimal;

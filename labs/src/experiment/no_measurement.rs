@@ -94,7 +94,7 @@ impl NoMeasurement {
         results.is_complete().then_some(Some(reason))
     }
 
-    /// Describes the reason in the current language.
+    /// Describes the reason.
     pub fn describe(self) -> String {
         match self {
             NoMeasurement::NoLeader {

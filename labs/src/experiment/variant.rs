@@ -13,8 +13,6 @@ use raftworks_sim::scenario::{Expected, ParseError};
 pub struct ScenarioVariant {
     /// The label in reports, which is initially the overrides.
     pub name: String,
-    /// The name and the value of each sweep parameter.
-    pub assignments: Vec<(String, String)>,
     /// The resulting scenario.
     pub scenario: Arc<Scenario>,
 }
@@ -39,7 +37,6 @@ impl ScenarioVariant {
         })?;
         Ok(ScenarioVariant {
             name: overrides.to_owned(),
-            assignments: Vec::new(),
             scenario: Arc::new(scenario),
         })
     }
@@ -61,24 +58,9 @@ fn parse_with_overrides(text: &str, overrides: &str) -> Result<Scenario, ParseEr
             _ => None,
         });
         match overridden {
-            Some(index) => blank_statement(&mut lines[index..]),
+            // Removing the line would change the line numbers in errors.
+            Some(index) => lines[index] = "",
             None => return Scenario::parse(&combined),
-        }
-    }
-}
-
-/// Blanks the first line and the translations (`in de "…"`) below it. Removing the lines instead
-/// would change the line numbers in errors.
-fn blank_statement(lines: &mut [&str]) {
-    let Some((statement, rest)) = lines.split_first_mut() else {
-        return;
-    };
-    *statement = "";
-    for line in rest {
-        match first_word(line) {
-            Some("in") => *line = "",
-            Some(word) if !word.starts_with('#') => break,
-            _ => {}
         }
     }
 }
@@ -125,42 +107,18 @@ impl SweepParameter {
 
     /// Returns one scenario line for each value.
     pub fn lines(&self) -> impl Iterator<Item = String> {
-        self.values.iter().map(|value| self.line(value))
-    }
-
-    fn line(&self, value: &str) -> String {
-        let line = format!("{} {value} {}", self.prefix, self.suffix);
-        line.trim().to_owned()
-    }
-}
-
-/// Returns a variant for each combination of values. The first parameter varies fastest.
-pub fn sweep(
-    text: &str,
-    parameters: &[SweepParameter],
-) -> Result<Vec<ScenarioVariant>, OverrideError> {
-    let mut combinations: Vec<Vec<(&SweepParameter, &String)>> = vec![Vec::new()];
-    for parameter in parameters {
-        let extended = parameter.values.iter().flat_map(|value| {
-            let combinations = combinations.iter();
-            combinations.map(move |earlier| [earlier, &[(parameter, value)][..]].concat())
-        });
-        combinations = extended.collect();
-    }
-    let variant = |combination: Vec<(&SweepParameter, &String)>| {
-        let lines: Vec<String> = combination
-            .iter()
-            .map(|(it, value)| it.line(value))
-            .collect();
-        let assignments = combination
-            .iter()
-            .map(|(it, value)| (it.name(), (*value).clone()));
-        Ok(ScenarioVariant {
-            assignments: assignments.collect(),
-            ..ScenarioVariant::new(text, &lines.join("; "))?
+        self.values.iter().map(|value| {
+            let line = format!("{} {value} {}", self.prefix, self.suffix);
+            line.trim().to_owned()
         })
-    };
-    combinations.into_iter().map(variant).collect()
+    }
+
+    /// Returns a variant of the scenario `text` for each value.
+    pub fn variants(&self, text: &str) -> Result<Vec<ScenarioVariant>, OverrideError> {
+        self.lines()
+            .map(|line| ScenarioVariant::new(text, &line))
+            .collect()
+    }
 }
 
 #[cfg(test)]
@@ -175,16 +133,6 @@ mod tests {
         assert_eq!(*variant.scenario, Scenario::parse(&expected).unwrap());
         assert!(ScenarioVariant::new(text, "latency 5ms; latency 6ms").is_err());
         assert!(ScenarioVariant::new(text, "latncy 5ms").is_err());
-    }
-
-    #[test]
-    fn overriding_a_text_drops_only_its_translations() {
-        let about = "about \"Text\"\n  in de \"Inhalt\"\nservers 3\n";
-        let text =
-            format!("title \"Old\"\n  in de \"Alt\"\n\n# French\n  in fr \"Vieux\"\n{about}");
-        let variant = ScenarioVariant::new(&text, "title \"New\"").unwrap();
-        let expected = Scenario::parse(&format!("title \"New\"\n{about}")).unwrap();
-        assert_eq!(*variant.scenario, expected);
     }
 
     #[test]
@@ -204,17 +152,13 @@ mod tests {
     }
 
     #[test]
-    fn a_sweep_covers_every_combination() {
-        let parse = |line| SweepParameter::parse(line).unwrap();
-        let parameters = ["latency 1ms,5ms", "disk 2ms,3ms,4ms"].map(parse);
-        let variants = sweep("servers 3\n", &parameters).unwrap();
-        assert_eq!(variants.len(), 6);
-        assert_eq!(variants[1].name, "latency 5ms; disk 2ms");
-        assert_eq!(
-            variants[2].assignments[1],
-            ("disk".to_owned(), "3ms".to_owned())
-        );
-        let error = sweep("servers 3\n", &[parse("servers 5,x")]).unwrap_err();
+    fn a_sweep_has_a_variant_for_each_value() {
+        let sweep = |line| SweepParameter::parse(line).unwrap().variants("servers 3\n");
+        let variants = sweep("disk 2ms,3ms,4ms").unwrap();
+        assert_eq!(variants.len(), 3);
+        assert_eq!(variants[1].name, "disk 3ms");
+        assert_eq!(variants[1].scenario.cluster.disk.max_us, 3_000);
+        let error = sweep("servers 5,x").unwrap_err();
         assert_eq!(error.overrides, "servers x");
     }
 }

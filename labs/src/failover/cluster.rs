@@ -101,7 +101,7 @@ impl Cluster {
         (timeout.min_us, timeout.max_us)
     }
 
-    /// Formats the election timeout range in the current language.
+    /// Formats the election timeout range.
     pub(super) fn election_timeout_text(&self) -> String {
         let (min_us, max_us) = self.election_timeout();
         crate::t!(
@@ -273,7 +273,6 @@ impl Cluster {
             links: self.initial_links(),
             steps: steps.collect(),
             expectations: Vec::new(),
-            translations: Vec::new(),
             implementation: None,
         }
     }
@@ -350,7 +349,6 @@ fn current_members(world: &World) -> Option<MemberSettings> {
     Some(MemberSettings {
         voters: members.voters().to_vec(),
         learners: members.learners().to_vec(),
-        witnesses: members.witnesses().to_vec(),
         quorums: (!is_majority).then(|| members.quorums()),
     })
 }

@@ -164,7 +164,11 @@ fn quantile(fraction: f64, ms: f64, tolerance: f64) -> PublishedValue {
 
 #[cfg(test)]
 mod tests {
+    use serde::Serialize;
+    use serde::de::DeserializeOwned;
+
     use super::*;
+    use crate::experiment::TrialBatch;
     use crate::experiment::statistics::Sample;
     use crate::failover::leader_crash::{Agreement, FailoverResults};
 
@@ -209,6 +213,35 @@ mod tests {
                     case.name
                 );
             }
+        }
+    }
+
+    fn round_trip<T: Serialize + DeserializeOwned>(message: &T) -> T {
+        postcard::from_bytes(&postcard::to_allocvec(message).unwrap()).unwrap()
+    }
+
+    /// A Web Worker receives its trials and sends their results in serialized form.
+    #[test]
+    fn trials_give_the_same_results_in_a_worker() {
+        let cases = FailoverPreset::ALL
+            .into_iter()
+            .flat_map(FailoverPreset::cases);
+        // The first case is slow, and the last never elects a leader.
+        let no_time = ElectionTiming {
+            election_timeout: (2_000_000, 3_000_000),
+            ..ElectionTiming::PAPER
+        };
+        for case in cases
+            .skip(1)
+            .chain([no_time.case_with_time_limit(50_000, 1)])
+        {
+            let trials = case.series(Some(&(u64::MAX - 2..u64::MAX))).unwrap();
+            let batch = TrialBatch {
+                series_id: 3,
+                trials,
+            };
+            let results = round_trip(&batch).run();
+            assert_eq!(round_trip(&results), batch.run());
         }
     }
 }

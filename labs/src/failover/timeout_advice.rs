@@ -251,7 +251,7 @@ fn compare(best: &TimeoutAssessment, current: Option<&TimeoutAssessment>) -> Tim
 }
 
 impl TimeoutAdvice {
-    /// Gives the reason for the advice in the current language.
+    /// Gives the reason for the advice.
     pub fn reason(self) -> &'static str {
         match self {
             TimeoutAdvice::Use => t!("timeouts-reason-best"),
@@ -289,7 +289,7 @@ impl TimeoutReport {
         overrides
     }
 
-    /// Says what the advice means for the per-server timers of `running`, in the current language.
+    /// Says what the advice means for the per-server timers of `running`.
     pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
         let (obsolete, mut kept) = (self.obsolete_overrides(running), running.timer_overrides());
         kept.retain(|it| !obsolete.contains(it));
@@ -411,7 +411,7 @@ impl TimeoutAssessment {
         i18n::decimal((self.spurious_per_year / unit).ceil() * unit, 1)
     }
 
-    /// Formats the range in the current language.
+    /// Formats the range.
     pub(super) fn range_text(&self) -> String {
         self.cluster.election_timeout_text()
     }

@@ -53,7 +53,7 @@ impl ConditionField {
         }
     }
 
-    /// Returns the field's label in the current language.
+    /// Returns the field's label.
     pub fn label(self) -> &'static str {
         match self {
             ConditionField::RoundTrip => t!("timeouts-fields-round-trip"),
@@ -146,7 +146,7 @@ pub struct TimeoutLab {
     values_us: [u64; 4],
     /// The scenario that the command reads.
     text: String,
-    /// A localized error message if the inputs are invalid, in which case nothing is measured.
+    /// A error message if the inputs are invalid, in which case nothing is measured.
     pub error: Option<String>,
 }
 

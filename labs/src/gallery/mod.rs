@@ -32,7 +32,7 @@ pub struct Lab {
 pub struct Section {
     /// The tab, whose key names the section in URLs.
     pub tab: Tab,
-    /// Returns the localized texts.
+    /// Returns the texts.
     pub texts: fn() -> SectionTexts,
     /// The scenario on which the section opens. `None` if the section brings its own runs.
     pub example: Option<&'static str>,
@@ -40,7 +40,7 @@ pub struct Section {
     restore: fn(Tab, &Pairs, &World) -> Result<Option<UiChange>, LinkError>,
 }
 
-/// The localized texts of a [`Section`].
+/// The texts of a [`Section`].
 pub struct SectionTexts {
     /// The label of the section's tab.
     pub title: &'static str,
@@ -198,7 +198,6 @@ pub fn commands() -> Vec<CommandItem> {
         CommandItem {
             name: t!("labs-command", section = title),
             keywords: texts.keywords,
-            english_keywords: String::new(),
             shortcut: "",
             category: CommandCategory::View,
             command: UiCommand::Ui(UiChange::SwitchTab(section.tab)),

@@ -6,16 +6,15 @@ use std::sync::Arc;
 
 use raftworks_view::i18n::decimal;
 
-use super::tuning::has_less_progress;
-use super::{format_change, labels, samples_to_csv};
+use super::{labels, samples_to_csv};
 use crate::experiment::charts::{
     AxisScale, AxisTitles, AxisUnit, Bar, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart,
-    heatmap, sweep_chart, with_bars,
+    sweep_chart, with_bars,
 };
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
-use crate::experiment::statistics::{Ratio, Sample};
+use crate::experiment::statistics::{Ratio, Sample, Statistic, percent_change};
 use crate::experiment::variant::{ScenarioVariant, SweepParameter};
 use crate::experiment::{
     Experiment, ExperimentReport, LabSummary, Probe, Series, SeriesResults, TrialSource, reading,
@@ -24,6 +23,8 @@ use crate::{experiment, t};
 
 /// The number of sources of delay that the chart has room for.
 const MAX_BARS: usize = 4;
+/// A variant counts as stalled if it makes less than this share of the best variant's progress.
+const MIN_PROGRESS_SHARE: f64 = 0.95;
 
 /// The experiment that measures variants of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,8 +33,8 @@ pub struct Benchmark {
     pub metric: Metric,
     /// The variants. Unless they come from a sweep, the first is the baseline.
     pub variants: Vec<ScenarioVariant>,
-    /// The parameters of the sweep that produced the variants, if any.
-    pub swept: Vec<SweepParameter>,
+    /// The setting whose values produced the variants, if this is a sweep.
+    pub swept: Option<SweepParameter>,
     /// The seeds that each variant is run with.
     pub seeds: Range<u64>,
     /// The variants for which to find the bottleneck.
@@ -70,12 +71,12 @@ pub struct BenchmarkReport {
 impl Benchmark {
     /// Returns whether variants are compared with a baseline.
     pub fn is_comparison(&self) -> bool {
-        self.swept.is_empty() && self.variants.len() > 1
+        self.swept.is_none() && self.variants.len() > 1
     }
 
     fn find_stalled(&self, series: &[Series], trials: &mut dyn TrialSource) -> Option<Vec<usize>> {
         // Latency and throughput get worse by themselves if the cluster stops working.
-        if self.swept.is_empty() || self.metric.needs_requests() {
+        if self.swept.is_none() || self.metric.needs_requests() {
             return Some(Vec::new());
         }
         let progress = series.iter().map(|series| Series {
@@ -113,6 +114,13 @@ impl Benchmark {
         );
         bottlenecks
     }
+}
+
+/// Returns whether `sample` shows no progress, or clearly less than `other`. Both are results of
+/// [`Probe::Progress`].
+fn has_less_progress(sample: &Sample, other: &Sample) -> bool {
+    let ratio = sample.ratio_to(other, Statistic::Mean);
+    sample.mean() <= 0.0 || (ratio.is_significant() && ratio.value < MIN_PROGRESS_SHARE)
 }
 
 impl Experiment for Benchmark {
@@ -174,17 +182,22 @@ impl BenchmarkReport {
         (0 < measured && measured < total).then(|| t!("performance-some-runs", measured, total))
     }
 
-    /// Describes the best variant of a sweep, or else the last variant.
+    /// Returns the index of the best variant of a sweep, or else of the last variant.
+    pub(super) fn summarized_index(&self) -> usize {
+        match self.ranking().first() {
+            Some(best) if self.benchmark.swept.is_some() => *best,
+            _ => self.samples.len().saturating_sub(1),
+        }
+    }
+
+    /// Describes the variant at [`Self::summarized_index`].
     pub(super) fn summary(&self) -> LabSummary {
         let ranking = self.ranking();
-        let index = match ranking.first() {
-            Some(best) if !self.benchmark.swept.is_empty() => *best,
-            _ => self.samples.len().saturating_sub(1),
-        };
+        let index = self.summarized_index();
         if let Some(Some(failure)) = self.failures.get(index) {
             return labels::nothing_measured(*failure);
         }
-        let is_sweep = !self.benchmark.swept.is_empty();
+        let is_sweep = self.benchmark.swept.is_some();
         if is_sweep && ranking.is_empty() {
             return LabSummary {
                 headline: t!("performance-no-best").to_owned(),
@@ -311,54 +324,38 @@ impl BenchmarkReport {
 }
 
 fn describe_ratio(ratio: &Ratio) -> String {
+    let percent = decimal(percent_change(ratio.value), 0);
     match ratio.value {
-        _ if !ratio.is_significant() || format_change(ratio.value) == "0" => {
-            t!("performance-same").to_owned()
-        }
+        _ if !ratio.is_significant() || percent == "0" => t!("performance-same").to_owned(),
         ..1.0 if !ratio.has_percentage() => t!("performance-lower").to_owned(),
         _ if !ratio.has_percentage() => t!("performance-higher").to_owned(),
-        ..1.0 => t!("performance-less", percent = format_change(ratio.value)),
-        _ => t!("performance-more", percent = format_change(ratio.value)),
+        ..1.0 => t!("performance-less", percent),
+        _ => t!("performance-more", percent),
     }
 }
 
 impl ExperimentReport for BenchmarkReport {
-    /// Draws a line chart for one swept parameter, a heatmap for two, and CDFs for none.
+    /// Draws a line chart for a sweep, and CDFs otherwise.
     fn chart(&self, size: ChartSize) -> Option<Chart> {
         let Benchmark { metric, swept, .. } = &self.benchmark;
+        let Some(parameter) = swept else {
+            return Some(self.distributions(size));
+        };
         let (unit, statistic) = (AxisUnit::of(*metric), metric.statistic());
         let (quantity, _) = experiment::labels::metric_labels(*metric);
-        Some(match &swept[..] {
-            [] => self.distributions(size),
-            [parameter] => {
-                let point = |(label, sample): (&String, &Sample)| SweepPoint {
-                    label: label.clone(),
-                    value: sample.get(statistic),
-                    interval: sample.confidence_interval(statistic),
-                    p99: metric.is_duration().then(|| sample.quantile(0.99)),
-                };
-                let points: Vec<SweepPoint> = parameter
-                    .values
-                    .iter()
-                    .zip(&self.samples)
-                    .map(point)
-                    .collect();
-                let titles = AxisTitles {
-                    x: parameter.name(),
-                    y: unit.title(quantity),
-                };
-                sweep_chart(&titles, &points, unit, size)
-            }
-            [columns, rows, ..] => {
-                let cells: Vec<f64> = self.samples.iter().map(|it| it.get(statistic)).collect();
-                let titles = AxisTitles {
-                    x: columns.name(),
-                    y: rows.name(),
-                };
-                let values = [&columns.values[..], &rows.values[..]];
-                heatmap(quantity, &titles, values, &cells, unit, size)
-            }
-        })
+        let point = |(label, sample): (&String, &Sample)| SweepPoint {
+            label: label.clone(),
+            value: sample.get(statistic),
+            interval: sample.confidence_interval(statistic),
+            p99: metric.is_duration().then(|| sample.quantile(0.99)),
+        };
+        let values = parameter.values.iter();
+        let points: Vec<SweepPoint> = values.zip(&self.samples).map(point).collect();
+        let titles = AxisTitles {
+            x: parameter.name(),
+            y: unit.title(quantity),
+        };
+        Some(sweep_chart(&titles, &points, unit, size))
     }
 
     fn reading(&self) -> Option<String> {
@@ -380,7 +377,7 @@ impl ExperimentReport for BenchmarkReport {
 }
 
 /// Draws the CDF of each sample. A single sample has its percentiles marked instead of a label.
-pub(super) fn distribution_chart<'a>(
+fn distribution_chart<'a>(
     metric: Metric,
     names: impl IntoIterator<Item = &'a str>,
     samples: &[Sample],

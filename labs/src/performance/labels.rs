@@ -1,4 +1,4 @@
-//! Localized sentences that summarize a benchmark: the measured value and the cluster's bottleneck.
+//! Sentences that summarize a benchmark: the measured value and the cluster's bottleneck.
 
 use raftworks_view::i18n::decimal;
 

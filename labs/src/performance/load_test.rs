@@ -63,7 +63,7 @@ pub enum Saturation {
 }
 
 impl Saturation {
-    /// Describes the observation in the current language.
+    /// Describes the observation.
     pub fn describe(self) -> &'static str {
         match self {
             Saturation::Latency => t!("performance-saturated"),
@@ -231,7 +231,7 @@ impl LoadReport {
         self.levels.iter().find_map(|level| level.saturation)
     }
 
-    /// Describes the limits of the result in the current language.
+    /// Describes the limits of the result.
     pub fn caveats(&self) -> Vec<String> {
         let runs = self
             .levels

@@ -1,35 +1,31 @@
 //! The performance lab, a playground page that simulates the user's scenario with many seeds to
 //! measure the cluster's performance, such as its latency and throughput.
 //!
-//! Depending on its parameters, it runs one of three experiments, each of which is also a CLI
-//! command: a [`benchmark`] (`bench`), a [`tuning`] search (`tune`) or a [`load_test`] test
-//! (`load-test`).
+//! Depending on its parameters, it runs a [`benchmark`] or a [`load_test`]. `raftworks bench` runs
+//! the same experiments.
 
 pub mod benchmark;
 pub mod labels;
 pub mod load_test;
 mod parameters;
-pub mod tuning;
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
-use load_test::{LoadReport, LoadTest};
+use load_test::{LoadReport, LoadTest, MIN_RATE};
 pub use parameters::{PerformanceGoal, PerformanceParameters};
 use raftworks_sim::replay::export;
 use raftworks_sim::{Run, Scenario};
+use raftworks_view::describe;
 use raftworks_view::markup::escape;
-use raftworks_view::{describe, i18n};
-use tuning::{Tuning, TuningReport};
 
 use crate::experiment::charts::{Chart, ChartSize};
 use crate::experiment::csv::CsvWriter;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::has_faults;
-use crate::experiment::statistics::{Sample, percent_change};
-use crate::experiment::variant::{
-    OverrideError, ScenarioVariant, SweepParameter, sets_seed, sweep,
-};
+use crate::experiment::statistics::Sample;
+use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter, sets_seed};
 use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
@@ -47,20 +43,17 @@ const MAX_RUNS: u64 = 10_000;
 pub struct PerformanceLab {
     /// The inputs that the user has set.
     pub parameters: PerformanceParameters,
-    /// The inputs that start a search for better settings, if one can be started.
-    pub tuned: Option<PerformanceParameters>,
     /// The user's scenario, including their actions.
     text: String,
     /// A description of the lines that were added to make the scenario measurable.
     additions: String,
-    /// The experiment to run, or an error message in the current language.
+    /// The experiment to run, or an error message.
     plan: Result<PerformancePlan, String>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 enum PerformancePlan {
     Benchmark(Benchmark),
-    Tuning(Tuning),
     Load(LoadTest),
 }
 
@@ -69,8 +62,6 @@ enum PerformancePlan {
 pub enum PerformanceReport {
     /// The results of a [`Benchmark`].
     Benchmark(BenchmarkReport),
-    /// The results of a [`Tuning`].
-    Tuning(TuningReport),
     /// The results of a [`LoadTest`].
     Load(LoadReport),
 }
@@ -81,10 +72,18 @@ impl PerformanceLab {
         self.plan.as_ref().err().map(String::as_str)
     }
 
-    /// Returns the measured scenario with some settings overridden.
-    pub fn scenario_with(&self, overrides: &str) -> Option<Scenario> {
-        let variant = ScenarioVariant::new(&self.text, overrides).ok()?;
-        Some(Scenario::clone(&variant.scenario))
+    /// Returns the scenario that the summary of `report` describes, if there is one.
+    pub fn summarized_scenario(&self, report: &PerformanceReport) -> Option<Arc<Scenario>> {
+        match (self.plan.as_ref().ok()?, report) {
+            (_, PerformanceReport::Benchmark(report)) => {
+                let variant = report.benchmark.variants.get(report.summarized_index())?;
+                Some(Arc::clone(&variant.scenario))
+            }
+            (PerformancePlan::Load(test), PerformanceReport::Load(report)) => {
+                Some(test.scenario_at(report.max_sustained_rate().unwrap_or(MIN_RATE)))
+            }
+            (PerformancePlan::Benchmark(_), PerformanceReport::Load(_)) => None,
+        }
     }
 }
 
@@ -94,7 +93,6 @@ impl Experiment for PerformanceLab {
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<PerformanceReport> {
         match self.plan.as_ref().ok()? {
             PerformancePlan::Benchmark(it) => it.evaluate(trials).map(PerformanceReport::Benchmark),
-            PerformancePlan::Tuning(it) => it.evaluate(trials).map(PerformanceReport::Tuning),
             PerformancePlan::Load(it) => it.evaluate(trials).map(PerformanceReport::Load),
         }
     }
@@ -109,7 +107,6 @@ impl MeasuringLab for PerformanceLab {
         let (text, additions) = measurable_scenario(run, parameters.goal);
         PerformanceLab {
             parameters: parameters.clone(),
-            tuned: parameters.tuned(&run.scenario().cluster),
             plan: plan(&text, parameters),
             text,
             additions,
@@ -119,7 +116,6 @@ impl MeasuringLab for PerformanceLab {
     fn summary(&self, report: Option<&PerformanceReport>) -> LabSummary {
         let mut summary = match report {
             Some(PerformanceReport::Benchmark(report)) => report.summary(),
-            Some(PerformanceReport::Tuning(report)) => report.summary(),
             Some(PerformanceReport::Load(report)) => report.summary(),
             None => LabSummary {
                 headline: t!("performance-title").to_owned(),
@@ -146,7 +142,7 @@ impl MeasuringLab for PerformanceLab {
                     other_total = total
                 )
             }
-            // A search does not know in advance how many runs it needs.
+            // A load test does not know in advance how many runs it needs.
             _ if !is_finished => t!("performance-measuring").to_owned(),
             _ => String::new(),
         };
@@ -162,24 +158,23 @@ impl MeasuringLab for PerformanceLab {
         let option = |name: &str, value: &str| {
             format!(" --{name} {}", escape::shell(&escape::terminal(value)))
         };
-        let option_per_line = |name| {
-            self.parameters
-                .lines()
-                .map(|line| option(name, line))
-                .collect()
-        };
-        let (command, options): (&str, String) = match &self.plan {
+        let overrides = &self.parameters.overrides;
+        let (seeds, options) = match &self.plan {
             Err(_) => return String::new(),
-            Ok(PerformancePlan::Load(_)) => {
-                return format!("raftworks load-test {file} --seeds {LOAD_SEEDS:?}");
+            Ok(PerformancePlan::Load(test)) => (&test.seeds, String::new()),
+            Ok(PerformancePlan::Benchmark(benchmark)) if benchmark.is_comparison() => {
+                (&benchmark.seeds, option("compare", overrides))
             }
-            Ok(PerformancePlan::Tuning(_)) => ("tune", option_per_line("try")),
-            Ok(PerformancePlan::Benchmark(it)) if it.is_comparison() => {
-                ("bench", option("compare", &self.parameters.overrides))
+            Ok(PerformancePlan::Benchmark(benchmark)) => {
+                let sweep = self
+                    .parameters
+                    .lines()
+                    .next()
+                    .map(|line| option("sweep", line));
+                (&benchmark.seeds, sweep.unwrap_or_default())
             }
-            Ok(PerformancePlan::Benchmark(_)) => ("bench", option_per_line("sweep")),
         };
-        format!("raftworks {command} {file} --metric {metric} --seeds {SEEDS:?}{options}")
+        format!("raftworks bench {file} --metric {metric} --seeds {seeds:?}{options}")
     }
 
     fn scenario_text(&self) -> Option<&str> {
@@ -191,7 +186,6 @@ impl PerformanceReport {
     fn inner(&self) -> &dyn ExperimentReport {
         match self {
             PerformanceReport::Benchmark(report) => report,
-            PerformanceReport::Tuning(report) => report,
             PerformanceReport::Load(report) => report,
         }
     }
@@ -217,7 +211,6 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
     let mut scenario = export::with_actions(run);
     // Expectations hold for the user's seed and settings only.
     scenario.expectations.clear();
-    scenario.translations.clear();
     let (line, description) = match goal {
         PerformanceGoal::Metric(metric)
             if metric.needs_requests() && scenario.cluster.clients.is_empty() =>
@@ -248,18 +241,13 @@ fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePla
     if parameters.lines().any(sets_seed) {
         return Err(t!("performance-seed-has-no-effect").to_owned());
     }
-    let swept = sweep_parameters(parameters)?;
-    if parameters.tunes {
-        let tuning = Tuning::new(text, metric, swept, SEEDS);
-        return tuning.map(PerformancePlan::Tuning).map_err(describe);
-    }
-    let variants = match swept.len() {
-        0 if parameters.overrides.trim().is_empty() => vec![variant("")?],
-        0 => vec![variant("")?, variant(&parameters.overrides)?],
-        1 | 2 => sweep(text, &swept).map_err(describe)?,
-        _ => return Err(t!("performance-too-many-lists").to_owned()),
+    let swept = sweep_parameter(parameters)?;
+    let variants = match &swept {
+        Some(parameter) => parameter.variants(text).map_err(describe)?,
+        None if parameters.overrides.trim().is_empty() => vec![variant("")?],
+        None => vec![variant("")?, variant(&parameters.overrides)?],
     };
-    let bottlenecks = if swept.is_empty() {
+    let bottlenecks = if swept.is_none() {
         BottleneckScope::Last
     } else {
         BottleneckScope::None
@@ -273,26 +261,19 @@ fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePla
     }))
 }
 
-/// Parses the overrides as lists of values. Either all lines have a list, or none has.
-fn sweep_parameters(parameters: &PerformanceParameters) -> Result<Vec<SweepParameter>, String> {
-    let swept: Vec<SweepParameter> = parameters
-        .lines()
-        .filter_map(SweepParameter::parse)
-        .collect();
-    if swept.len() < parameters.lines().count() && (parameters.tunes || !swept.is_empty()) {
-        return Err(t!("performance-no-list").to_owned());
-    }
-    let counts = swept.iter().map(|parameter| parameter.values.len() as u64);
-    let variants = if parameters.tunes {
-        counts.sum()
-    } else {
-        counts.fold(1, u64::saturating_mul)
+/// Returns the setting to sweep, if the overrides have a list of values.
+fn sweep_parameter(parameters: &PerformanceParameters) -> Result<Option<SweepParameter>, String> {
+    let Some(swept) = parameters.lines().find_map(SweepParameter::parse) else {
+        return Ok(None);
     };
-    let runs = variants.saturating_mul(SEEDS.end);
+    if parameters.lines().count() > 1 {
+        return Err(t!("performance-list-is-not-alone").to_owned());
+    }
+    let runs = swept.values.len() as u64 * SEEDS.end;
     if runs > MAX_RUNS {
         return Err(t!("performance-too-many-runs", runs, limit = MAX_RUNS));
     }
-    Ok(swept)
+    Ok(Some(swept))
 }
 
 /// Writes a row of statistics for each sample. `ci_low` and `ci_high` bound the 95% confidence interval
@@ -310,11 +291,6 @@ fn samples_to_csv<'a>(
         csv.labeled_row(&name, [sample.mean(), p50, p90, p99, max, low, high]);
     }
     csv.finish()
-}
-
-/// Formats a ratio as an unsigned change in whole percent.
-fn format_change(ratio: f64) -> String {
-    i18n::decimal(percent_change(ratio), 0)
 }
 
 #[cfg(test)]

@@ -1,12 +1,10 @@
 //! Defines what the user can choose in the performance lab, such as the metric to measure and the
 //! settings to compare. These choices are stored as URL parameters.
 
-use raftworks_sim::scenario::DisplayMicros;
-use raftworks_sim::{ClusterSettings, DelayDistribution, World};
+use raftworks_sim::World;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
-use raftworks_view::i18n;
 
 use crate::experiment::metric::Metric;
 use crate::parameters::{LabParameters, parse_parameter};
@@ -16,8 +14,6 @@ use crate::{experiment, t};
 const METRIC_PARAM: &str = "metric";
 /// The URL parameter for overrides that are compared or swept.
 const OVERRIDES_PARAM: &str = "compare";
-/// The URL parameter for overrides that are tuned.
-const TUNE_PARAM: &str = "tune";
 
 /// The quantity that the performance lab measures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,7 +31,7 @@ impl PerformanceGoal {
         metrics.chain([PerformanceGoal::MaxLoad])
     }
 
-    /// Returns the goal's name in URLs.
+    /// Returns the goal's name in URLs and on the command line.
     pub fn name(self) -> &'static str {
         match self {
             PerformanceGoal::Metric(metric) => metric.name(),
@@ -43,7 +39,7 @@ impl PerformanceGoal {
         }
     }
 
-    /// Returns the goal's label in the current language.
+    /// Returns the goal's label.
     pub fn label(self) -> &'static str {
         match self {
             PerformanceGoal::Metric(metric) => experiment::labels::metric_labels(metric).0,
@@ -57,29 +53,12 @@ impl PerformanceGoal {
 pub struct PerformanceParameters {
     /// The quantity to measure.
     pub goal: PerformanceGoal,
-    /// Scenario lines separated by semicolons. Lines with lists of values are swept, and others
-    /// are compared with the scenario's own settings.
+    /// Either one scenario line with a list of values to sweep, or lines separated by semicolons to
+    /// compare with the scenario's own settings.
     pub overrides: String,
-    /// Whether to search the lists for the best values instead of sweeping them.
-    pub tunes: bool,
 }
 
 impl PerformanceParameters {
-    /// Returns the parameters that tune the listed settings, or else the timers of `cluster`.
-    /// Returns `None` if the lab is already tuning, or if the goal cannot be tuned.
-    pub(super) fn tuned(&self, cluster: &ClusterSettings) -> Option<PerformanceParameters> {
-        let overrides = if self.overrides.contains(',') {
-            self.overrides.clone()
-        } else {
-            timers_to_tune(cluster)
-        };
-        (self.goal != PerformanceGoal::MaxLoad && !self.tunes).then_some(PerformanceParameters {
-            goal: self.goal,
-            overrides,
-            tunes: true,
-        })
-    }
-
     /// Returns the non-empty lines of the overrides.
     pub(super) fn lines(&self) -> impl Iterator<Item = &str> {
         self.overrides
@@ -89,28 +68,11 @@ impl PerformanceParameters {
     }
 }
 
-/// Lists valid election timeouts and heartbeat intervals around those of a cluster.
-fn timers_to_tune(cluster: &ClusterSettings) -> String {
-    let (timeout, heartbeat_us) = (cluster.election_timeout, cluster.heartbeat_us);
-    let scaled = |thirds: u64| {
-        DelayDistribution::between(timeout.min_us * thirds / 3, timeout.max_us * thirds / 3)
-    };
-    let timeouts = [2, 3, 6].map(scaled).into_iter();
-    let timeouts = timeouts.filter(|it| it.min_us > heartbeat_us);
-    let heartbeats = [(heartbeat_us * 2 / 5).max(1), heartbeat_us].map(DisplayMicros);
-    format!(
-        "election-timeout {}; heartbeat {}",
-        i18n::join(timeouts, ","),
-        i18n::join(heartbeats, ",")
-    )
-}
-
 impl Default for PerformanceParameters {
     fn default() -> PerformanceParameters {
         PerformanceParameters {
             goal: PerformanceGoal::Metric(Metric::Latency),
             overrides: String::new(),
-            tunes: false,
         }
     }
 }
@@ -121,14 +83,7 @@ impl LabParameters for PerformanceParameters {
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let mut query = vec![(METRIC_PARAM, self.goal.name().to_owned())];
         if !self.overrides.is_empty() {
-            query.push((
-                if self.tunes {
-                    TUNE_PARAM
-                } else {
-                    OVERRIDES_PARAM
-                },
-                self.overrides.clone(),
-            ));
+            query.push((OVERRIDES_PARAM, self.overrides.clone()));
         }
         query
     }
@@ -141,14 +96,11 @@ impl LabParameters for PerformanceParameters {
                 ExpectedValue::OneOf("latency, failover, load, \u{2026}"),
             ))
         })?;
-        let tuned = share_link::value(query, TUNE_PARAM);
         Ok(Some(PerformanceParameters {
             goal: goal.unwrap_or(PerformanceParameters::default().goal),
-            overrides: tuned
-                .or(share_link::value(query, OVERRIDES_PARAM))
+            overrides: share_link::value(query, OVERRIDES_PARAM)
                 .unwrap_or_default()
                 .to_owned(),
-            tunes: tuned.is_some(),
         }))
     }
 }

@@ -8,16 +8,9 @@ const CLUSTER: &str = "servers 3\nuntil 2s\n";
 const LATENCY: PerformanceGoal = PerformanceGoal::Metric(Metric::Latency);
 const SIZE: ChartSize = (800.0, 500.0);
 
-fn lab(text: &str, goal: PerformanceGoal, overrides: &str, tunes: bool) -> PerformanceLab {
+fn lab(text: &str, goal: PerformanceGoal, overrides: &str) -> PerformanceLab {
     let overrides = overrides.to_owned();
-    PerformanceLab::new(
-        &PerformanceParameters {
-            goal,
-            overrides,
-            tunes,
-        },
-        &run_of(text, 0),
-    )
+    PerformanceLab::new(&PerformanceParameters { goal, overrides }, &run_of(text, 0))
 }
 
 fn run(lab: &PerformanceLab) -> (PerformanceReport, LabSummary) {
@@ -31,7 +24,7 @@ fn run(lab: &PerformanceLab) -> (PerformanceReport, LabSummary) {
 
 #[test]
 fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
-    let without_client = lab(CLUSTER, LATENCY, "", false);
+    let without_client = lab(CLUSTER, LATENCY, "");
     assert!(without_client.additions.contains("client"));
     let (_, summary) = run(&without_client);
     assert!(summary.headline.starts_with("The median latency is"));
@@ -42,13 +35,8 @@ fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
         "{summary:?}"
     );
     let with_client = [CLUSTER, "client pause 30ms\n"].concat();
-    assert_eq!(lab(&with_client, LATENCY, "", false).additions, "");
-    let (_, summary) = run(&lab(
-        CLUSTER,
-        PerformanceGoal::Metric(Metric::Failover),
-        "",
-        false,
-    ));
+    assert_eq!(lab(&with_client, LATENCY, "").additions, "");
+    let (_, summary) = run(&lab(CLUSTER, PerformanceGoal::Metric(Metric::Failover), ""));
     assert!(summary.headline.contains("median failover time"));
 }
 
@@ -56,46 +44,22 @@ fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
 fn an_experiment_that_measures_nothing_says_why() {
     let failover = PerformanceGoal::Metric(Metric::Failover);
     let fixed = "servers 3\nuntil 3s\nelection-timeout 1s\nlatency 150us\n";
-    for (text, goal, tunes, reason) in [
-        (fixed, failover, false, "such as 1s..2s"),
-        (fixed, failover, true, "No leader was elected"),
-        (
-            fixed,
-            PerformanceGoal::MaxLoad,
-            false,
-            "No leader was elected",
-        ),
-        ("servers 3\nuntil 1s\n", failover, false, "took effect"),
-        (
-            "servers 2\nuntil 2s\n",
-            failover,
-            false,
-            "lasted until the end",
-        ),
-        (
-            "until 1s\nat 900ms crash follower\n",
-            failover,
-            false,
-            "disrupted",
-        ),
+    for (text, goal, reason) in [
+        (fixed, failover, "such as 1s..2s"),
+        (fixed, PerformanceGoal::MaxLoad, "No leader was elected"),
+        ("servers 3\nuntil 1s\n", failover, "took effect"),
+        ("servers 2\nuntil 2s\n", failover, "lasted until the end"),
+        ("until 1s\nat 900ms crash follower\n", failover, "disrupted"),
     ] {
-        let overrides = if tunes { "disk 1ms,2ms" } else { "" };
-        let (_, summary) = run(&lab(text, goal, overrides, tunes));
+        let (_, summary) = run(&lab(text, goal, ""));
         assert_eq!(summary.headline, t!("performance-nothing"), "{text}");
         assert!(summary.details.contains(reason), "{summary:?}");
     }
 }
 
 #[test]
-fn the_default_search_suits_the_clusters_timers() {
-    let text = "heartbeat 400ms\nelection-timeout 500ms..1s\n";
-    let tuned = lab(text, LATENCY, "", false).tuned.unwrap();
-    assert_eq!(lab(text, LATENCY, &tuned.overrides, true).error(), None);
-}
-
-#[test]
 fn overrides_are_compared_with_the_baseline() {
-    let lab = lab(CLUSTER, LATENCY, "latency 30ms", false);
+    let lab = lab(CLUSTER, LATENCY, "latency 30ms");
     let runner = Runner::new(lab.clone().into());
     assert_eq!(lab.status(None, runner.progress()).text, "0 of 200 runs");
     let (report, summary) = run(&lab);
@@ -113,22 +77,17 @@ fn overrides_are_compared_with_the_baseline() {
 #[test]
 fn setting_that_never_elects_is_not_the_best() {
     let goal = PerformanceGoal::Metric(Metric::Messages);
-    let (report, summary) = run(&lab(CLUSTER, goal, "loss 0%,100%", false));
+    let (report, summary) = run(&lab(CLUSTER, goal, "loss 0%,100%"));
     assert!(summary.details.contains("for loss 0%"), "{summary:?}");
     assert!(summary.details.contains("One setting is excluded"));
     assert!(report.chart(SIZE).is_some());
-    let (_, summary) = run(&lab(CLUSTER, goal, "loss 99%,100%", false));
+    let (_, summary) = run(&lab(CLUSTER, goal, "loss 99%,100%"));
     assert_eq!(summary.headline, "No setting can be recommended.");
 }
 
 #[test]
 fn the_chart_shows_where_the_time_goes() {
-    let (report, summary) = run(&lab(
-        "until 1s\nlatency 1ms\ndisk 16ms\n",
-        LATENCY,
-        "",
-        false,
-    ));
+    let (report, summary) = run(&lab("until 1s\nlatency 1ms\ndisk 16ms\n", LATENCY, ""));
     let drawing = report.chart(SIZE).unwrap().drawing;
     let percent = summary
         .details
@@ -156,47 +115,34 @@ fn the_chart_shows_where_the_time_goes() {
 }
 
 #[test]
-fn lists_are_swept() {
-    let lab = lab(CLUSTER, LATENCY, "latency 30ms,2ms; disk 1ms,9ms", false);
+fn a_list_is_swept() {
+    let lab = lab(CLUSTER, LATENCY, "latency 30ms,2ms,9ms");
     let (report, summary) = run(&lab);
     assert!(
-        summary
-            .details
-            .contains("latency 2ms; disk 1ms, the best of 4"),
+        summary.details.contains("latency 2ms, the best of 3"),
         "{summary:?}"
     );
-    let drawing = report.chart(SIZE).unwrap().drawing;
-    let reading = report.reading().unwrap();
-    assert!(reading.contains("(latency 2ms; disk 1ms) to"), "{reading}");
-    assert!(reading.ends_with("(latency 30ms; disk 9ms)."), "{reading}");
-    assert_eq!(drawing.matches("<rect").count(), 4, "{drawing}");
-    assert!(
-        lab.command()
-            .ends_with("--sweep 'latency 30ms,2ms' --sweep 'disk 1ms,9ms'")
+    assert_eq!(
+        lab.summarized_scenario(&report)
+            .unwrap()
+            .cluster
+            .link
+            .latency
+            .max_us,
+        2_000
     );
-}
-
-#[test]
-fn lists_are_tuned() {
-    let (report, summary) = run(&lab(
-        CLUSTER,
-        LATENCY,
-        "latency 30ms,2ms; disk 1ms,9ms",
-        true,
-    ));
-    assert!(summary.headline.contains("% better"), "{summary:?}");
-    let PerformanceReport::Tuning(report) = report else {
-        panic!("{report:?}");
-    };
-    assert_eq!(report.best_overrides().unwrap(), "latency 2ms");
-    assert_eq!(report.attempts[0].line, "latency 30ms");
-    assert!(report.describe(&report.attempts[0]).ends_with("worse"));
+    assert!(report.chart(SIZE).unwrap().name.ends_with("by latency"));
+    let reading = report.reading().unwrap();
+    assert!(reading.contains("(latency 2ms) to"), "{reading}");
+    assert!(reading.ends_with("(latency 30ms)."), "{reading}");
+    assert!(lab.command().ends_with("--sweep 'latency 30ms,2ms,9ms'"));
 }
 
 #[test]
 fn a_load_test_finds_the_limit_of_a_slow_state_machine() {
     let text = "servers 3\nuntil 1s\ndisk 2ms\noption apply 5ms\n";
-    let (report, summary) = run(&lab(text, PerformanceGoal::MaxLoad, "", false));
+    let lab = lab(text, PerformanceGoal::MaxLoad, "");
+    let (report, summary) = run(&lab);
     assert!(summary.details.contains("state machine"), "{summary:?}");
     // At 5 ms per request, the state machine handles at most 200 per second.
     let rate = summary
@@ -205,27 +151,32 @@ fn a_load_test_finds_the_limit_of_a_slow_state_machine() {
         .find_map(|word| word.parse::<u64>().ok());
     assert!((80..=200).contains(&rate.unwrap()), "{summary:?}");
     assert!(report.chart(SIZE).is_some());
+    assert_eq!(
+        lab.summarized_scenario(&report)
+            .unwrap()
+            .cluster
+            .clients
+            .len(),
+        1
+    );
+    assert_eq!(
+        lab.command(),
+        "raftworks bench performance.raft --metric load --seeds 0..3"
+    );
 }
 
 #[test]
 fn invalid_overrides_are_reported_and_nothing_is_measured() {
     let too_many = ["latency 1ms", &",1ms".repeat(100)].concat();
-    let overflowing = "latency 1ms,2ms;".repeat(70);
-    for (overrides, tunes, reason) in [
-        ("latncy 5ms", false, "latncy 5ms: "),
-        ("latency 1ms,5", false, "latency 5: expected"),
-        ("latency 1ms,5ms; disk 1ms", false, "a list of values"),
-        ("seed 5", false, "own seed"),
-        ("disk 1ms", true, "a list of values"),
-        (
-            "disk 1ms,2ms; loss 1%,2%; servers 3,5",
-            false,
-            "at most two settings",
-        ),
-        (&too_many, false, "10100 runs"),
-        (&overflowing, false, "the limit is 10000"),
+    for (overrides, reason) in [
+        ("latncy 5ms", "latncy 5ms: "),
+        ("latency 1ms,5", "latency 5: expected"),
+        ("latency 1ms,5ms; disk 1ms", "other settings"),
+        ("seed 5", "own seed"),
+        ("disk 1ms,2ms; loss 1%,2%", "other settings"),
+        (&too_many, "10100 runs"),
     ] {
-        let lab = lab(CLUSTER, LATENCY, overrides, tunes);
+        let lab = lab(CLUSTER, LATENCY, overrides);
         let error = lab.error().unwrap();
         assert!(error.contains(reason), "{error}");
         assert_eq!(Runner::new(lab.into()).next_batch(1), None);
@@ -234,6 +185,6 @@ fn invalid_overrides_are_reported_and_nothing_is_measured() {
 
 #[test]
 fn the_command_quotes_overrides_for_the_shell() {
-    let lab = lab(CLUSTER, LATENCY, "title \"it's\"", false);
+    let lab = lab(CLUSTER, LATENCY, "title \"it's\"");
     assert!(lab.command().ends_with("--compare 'title \"it'\\''s\"'"));
 }

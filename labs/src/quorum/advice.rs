@@ -37,11 +37,8 @@ pub fn recommend_voters(
     failure_probability: f64,
 ) -> Option<VoterAdvice> {
     let current = members.voters();
-    // Witnesses and custom quorum sizes are deliberate choices, so leave them alone.
-    let is_plain = members.witnesses().is_empty();
-    if !is_plain
-        || members.quorums() != Quorums::majority(current.len())
-        || current.len() > MAX_ANALYZED_VOTERS
+    // Custom quorum sizes are a deliberate choice, so leave them alone.
+    if members.quorums() != Quorums::majority(current.len()) || current.len() > MAX_ANALYZED_VOTERS
     {
         return None;
     }

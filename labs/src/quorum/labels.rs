@@ -1,4 +1,4 @@
-//! Writes the localized text that tells the user how many servers are down and how many more can
+//! Writes the text that tells the user how many servers are down and how many more can
 //! fail.
 
 use raftworks_sim::ServerId;

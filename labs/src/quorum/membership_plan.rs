@@ -62,7 +62,9 @@ pub enum PlanError {
     InvalidConfiguration(ConfigurationError),
     /// A configuration has too many voters to analyze.
     TooManyVoters(TooManyVoters),
-    /// The current configuration cannot commit a change.
+    /// The current configuration cannot commit entries. A remaining leader might still remove a
+    /// failed voter, because a configuration takes effect when it is appended (§6), but a plan
+    /// does not rely on that.
     Unavailable,
     /// A configuration in the plan could not commit entries, because of existing faults.
     LosesQuorum,
@@ -75,7 +77,9 @@ impl fmt::Display for PlanError {
         match self {
             PlanError::InvalidConfiguration(error) => error.fmt(f),
             PlanError::TooManyVoters(error) => error.fmt(f),
-            PlanError::Unavailable => f.write_str("the current voters cannot commit a change"),
+            PlanError::Unavailable => {
+                f.write_str("the current voters cannot commit entries, which a plan requires")
+            }
             PlanError::LosesQuorum => f.write_str("the new voters could not commit entries"),
             PlanError::CannotCatchUp(id) => write!(f, "server {id} cannot receive the log"),
         }
@@ -166,7 +170,6 @@ pub fn plan(
                     MemberChange::Remove(Selector::Server(id)),
                     |members| {
                         members.voters.retain(|other| *other != id);
-                        members.witnesses.retain(|other| *other != id);
                     },
                 )?;
             }
@@ -182,7 +185,6 @@ pub(super) fn settings_of(members: &Members) -> MemberSettings {
     MemberSettings {
         voters: members.voters().to_vec(),
         learners: members.learners().to_vec(),
-        witnesses: members.witnesses().to_vec(),
         quorums: Some(members.quorums()).filter(|sizes| *sizes != majority),
     }
 }
@@ -283,7 +285,6 @@ impl Planner {
         let members = &mut self.members;
         members.voters = target.voters().to_vec();
         members.learners.retain(|id| !target.voters().contains(id));
-        members.witnesses.retain(|id| target.voters().contains(id));
         members.quorums = None;
         let next = members.build()?;
         let change = MemberChange::Replace {

@@ -11,6 +11,7 @@ pub mod membership_plan;
 pub mod overlap;
 pub mod placement;
 pub mod state;
+mod timers;
 pub mod tolerance;
 mod url_parameter;
 pub mod view;

@@ -42,22 +42,14 @@ pub fn rank_leaders(world: &World, configuration: &Configuration) -> Vec<(Server
 /// Returns whether `host` could be elected, through a transfer if there is a working leader.
 fn could_take_over(world: &World, configuration: &Configuration, host: &Host) -> bool {
     let (analysis, id, node) = (QuorumAnalysis::new(world), host.id(), host.node());
-    let may_lead = configuration.is_voter(id)
-        && !configuration.is_witness(id)
-        && node.config().campaigns
-        && node.has_commands();
+    let may_lead = configuration.is_voter(id) && node.config().campaigns;
     let leader = world.leader().and_then(|leader| world.host(leader));
     let leader = leader.filter(|leader| analysis.can_commit(leader));
     let grants = |voter| {
         // A transfer first brings the target's log up to date.
         let is_behind = leader.is_none() && analysis.would_refuse_vote(voter, id);
-        let outranks = world.host(voter).is_some_and(|other| {
-            let other = other.node();
-            other.may_campaign() && other.config().priority > node.config().priority
-        });
-        let refuses = is_behind || (outranks && leader.is_some());
-        analysis.obstacle(id, voter, Contribution::Vote).is_none()
-            && !refuses
+        analysis.can_contribute(id, voter, Contribution::Vote)
+            && !is_behind
             && !is_vote_always_late(world, host, voter)
     };
     let is_replica = |leader: &Host| ack_latency_us(world, leader.id(), id).is_some();
@@ -85,8 +77,8 @@ fn is_vote_always_late(world: &World, candidate: &Host, voter: ServerId) -> bool
 /// Returns the time from the leader receiving a write until it knows that `server` has stored it,
 /// or `None` if `server` cannot store it.
 fn ack_latency_us(world: &World, leader: ServerId, server: ServerId) -> Option<u64> {
-    let obstacle = QuorumAnalysis::new(world).obstacle(leader, server, Contribution::Store);
-    let host = world.host(server).filter(|_| obstacle.is_none())?;
+    let can_store = QuorumAnalysis::new(world).can_contribute(leader, server, Contribution::Store);
+    let host = world.host(server).filter(|_| can_store)?;
     // Each write and each message waits for a poll.
     let poll_us = world.settings().options.poll_delay_us / 2;
     let disk_us = |host: &Host| {
@@ -110,11 +102,8 @@ fn ack_latency_us(world: &World, leader: ServerId, server: ServerId) -> Option<u
     if leader == server {
         return Some(disk_us(host));
     }
-    // A witness is sent an entry only once the leader has stored it.
-    let wait_us =
-        u64::from(leader_host.node().configuration().is_witness(server)) * disk_us(leader_host);
     let append_us = one_way_us(leader, server, APPEND_BYTES)?;
-    Some(wait_us + append_us + disk_us(host) + one_way_us(server, leader, EMPTY_MESSAGE_BYTES)?)
+    Some(append_us + disk_us(host) + one_way_us(server, leader, EMPTY_MESSAGE_BYTES)?)
 }
 
 #[cfg(test)]

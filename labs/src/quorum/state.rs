@@ -6,11 +6,9 @@
 //! timers, and only CheckQuorum makes it step down (dissertation §6.2).
 
 use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{
-    Backoff, Body, DeliveryOutcome, DiskState, Host, Packet, Position, ServerId, World,
-};
-use raftworks_view::controls::timer_warning::{has_narrow_timeouts, timer_warning};
+use raftworks_sim::{Backoff, Body, DeliveryOutcome, Host, Packet, Position, ServerId, World};
 
+use super::timers;
 use super::tolerance::{QuorumSystem, VoterMask, singletons};
 
 /// The faults and settings that affect a cluster's fault tolerance. The default is a healthy
@@ -39,8 +37,6 @@ struct Leader {
     /// Servers that can store its entries.
     replicas: Vec<ServerId>,
     check_quorum: bool,
-    /// Whether it is going to step down because its disk is stuck.
-    fails_disk_check: bool,
 }
 
 /// The remaining fault tolerance of a cluster that can commit writes.
@@ -86,8 +82,7 @@ impl ClusterState {
             pairs.filter(|&(a, b)| a != b && predicate(a, b)).collect()
         };
         let helps = |from: &Host, host: &Host, contribution| {
-            let obstacle = analysis.obstacle(from.id(), host.id(), contribution);
-            obstacle.is_none()
+            analysis.can_contribute(from.id(), host.id(), contribution)
         };
         let leader = world.leader().and_then(|id| world.host(id));
         let leader = leader.filter(|host| host.is_running());
@@ -101,10 +96,7 @@ impl ClusterState {
             down: servers(&|host| !host.is_running()),
             cannot_vote: servers(&|host| !helps(host, host, Contribution::Vote)),
             cannot_store: servers(&|host| !helps(host, host, Contribution::Store)),
-            cannot_lead: servers(&|host| {
-                let node = host.node();
-                !node.config().campaigns || !node.has_commands()
-            }),
+            cannot_lead: servers(&|host| !host.node().config().campaigns),
             pre_vote: servers(&|host| host.node().config().pre_vote),
             sticky: servers(&|host| host.node().config().leader_stickiness),
             cut: pairs(&|from, to| !analysis.can_reach(from, to)),
@@ -113,8 +105,6 @@ impl ClusterState {
                 id: leader.id(),
                 replicas: servers(&|host| helps(leader, host, Contribution::Store)),
                 check_quorum: leader.node().config().check_quorum,
-                fails_disk_check: leader.node().config().check_disk
-                    && leader.disk().state() == DiskState::Stuck,
             }),
         }
     }
@@ -295,7 +285,7 @@ impl<'a> Model<'a> {
             return 0;
         };
         let has_quorum = self.quorums.commits(up & self.replicas | own);
-        if leader.fails_disk_check || leader.check_quorum && !has_quorum {
+        if leader.check_quorum && !has_quorum {
             return 0;
         }
         // A leader ignores vote requests only while it hears from a quorum.
@@ -335,7 +325,7 @@ impl ElectionObstacles {
         let mut obstacles = ElectionObstacles::default();
         for host in voters.iter().filter_map(|&id| world.host(id)) {
             let (id, configuration) = (host.id(), host.node().configuration());
-            let answers = |voter| analysis.obstacle(id, voter, Contribution::Vote).is_none();
+            let answers = |voter| analysis.can_contribute(id, voter, Contribution::Vote);
             let grants = |voter| answers(voter) && !analysis.would_refuse_vote(voter, id);
             if host.is_leader() || !answers(id) {
                 continue;
@@ -366,8 +356,7 @@ pub fn depends_on_chance(world: &World) -> bool {
             .hosts()
             .iter()
             .any(|host| host.clock().rate_permille() != 1_000)
-        || timer_warning(world).is_some()
-        || has_narrow_timeouts(world)
+        || timers::are_tight(world)
         || world.links().any(|link| link.cut) && has_unequal_timeouts(world)
 }
 

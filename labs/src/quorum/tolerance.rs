@@ -2,7 +2,7 @@
 //! probability that enough voters are up to elect a leader and commit entries.
 //!
 //! The analysis tests every subset of the voters against the Raft implementation's own quorum
-//! rules. The same code therefore covers majorities, joint configurations, witnesses and flexible
+//! rules. The same code therefore covers majorities, joint configurations and flexible
 //! quorum sizes, at a cost that is exponential in the number of voters.
 //!
 //! ```
@@ -32,7 +32,7 @@ pub(super) type VoterMask = u32;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct QuorumSystem {
     voters: Vec<ServerId>,
-    /// Voters that can become leader, which excludes witnesses.
+    /// Voters that can become leader.
     eligible: VoterMask,
     /// Whether each subset is an election quorum and whether it is a commit quorum,
     /// indexed by bitmask.
@@ -61,8 +61,7 @@ impl QuorumSystem {
         if voters.len() > MAX_VOTERS {
             return Err(TooManyVoters(voters.len()));
         }
-        let is_eligible = |id: &ServerId| !configuration.is_witness(*id);
-        let eligible = mask_of(&voters, is_eligible);
+        let eligible = mask_of(&voters, |_| true);
         let capabilities = |set: VoterMask| {
             let index = |id: ServerId| voters.binary_search(&id).ok();
             let contains = |id: ServerId| index(id).is_some_and(|index| set & 1 << index != 0);
@@ -341,21 +340,6 @@ mod tests {
             ),
             (1, 2)
         );
-    }
-
-    #[test]
-    fn a_witness_alone_cannot_lead() {
-        let with_witness = members(1..=3).with_witnesses(ids([3])).unwrap();
-        let quorums = of(with_witness);
-        assert_eq!(quorums.minimal_quorums(), [[1, 2], [1, 3], [2, 3]].map(ids));
-        let small = members(1..=2).with_witnesses(ids([2])).unwrap();
-        let small = small
-            .with_quorums(Quorums {
-                election: 2,
-                commit: 1,
-            })
-            .unwrap();
-        assert_eq!(of(small).minimal_quorums(), [ids([1, 2])]);
     }
 
     #[test]

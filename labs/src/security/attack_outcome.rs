@@ -9,15 +9,13 @@ use std::sync::Arc;
 
 use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 use raftworks_sim::{
-    Action, Attack, Client, Configuration, Digest, EquivocationProof, Event, EventKind,
-    FailedPrecondition, Fault, Host, Index, LossReason, MessageId, Property, Scenario, ServerId,
-    SkipReason, Time, World,
+    Action, Attack, Client, Digest, EquivocationProof, Event, EventKind, FailedPrecondition, Fault,
+    Host, Index, LossReason, MessageId, Property, Scenario, SkipReason, Time, World,
 };
 
-use super::Threat;
 use crate::experiment::outage::run_to_end;
 
-/// Time without a leader after which a scripted attack counts as a denial of service. A normal
+/// Time without a leader after which an attack counts as a denial of service. A normal
 /// election takes about a third of this.
 pub const LEADERLESS_LIMIT_US: u64 = 2_000_000;
 
@@ -32,7 +30,7 @@ pub enum AttackOutcome {
     Broken,
     /// A Raft property was violated, and two signed messages prove which server equivocated.
     Caught,
-    /// No leader could commit for two seconds, or for the equivalent with the cluster's timeouts.
+    /// No leader could commit for two seconds.
     NoLeader,
     /// The attacker read commands that clients wrote.
     Read,
@@ -47,39 +45,16 @@ pub enum AttackOutcome {
 /// The reason why an attack says nothing about a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NotApplicable {
-    /// No leader committed a write before the attack.
-    NoLeader,
     /// A safety property is violated even without the attack.
     AlreadyUnsafe,
     /// The cluster has an outage even without the attack.
     AlreadyUnavailable,
-    /// The leader has no follower that the attack could use.
-    NoFollower,
-    /// Too few voters may campaign.
-    NoCandidates,
-    /// No two quorums of running voters have only one server in common.
-    QuorumsOverlap,
-    /// The leader is a commit quorum by itself.
-    LeaderCommitsAlone,
-    /// The leader and any follower that stores commands are a commit quorum.
-    PairCommits,
-    /// The attack needs this many running servers that are not members.
-    SpareServers(usize),
-    /// The leader refused to remove a server.
-    RemovalRefused,
-    /// The attack exceeds the limits on the size of a scenario or a run.
+    /// The run exceeded the simulator's limits before the scenario ended.
     TooLong,
     /// The attack did not reach its target.
     Missed,
-    /// The attack can do damage, but did none in this run, although nothing stopped it.
+    /// The run ended during an outage that was still too short to count as damage.
     Inconclusive,
-}
-
-impl NotApplicable {
-    /// Returns whether the same attack may apply if it starts at another time.
-    pub(super) fn depends_on_timing(self) -> bool {
-        matches!(self, NotApplicable::Missed | NotApplicable::Inconclusive)
-    }
 }
 
 impl AttackOutcome {
@@ -114,168 +89,71 @@ pub struct AttackResult {
     pub evident_at: Option<Time>,
     /// Proofs of equivocation found during the run.
     pub proofs: Vec<EquivocationProof>,
-    /// Hash of all events in the run, or `None` if the attack was not run.
-    pub digest: Option<Digest>,
-}
-
-impl From<NotApplicable> for AttackResult {
-    fn from(reason: NotApplicable) -> AttackResult {
-        AttackResult {
-            outcome: AttackOutcome::NotApplicable(reason),
-            violated: None,
-            rejected: [0; 4],
-            commands_read: 0,
-            evident_at: None,
-            proofs: Vec::new(),
-            digest: None,
-        }
-    }
+    /// Hash of all events in the run.
+    pub digest: Digest,
 }
 
 /// Runs a scenario whose steps are an attack, and classifies the outcome.
 pub fn run_attack(scenario: &Arc<Scenario>, seed: u64) -> AttackResult {
-    let scenario = Scenario {
-        seed,
-        ..Scenario::clone(scenario)
-    };
-    let control = Scenario {
-        steps: Vec::new(),
-        ..scenario.clone()
-    };
-    let trial = Trial {
-        scenario: Arc::new(scenario),
-        control: Arc::new(control),
-        threat: None,
-        start: Time(0),
-        outage_limit_us: Some(LEADERLESS_LIMIT_US),
-    };
-    trial.run()
-}
-
-/// Scales [`LEADERLESS_LIMIT_US`] from the default election timeout to `timeout_us`.
-pub(super) fn outage_limit_us(timeout_us: u64) -> u64 {
-    timeout_us * 20 / 3
-}
-
-/// Returns whether the servers for which `has` holds can commit an entry.
-pub(super) fn is_commit_quorum(
-    configuration: &Configuration,
-    has: impl Fn(ServerId) -> bool,
-) -> bool {
-    configuration.quorum_index(|id| Index(has(id).into())) > Index(0)
-}
-
-/// An attack and its control run.
-pub(super) struct Trial {
-    pub(super) scenario: Arc<Scenario>,
-    /// The scenario without the attack.
-    pub(super) control: Arc<Scenario>,
-    /// The attack, if it is known. Only the kind of damage that it aims for counts.
-    pub(super) threat: Option<Threat>,
-    /// Time before which nothing counts.
-    pub(super) start: Time,
-    /// Length of an outage that counts as damage, or `None` to ignore outages.
-    pub(super) outage_limit_us: Option<u64>,
-}
-
-impl Trial {
-    pub(super) fn run(&self) -> AttackResult {
-        let not_applicable = |reason| (AttackOutcome::NotApplicable(reason), None);
-        let (world, seen) = self.observe(&self.scenario);
-        let control = || self.observe(&self.control);
-        let violated = world.violations().first().map(|it| it.property);
-        let mut proofs = world.proofs().to_vec();
-        proofs.retain(|proof| proof.event >= seen.first_event);
-        let counts_commands = self.threat.is_none_or(|it| it == Threat::Eavesdrop);
-        let rejected: u64 = seen.rejected.iter().sum();
-        let is_stopped = rejected > seen.delivered
-            || seen.is_change_refused
-            || (counts_commands && world.commands_hidden() > seen.hidden_before);
-        let is_tolerable = self.threat.is_none_or(|it| it.expected()[0] == Harmless);
-        let (outcome, evident_at) = match violated {
-            Some(_) if !control().0.violations().is_empty() => {
-                not_applicable(NotApplicable::AlreadyUnsafe)
-            }
-            Some(_) if !proofs.is_empty() => (Caught, None),
-            Some(_) => (Broken, None),
-            None if seen.outage_at.is_some() && control().1.outage_at.is_some() => {
-                not_applicable(NotApplicable::AlreadyUnavailable)
-            }
-            None if seen.outage_at.is_some() => (NoLeader, seen.outage_at),
-            None if counts_commands && seen.read_at.is_some() => (Read, seen.read_at),
-            None if world.abort_reason().is_some()
-                || world
-                    .next_time()
-                    .is_some_and(|it| it <= self.scenario.until) =>
-            {
-                not_applicable(NotApplicable::TooLong)
-            }
-            None if !is_stopped && !seen.has_reached_target() => {
-                not_applicable(NotApplicable::Missed)
-            }
-            None if self.ends_in_outage(&world, &seen) => {
-                not_applicable(NotApplicable::Inconclusive)
-            }
-            None if is_stopped => (Stopped, seen.resisted_at),
-            None if is_tolerable => (Harmless, seen.withstood_at),
-            None => not_applicable(NotApplicable::Inconclusive),
+    let (world, seen) = observe(scenario, seed);
+    let control = || {
+        let without_attack = Scenario {
+            steps: Vec::new(),
+            ..Scenario::clone(scenario)
         };
-        AttackResult {
-            outcome,
-            violated,
-            rejected: seen.rejected,
-            commands_read: world.commands_read() - seen.read_before,
-            evident_at,
-            proofs,
-            digest: Some(world.digest()),
+        observe(&Arc::new(without_attack), seed)
+    };
+    let not_applicable = |reason| (AttackOutcome::NotApplicable(reason), None);
+    let violated = world.violations().first().map(|first| first.property);
+    let rejected: u64 = seen.rejected.iter().sum();
+    let is_stopped =
+        rejected > seen.delivered || seen.is_change_refused || world.commands_hidden() > 0;
+    let is_cut_short = world.abort_reason().is_some()
+        || world.next_time().is_some_and(|time| time <= scenario.until);
+    let (outcome, evident_at) = match violated {
+        Some(_) if !control().0.violations().is_empty() => {
+            not_applicable(NotApplicable::AlreadyUnsafe)
         }
+        Some(_) if !world.proofs().is_empty() => (Caught, None),
+        Some(_) => (Broken, None),
+        None if seen.outage_at.is_some() && control().1.outage_at.is_some() => {
+            not_applicable(NotApplicable::AlreadyUnavailable)
+        }
+        None if seen.outage_at.is_some() => (NoLeader, seen.outage_at),
+        None if seen.read_at.is_some() => (Read, seen.read_at),
+        None if is_cut_short => not_applicable(NotApplicable::TooLong),
+        None if !is_stopped && !seen.has_reached_target() => not_applicable(NotApplicable::Missed),
+        None if seen.ends_in_outage(&world) => not_applicable(NotApplicable::Inconclusive),
+        None if is_stopped => (Stopped, seen.resisted_at),
+        None => (Harmless, seen.withstood_at),
+    };
+    AttackResult {
+        outcome,
+        violated,
+        rejected: seen.rejected,
+        commands_read: world.commands_read(),
+        evident_at,
+        proofs: world.proofs().to_vec(),
+        digest: world.digest(),
     }
+}
 
-    /// Returns whether the run ended during an outage that is longer than a normal election, or
-    /// with a client that has been waiting for longer than an election and a retry.
-    fn ends_in_outage(&self, world: &World, seen: &Observations) -> bool {
-        let timeout_us = world.settings().election_timeout.max_us;
-        let outage_us = world.now().0.saturating_sub(seen.available_at.0);
-        let is_overdue = seen.wait.is_some_and(|(completed, since)| {
-            let client = &world.clients()[0];
-            client.completed() == completed && since.after_us(3 * timeout_us) < seen.waited_until
-        });
-        self.outage_limit_us.is_some()
-            && (outage_us > 2 * timeout_us || !seen.was_available || is_overdue)
-    }
-
-    fn observe(&self, scenario: &Arc<Scenario>) -> (World, Observations) {
-        let mut seen = Observations {
-            available_at: self.start,
-            ..Observations::default()
-        };
-        let world = run_to_end(scenario, scenario.seed, |world| {
-            let Some(event) = world.last_event() else {
-                return;
-            };
-            if event.time <= self.start && self.threat.is_some() {
-                seen.first_event = event.number;
-                seen.read_before = world.commands_read();
-                seen.hidden_before = world.commands_hidden();
-                return;
-            }
+/// Runs a scenario to its end, and collects the evidence.
+fn observe(scenario: &Arc<Scenario>, seed: u64) -> (World, Observations) {
+    let mut seen = Observations::default();
+    let world = run_to_end(scenario, seed, |world| {
+        if let Some(event) = world.last_event() {
             seen.track_attack(world, event);
-            if let Some(limit_us) = self.outage_limit_us {
-                seen.track_availability(world, limit_us);
-            }
-        });
-        (world, seen)
-    }
+            seen.track_availability(world);
+        }
+    });
+    (world, seen)
 }
 
 /// The evidence collected during one run.
 #[derive(Default)]
 #[allow(clippy::struct_excessive_bools, reason = "independent observations")]
 struct Observations {
-    /// The last event before the attack, and the numbers of commands read and hidden until then.
-    first_event: u64,
-    read_before: u64,
-    hidden_before: u64,
     /// The messages in flight that the attacker injected, altered or withheld.
     tampered: BTreeSet<MessageId>,
     /// Whether the attack is one that works through such messages.
@@ -308,6 +186,18 @@ struct Observations {
 impl Observations {
     fn has_reached_target(&self) -> bool {
         self.delivered > 0 || (self.has_interfered && !self.tampers)
+    }
+
+    /// Returns whether the run ended during an outage that is longer than a normal election, or
+    /// with a client that has been waiting for longer than an election and a retry.
+    fn ends_in_outage(&self, world: &World) -> bool {
+        let timeout_us = world.settings().election_timeout.max_us;
+        let outage_us = world.now().0.saturating_sub(self.available_at.0);
+        let is_overdue = self.wait.is_some_and(|(completed, since)| {
+            let client = &world.clients()[0];
+            client.completed() == completed && since.after_us(3 * timeout_us) < self.waited_until
+        });
+        outage_us > 2 * timeout_us || !self.was_available || is_overdue
     }
 
     fn track_attack(&mut self, world: &World, event: &Event) {
@@ -344,10 +234,10 @@ impl Observations {
             let tampered = sent.filter(|message| message.tampering.is_some());
             self.tampered.extend(tampered.map(|message| message.id));
         }
-        if world.commands_read() > self.read_before {
+        if world.commands_read() > 0 {
             self.read_at.get_or_insert(event.time);
         }
-        let has_hidden = world.commands_hidden() > self.hidden_before;
+        let has_hidden = world.commands_hidden() > 0;
         if self.rejected != [0; 4] || self.is_change_refused || has_hidden {
             self.resisted_at.get_or_insert(event.time);
         }
@@ -377,12 +267,12 @@ impl Observations {
         }
     }
 
-    fn track_availability(&mut self, world: &World, limit_us: u64) {
+    fn track_availability(&mut self, world: &World) {
         let now = world.now();
         // An overloaded cluster can keep its leader and still answer nothing.
         let (client, mut waiting_since) = (&world.clients()[0], now);
         if client.current().is_some() {
-            let has_paused = self.waited_until.after_us(limit_us / 2) < now;
+            let has_paused = self.waited_until.after_us(LEADERLESS_LIMIT_US / 2) < now;
             let wait = self
                 .wait
                 .filter(|it| it.0 == client.completed() && !has_paused);
@@ -395,7 +285,12 @@ impl Observations {
             self.last_response = (completed, now);
         }
         let waiting_since = waiting_since.max(self.last_response.1);
-        if self.available_at.min(waiting_since).after_us(limit_us) < now {
+        if self
+            .available_at
+            .min(waiting_since)
+            .after_us(LEADERLESS_LIMIT_US)
+            < now
+        {
             self.outage_at.get_or_insert(now);
         }
         if quorum_follows_leader(world) {
@@ -420,11 +315,11 @@ fn quorum_follows_leader(world: &World) -> bool {
                 && is_open(id, leader.id())
                 && is_open(leader.id(), id)
         };
+        // A quorum has reached index 1 if every follower counts as 1 and any other server as 0.
+        let index_of = |id| Index(world.host(id).is_some_and(follows).into());
         leader.is_leader()
             && leader.is_running()
-            && is_commit_quorum(leader.node().configuration(), |id| {
-                world.host(id).is_some_and(follows)
-            })
+            && leader.node().configuration().quorum_index(index_of) > Index(0)
     })
 }
 

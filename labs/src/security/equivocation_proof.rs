@@ -131,8 +131,6 @@ fn find_contradiction(
     current_term_entries.into_iter().find_map(|entry| {
         let mut others = other.iter();
         let same = others.find(|other| (other.index, other.term) == (entry.index, term))?;
-        // Witnesses receive entries without their payloads, which is not a conflict.
-        let omitted = [&entry.payload, &same.payload].contains(&&Payload::Omitted);
         let to_claim = |payload: &Payload<String>| SignedClaim::Entry {
             term,
             index: entry.index,
@@ -141,7 +139,7 @@ fn find_contradiction(
                 _ => None,
             },
         };
-        let differ = entry.payload != same.payload && !omitted;
+        let differ = entry.payload != same.payload;
         differ.then(|| [to_claim(&entry.payload), to_claim(&same.payload)])
     })
 }

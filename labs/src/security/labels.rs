@@ -1,4 +1,4 @@
-//! Localized names of the security lab's attacks, outcomes, protection levels and alerts.
+//! Names of the security lab's attacks, outcomes, protection levels and alerts.
 
 use raftworks_sim::Protection;
 

@@ -6,14 +6,12 @@
 //!
 //! - `attacks`: the list of attacks.
 //! - `attack_outcome`: runs an attack and classifies the damage.
-//! - `adapt_attack`: applies an attack to the user's cluster.
 //! - `alerts`: intrusion alerts.
 //! - `equivocation_proof`: proof that a server signed conflicting messages.
 //! - `cryptography`: real keys, encryption and signatures.
 //! - `crypto_verifier`: checks the simulator's model against them.
 //! - `view`: the view model, with its text in `labels` and its URL in `url_parameter`.
 
-mod adapt_attack;
 mod alerts;
 mod attack_outcome;
 mod attacks;
@@ -26,7 +24,6 @@ pub mod view;
 
 use std::sync::Arc;
 
-pub use adapt_attack::AdaptedAttack;
 pub use alerts::{ALERTS, Alert, AlertScore, score_alerts};
 pub use attack_outcome::{
     AttackOutcome, AttackResult, LEADERLESS_LIMIT_US, NotApplicable, run_attack,

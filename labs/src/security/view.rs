@@ -4,7 +4,6 @@
 
 use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{PROTECTIONS, Protection};
-use raftworks_view::i18n;
 
 use crate::security::labels;
 pub use crate::security::{
@@ -49,7 +48,7 @@ pub const FEATURED_THREATS: [Threat; 12] = [
     Threat::Silent,
 ];
 
-/// Localized description of one attack at one protection level.
+/// Description of one attack at one protection level.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ThreatView {
     /// The title of the attack.
@@ -70,7 +69,6 @@ pub fn view(
     results: &[AttackResult],
 ) -> Option<ThreatView> {
     let scenario = threat.scenario(protection).ok()?;
-    let language = i18n::language().code();
     let index = PROTECTIONS.iter().position(|it| *it == protection)?;
     let result = results.get(index)?;
     let stronger = PROTECTIONS.into_iter().zip(results).skip(index + 1);
@@ -85,10 +83,8 @@ pub fn view(
         (case, t!("security-limit"))
     });
     Some(ThreatView {
-        headline: format!("{}.", scenario.localize(language, &scenario.title)),
-        description: scenario
-            .localize(language, &scenario.description)
-            .to_owned(),
+        headline: format!("{}.", scenario.title),
+        description: scenario.description.clone(),
         reason: outcome_reason(threat, protection, result),
         mitigation: stronger.or(defended),
     })
@@ -128,16 +124,8 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
 /// Explains why an attack says nothing about a cluster.
 pub fn describe_not_applicable(reason: NotApplicable) -> String {
     match reason {
-        NotApplicable::NoLeader => t!("security-skipped-no-leader"),
         NotApplicable::AlreadyUnsafe => t!("security-skipped-already-unsafe"),
         NotApplicable::AlreadyUnavailable => t!("security-skipped-already-unavailable"),
-        NotApplicable::NoFollower => t!("security-skipped-no-follower"),
-        NotApplicable::NoCandidates => t!("security-skipped-no-candidates"),
-        NotApplicable::QuorumsOverlap => t!("security-skipped-quorums-overlap"),
-        NotApplicable::LeaderCommitsAlone => t!("security-skipped-leader-commits-alone"),
-        NotApplicable::PairCommits => t!("security-skipped-pair-commits"),
-        NotApplicable::SpareServers(count) => return t!("security-skipped-spare-servers", count),
-        NotApplicable::RemovalRefused => t!("security-skipped-removal-refused"),
         NotApplicable::TooLong => t!("security-skipped-too-long"),
         NotApplicable::Missed => t!("security-skipped-missed"),
         NotApplicable::Inconclusive => t!("security-skipped-inconclusive"),
@@ -145,7 +133,7 @@ pub fn describe_not_applicable(reason: NotApplicable) -> String {
     .to_owned()
 }
 
-/// Returns a signed claim as a localized sentence from the signer's point of view.
+/// Returns a signed claim as a sentence from the signer's point of view.
 pub fn describe_claim(claim: &SignedClaim) -> String {
     match claim {
         SignedClaim::Vote { term, candidate } => t!("security-i-vote", term, candidate),

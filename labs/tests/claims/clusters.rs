@@ -124,7 +124,7 @@ fn timing(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
     lines
 }
 
-/// Chooses learners, witnesses, idle servers or flexible quorums for some clusters.
+/// Chooses learners, idle servers or flexible quorums for some clusters.
 fn members(rng: &mut Rng, servers: u64) -> Option<String> {
     let up_to = |last: u64| {
         let ids = (1..=last).map(|id| id.to_string());
@@ -137,11 +137,7 @@ fn members(rng: &mut Rng, servers: u64) -> Option<String> {
     match rng.between(0, 11) {
         0 => Some(format!("members {all_but_last} learners {servers}")),
         1 => Some(format!("members {all_but_last}")),
-        2 => Some(format!(
-            "members {all} witnesses {}",
-            rng.between(1, servers)
-        )),
-        3 => {
+        2 => {
             let election = rng.between(servers / 2 + 1, servers);
             let commit = servers + 1 - election;
             Some(format!("members {all} quorums {election} {commit}"))
@@ -161,12 +157,10 @@ fn options(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
     let lines = [
         (35, "option pre-vote on".into()),
         (35, "option check-quorum on".into()),
-        (15, "option check-disk on".into()),
         (15, "option stickiness on".into()),
         (15, "option lease drift 1%".into()),
         (10, "option catch-up off".into()),
         (15, format!("option backoff {backoff}")),
-        (10, format!("option priority {server} 10")),
         (15, format!("option batch {}", rng.pick(&[1, 4]))),
         (15, format!("option window {}", rng.pick(&[1, 4]))),
         (30, format!("option snapshots {}", rng.pick(&[1, 2, 5, 50]))),

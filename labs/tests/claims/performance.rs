@@ -1,4 +1,4 @@
-//! Checks the results of benchmarks, tuning and load tests against plain runs of the scenario.
+//! Checks the results of benchmarks and load tests against plain runs of the scenario.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -7,18 +7,16 @@ use std::sync::Arc;
 
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
-use raftworks_labs::experiment::variant::{ScenarioVariant, SweepParameter};
+use raftworks_labs::experiment::variant::ScenarioVariant;
 use raftworks_labs::experiment::{Experiment, Runner};
 use raftworks_labs::performance::benchmark::{Benchmark, BottleneckScope};
 use raftworks_labs::performance::load_test::LoadTest;
-use raftworks_labs::performance::tuning::{Tuning, TuningOutcome};
 use raftworks_sim::check::history::OperationStatus;
 use raftworks_sim::{Note, Scenario, World};
 
 use crate::clusters::{cluster_seeds, random_cluster, random_cluster_text};
 
 const SEEDS: Range<u64> = 0..12;
-const FRESH_SEEDS: Range<u64> = 1_000..1_024;
 
 /// The totals of some runs.
 #[derive(Default, Debug)]
@@ -26,7 +24,6 @@ struct Observed {
     had_leader: bool,
     committed: bool,
     crashed: bool,
-    elections: usize,
     requests: usize,
     /// The latency of each successful request, in ascending order.
     latencies_us: Vec<u64>,
@@ -38,7 +35,6 @@ fn observe(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Observed {
         let mut world = World::new(Arc::clone(scenario), seed);
         while let Some(event) = world.next_event_by(scenario.until) {
             for (_, note) in &event.notes {
-                seen.elections += usize::from(matches!(note, Note::ElectionStarted { .. }));
                 seen.committed |= matches!(note, Note::CommitAdvanced { .. });
             }
             seen.had_leader = seen.had_leader || world.leader().is_some();
@@ -88,7 +84,7 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
         let report = report_of(Benchmark {
             metric,
             variants: vec![variant],
-            swept: Vec::new(),
+            swept: None,
             seeds: SEEDS,
             bottlenecks: BottleneckScope::None,
         });
@@ -114,47 +110,6 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
         holds
             .then_some(label.clone())
             .ok_or(format!("{label}, median {median_ms} ms"))
-    });
-}
-
-#[test]
-fn tuned_settings_are_valid_and_better_on_fresh_seeds() {
-    check_clusters(|seed, text, us| {
-        let metrics = [Metric::Latency, Metric::Throughput, Metric::Elections];
-        let metric = metrics[usize::try_from(seed % 3).unwrap()];
-        let text = &format!("{text}client pause {}us timeout {}us\n", us / 2, 3 * us);
-        let lines = [
-            format!(
-                "election-timeout {us}us..{}us,{us}us..{}us,{}us..{}us",
-                2 * us,
-                3 * us,
-                20 * us,
-                40 * us
-            ),
-            format!("disk {}us,{}us", us / 100, us / 20),
-            "option pre-vote on,off".to_owned(),
-        ];
-        let parameters = lines.map(|line| SweepParameter::parse(&line).unwrap());
-        let report = report_of(Tuning::new(text, metric, parameters.into(), SEEDS).unwrap());
-        let TuningOutcome::Better { lines, .. } = &report.outcome else {
-            return Ok(format!("{:?}", report.outcome));
-        };
-        let cost = |overrides: &str| {
-            let variant = ScenarioVariant::new(text, overrides).unwrap();
-            let seen = observe(&variant.scenario, FRESH_SEEDS);
-            let median_us = seen.latencies_us.get(seen.requests / 2);
-            match metric {
-                Metric::Latency => median_us.map_or(f64::INFINITY, |us| *us as f64),
-                Metric::Throughput => -(seen.latencies_us.len() as f64),
-                _ if !seen.committed => f64::INFINITY,
-                _ => seen.elections as f64,
-            }
-        };
-        let (before, after) = (cost(""), cost(&lines.join(";")));
-        let problem = format!("{lines:?} changes {metric:?} from {before} to {after}");
-        (after < before)
-            .then_some("Better".to_owned())
-            .ok_or(problem)
     });
 }
 

@@ -86,7 +86,6 @@ impl ExampleApp {
             options: Options {
                 // Drop per-server settings because the servers are renumbered, and enable all rules
                 // because the comparison is with correct Raft.
-                priorities: Vec::new(),
                 overrides: Vec::new(),
                 rules: Rules::default(),
                 ..settings.options

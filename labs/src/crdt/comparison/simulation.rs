@@ -93,13 +93,12 @@ fn compare_with<P: SyncProtocol<AppData, Message: Serialize>>(
     )
 }
 
-/// Returns the running servers that apply commands: voters and learners, but not witnesses.
+/// Returns the running servers that apply commands: voters and learners.
 fn applying_servers(world: &World) -> impl Iterator<Item = ServerId> {
     let members = [Selector::Voters, Selector::Learners]
         .map(|it| world.resolve(&it))
         .concat();
-    let witnesses = world.resolve(&Selector::Witnesses);
-    running_servers(world).filter(move |id| members.contains(id) && !witnesses.contains(id))
+    running_servers(world).filter(move |id| members.contains(id))
 }
 
 fn record_of<'a>(world: &'a World, request: &RequestRecord) -> Option<&'a OperationRecord> {

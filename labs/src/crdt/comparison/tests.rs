@@ -280,9 +280,3 @@ fn concurrent_add_undoes_a_cart_removal() {
     let [raft, crdt] = run(ExampleApp::Cart, parse(text), 1).reports;
     assert_eq!((raft.undone, crdt.undone), (vec![], vec![3]));
 }
-
-#[test]
-fn convergence_ignores_witnesses() {
-    let text = "members 1 2 3 witnesses 3\nuntil 2s\nclient near 1 every 300ms\n";
-    assert!(run(ExampleApp::Likes, parse(text), 1).reports[0].converged);
-}

@@ -76,7 +76,7 @@ pub struct ComparisonRow {
 /// A displayed value that can be flagged as a violation.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ComparisonCell {
-    /// The localized text.
+    /// The text.
     pub text: String,
     /// Whether the value violates the application's invariant.
     pub is_violation: bool,
@@ -85,7 +85,7 @@ pub struct ComparisonCell {
 /// The state of one system at one point in time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SystemView {
-    /// The localized name of the system.
+    /// The name of the system.
     pub name: &'static str,
     /// Each server's value, grouped by side of the partition.
     pub sides: Vec<Vec<ComparisonCell>>,
@@ -433,7 +433,7 @@ fn has_conflict(
     })
 }
 
-/// Summarizes the responses on one side of the partition as localized text.
+/// Summarizes the responses on one side of the partition as text.
 fn summarize_responses(
     success: Option<&str>,
     counts: RequestCounts,

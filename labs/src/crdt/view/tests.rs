@@ -1,7 +1,5 @@
 //! Tests of the CRDT lab's captions, tables and drawing.
 
-use raftworks_view::i18n::{LANGUAGES, Language, set_language};
-
 use super::*;
 use crate::t;
 
@@ -67,30 +65,25 @@ fn bank_demo_narrates_each_stage() {
 }
 
 #[test]
-fn each_application_ends_with_its_lesson_in_every_language() {
+fn each_application_ends_with_its_lesson() {
     for app in APP_ORDER {
         let comparison = run_builtin(app);
-        let lessons = LANGUAGES.map(|language| {
-            set_language(language);
-            let view = at(&comparison, 9_900);
-            set_language(Language::English);
-            assert!(view.is_over, "{app:?}");
-            let is_consistent = view.systems[1]
-                .sides
-                .iter()
-                .flatten()
-                .all(|it| !it.is_violation);
-            assert_eq!(
-                is_consistent,
-                matches!(
-                    app,
-                    ExampleApp::Likes | ExampleApp::Seats | ExampleApp::Cart
-                ),
-                "{app:?}"
-            );
-            view.explanation
-        });
-        assert_ne!(lessons[0], lessons[1]);
+        let view = at(&comparison, 9_900);
+        assert!(view.is_over, "{app:?}");
+        let is_consistent = view.systems[1]
+            .sides
+            .iter()
+            .flatten()
+            .all(|it| !it.is_violation);
+        assert_eq!(
+            is_consistent,
+            matches!(
+                app,
+                ExampleApp::Likes | ExampleApp::Seats | ExampleApp::Cart
+            ),
+            "{app:?}"
+        );
+        assert!(!view.explanation.is_empty(), "{app:?}");
     }
 }
 

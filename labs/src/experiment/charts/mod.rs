@@ -2,14 +2,12 @@
 
 mod bars;
 mod cdf;
-mod heatmap;
 mod scale;
 mod sweep;
 mod threshold;
 
 pub use bars::{Bar, with_bars};
 pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
-pub use heatmap::heatmap;
 use raftworks_view::cluster::export_style;
 use raftworks_view::markup::escape;
 use raftworks_view::markup::svg::{Anchor, Drawing, Point};
@@ -178,22 +176,5 @@ mod tests {
             AxisUnit::Milliseconds,
             SIZE,
         ));
-    }
-
-    #[test]
-    fn a_heatmap_has_a_cell_for_each_value_and_labels_on_both_axes() {
-        let labels = ["5ms", "100ms"].map(str::to_owned);
-        let cells = [1.0, f64::INFINITY, 3.0, f64::NAN];
-        let chart = heatmap(
-            "title",
-            &titles(),
-            [&labels, &labels],
-            &cells,
-            AxisUnit::Count,
-            SIZE,
-        );
-        assert_eq!(chart.drawing.matches("<rect class=\"heat\"").count(), 4);
-        assert_eq!(chart.drawing.matches(">100ms<").count(), 2);
-        assert_standalone(&chart);
     }
 }

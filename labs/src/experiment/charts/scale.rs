@@ -37,7 +37,7 @@ impl AxisUnit {
         }
     }
 
-    /// Formats a value in the current language.
+    /// Formats a value.
     pub fn format(self, value: f64) -> String {
         match self {
             _ if value.is_nan() => describe::NO_VALUE.to_owned(),

@@ -112,7 +112,7 @@ impl TimingSlider {
         timing
     }
 
-    /// Returns the slider's label in the current language.
+    /// Returns the slider's label.
     pub fn label(self) -> &'static str {
         match self {
             TimingSlider::MinTimeout => t!("elections-min-timeout"),

@@ -23,7 +23,7 @@ const CLUSTER_SIZES: std::ops::RangeInclusive<u64> = 3..=7;
 pub struct AnnualDowntime {
     /// Number of servers in the cluster.
     pub servers: u64,
-    /// The downtime as localized text, such as "5 min".
+    /// The downtime as text, such as "5 min".
     pub duration: String,
     /// The downtime on a logarithmic scale from 0 (one second or less) to 1 (a month).
     pub log_fraction: f64,
@@ -106,8 +106,7 @@ pub fn voter_advice(world: &World, failure_probability: f64) -> Option<(String, 
     let (before, after) = recommendation.availability;
     // Use enough decimal places to distinguish the values from 100%.
     let digits = if after < 0.999_999 { 4 } else { 6 };
-    let separator = raftworks_view::t!("format-decimal-separator");
-    let percent = |fraction: f64| format!("{:.digits$}", 100.0 * fraction).replace('.', separator);
+    let percent = |fraction: f64| format!("{:.digits$}", 100.0 * fraction);
     let [before, after] = [before, after].map(percent);
     let joining = recommendation
         .voters

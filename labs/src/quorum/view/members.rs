@@ -174,7 +174,7 @@ fn step_label(step: &MembershipStep) -> String {
         Some(MemberChange::Replace { members, .. }) if !step.is_joint => {
             t!("quorum-add-learners", servers = servers(&members.learners))
         }
-        Some(MemberChange::Leave) => raftworks_view::t!("status-end-joint").to_owned(),
+        Some(MemberChange::Leave) => t!("quorum-leave-joint").to_owned(),
         Some(_) => t!("quorum-enter-joint").to_owned(),
     }
 }

@@ -59,9 +59,9 @@ pub struct QuorumLabView {
 /// A button shown with an answer in the quorum lab.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LabButton {
-    /// Language-independent identifier, used by tests.
+    /// Stable identifier, used by tests.
     pub name: &'static str,
-    /// The localized label.
+    /// The label.
     pub label: String,
     /// The command to run when the button is pressed.
     pub command: UiCommand,
@@ -100,7 +100,7 @@ pub enum LabDetails {
     Delays(Vec<u64>),
 }
 
-/// One step of a membership change plan, as localized text.
+/// One step of a membership change plan, as text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PlanStepView {
     /// Description of the change.

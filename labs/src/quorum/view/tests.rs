@@ -205,7 +205,7 @@ fn plan_steps_report_fault_tolerance() {
         (&*steps[1].fault_tolerance, steps[1].warning),
         ("tolerates one failure", None)
     );
-    assert_eq!(view(0).headline, "This change is not possible.");
+    assert_eq!(view(0).headline, "There is no plan for this change.");
 }
 
 #[test]
@@ -368,9 +368,12 @@ fn leader_must_be_able_to_commit_its_own_removal() {
 }
 
 #[test]
-fn quorum_sizes_account_for_witnesses_and_the_current_sizes() {
+fn quorum_sizes_account_for_eligibility_and_the_current_sizes() {
     let majorities = QuorumQuestion::Sizes(Quorums::majority(3));
-    let run = run_of("servers 3\nmembers 1 2 3 witnesses 2 3\n", 2_000_000);
+    let run = run_of(
+        "servers 3\nserver 2 campaign off\nserver 3 campaign off\n",
+        2_000_000,
+    );
     assert_eq!(
         view_for(&run, &majorities).headline,
         "The cluster needs server 1 to form a quorum."
