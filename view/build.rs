@@ -1,5 +1,4 @@
-//! Build script that validates the translation files (Fluent catalogs) in `locales/` and embeds
-//! them in the crate.
+//! Build script that validates the Fluent catalogs in `locales/` and embeds them in the crate.
 
 fn main() -> Result<(), String> {
     raftworks_i18n_build::compile()

@@ -1,5 +1,5 @@
 //! Turns the state of a simulation run into what the user sees. This crate produces SVG drawings,
-//! localized text, and plain data for the playground's panels (view models).
+//! text, and plain data for the playground's panels (view models).
 //!
 //! This crate does not depend on a browser. It is tested natively, and the CLI and the playground
 //! share it, so they describe a run in the same way.
@@ -7,19 +7,18 @@
 //! Each module imports only those listed after it, which `cargo xtask check` enforces.
 //!
 //! - `app`: UI state, commands and their keyboard shortcuts, share links and branches.
-//! - `trace`: imports traces and logs, and describes them in the player.
 //! - `recording`: the verdicts and captions of a recorded run of another implementation.
-//! - `explain`: status text, captions, counterexamples and answers to "why" questions.
+//! - `explain`: status text, captions, counterexamples and the causes of an event.
 //! - `cluster`: the drawing of the cluster, its colours and its export as SVG.
 //! - `controls`: the buttons and sliders that act on the cluster.
-//! - `panels`: logs, events, state, metrics and the other panels.
+//! - `panels`: logs, events, state and the other panels.
 //! - `editor`: error highlighting, completion and seed checks for the scenario editor.
 //! - `sequence`: the sequence diagram.
 //! - `timeline`: the timeline, the playhead and the playback speed.
 //! - `selection`: what is selected or hovered, shared by all views.
 //! - `scenarios`: the built-in scenarios.
 //! - `describe`: names and sentences for the simulator's values.
-//! - `i18n`: the current language and the message catalogs.
+//! - `i18n`: the message catalogs and number formatting.
 //! - `markup`: escaping, SVG and number formatting.
 //! - `sort`: sorting of short lists.
 
@@ -43,7 +42,6 @@ pub mod selection;
 pub mod sequence;
 mod sort;
 pub mod timeline;
-pub mod trace;
 
 #[cfg(test)]
 pub(crate) fn run_of(text: &str, until_us: u64) -> raftworks_sim::Run {

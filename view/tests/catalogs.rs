@@ -1,13 +1,10 @@
-//! Tests the translation files of all crates for problems that the build script does not detect:
-//! unused messages, and a mismatch between the supported languages and the translations present.
+//! Tests that the Fluent catalogs of all crates have no unused messages.
 
 #![cfg(not(target_arch = "wasm32"))]
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-
-use raftworks_view::i18n::LANGUAGES;
 
 /// The crates with catalogs, each with the crates that can use its messages.
 const CATALOGS: [(&str, &[&str]); 3] = [
@@ -47,15 +44,5 @@ fn every_message_is_used() {
         let ids = messages.filter_map(|line| line.split([' ', '=']).next());
         let unused: Vec<&str> = ids.filter(|id| !literals.contains(id)).collect();
         assert!(unused.is_empty(), "unused messages in {owner}: {unused:?}");
-    }
-}
-
-#[test]
-fn the_languages_are_those_that_have_catalogs() {
-    let codes = BTreeSet::from(LANGUAGES.map(|language| language.code().to_owned()));
-    for (owner, _) in CATALOGS {
-        let entries = fs::read_dir(folder(owner).join("locales")).unwrap();
-        let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
-        assert_eq!(names.collect::<BTreeSet<_>>(), codes, "{owner}");
     }
 }

@@ -2,19 +2,6 @@
 
 use raftworks_sim::Rule;
 use raftworks_view::describe::rule_text;
-use raftworks_view::panels::events::query::{FILTER_KEYS, classes, reasons};
-
-#[test]
-fn the_event_filter_page_lists_every_keyword() {
-    let text = include_str!("../../docs/event-filter.md");
-    let keys = FILTER_KEYS.iter().map(|(name, _)| format!("| `{name}:"));
-    let names = classes()
-        .chain(reasons(false))
-        .map(|name| format!("`{name}`"));
-    for word in keys.chain(names) {
-        assert!(text.contains(&word), "{word}");
-    }
-}
 
 #[test]
 fn the_rules_page_matches_the_playground() {

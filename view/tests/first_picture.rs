@@ -13,7 +13,6 @@ use std::sync::Arc;
 use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::markup::{emphasis, escape};
 use raftworks_view::scenarios::{chapter_file, introduction};
 use raftworks_view::t;
@@ -31,16 +30,11 @@ const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 
 const PLACEHOLDER_US: u64 = 150_000;
 
 /// Returns the first screen's text, with the markup of `web/src/tabs/learn.rs`.
-fn introduction_text(language: Language) -> String {
-    let (headline, details) = i18n::with_language(language, || {
-        (
-            t!("player-introduction-headline"),
-            t!("player-introduction"),
-        )
-    });
+fn introduction_text() -> String {
+    let headline = t!("player-introduction-headline");
+    let details = t!("player-introduction");
     let mut html = format!(
-        "<div class=\"sentence\" lang=\"{}\"><h1 class=\"headline\">{}</h1><p class=\"more\">",
-        language.code(),
+        "<div class=\"sentence\"><h1 class=\"headline\">{}</h1><p class=\"more\">",
         escape::xml(headline)
     );
     for (span, is_bold) in emphasis::spans(details) {
@@ -89,7 +83,7 @@ fn placeholder() -> (String, String) {
     let run = introduction::run();
     let from = run.world().now();
     let mut html = "<section class=\"narration introduction\">".to_owned();
-    html.extend(i18n::LANGUAGES.map(introduction_text));
+    html += &introduction_text();
     html += "</section>\n<section class=\"stage\" aria-hidden=\"true\">\n";
     let mut style = "@layer drawing {\n".to_owned();
     for (name, width, height) in SIZES {

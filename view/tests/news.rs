@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Address, Body, Packet, Run, Scenario, ServerId, Time};
+use raftworks_sim::{Action, Address, Body, Packet, Role, Run, Scenario, ServerId, Time};
 use raftworks_view::explain::narration::{Audience, CaptionPiece, narration};
-use raftworks_view::i18n::{Language, with_language};
+use raftworks_view::panels::inspector::selection_summary;
+use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
 
 /// Returns five servers, led by server 1, after one second. `lines` are separated by `;`.
@@ -27,7 +27,7 @@ fn caption(run: &Run, playing: bool) -> String {
         playing,
         speed: 1.0,
     };
-    let caption = narration(run, playhead, Audience::Explorer, &mut Diagnoser::default());
+    let caption = narration(run, playhead, Audience::Explorer);
     match &caption.details[..] {
         [CaptionPiece::Text(details)] => format!("{} | {details}", caption.headline),
         _ => caption.headline,
@@ -49,8 +49,6 @@ fn play(run: &mut Run, ms: u64) -> Vec<String> {
     for (moment, text) in &seen {
         run.seek(*moment);
         assert_eq!(caption(run, false), *text, "after rewinding and pausing");
-        let german = with_language(Language::German, || caption(run, true));
-        assert!(german != *text && !german.contains('{'), "{german}");
     }
     seen.into_iter().map(|(_, text)| text).collect()
 }
@@ -67,9 +65,9 @@ fn assert_story(captions: &[String], expected: &[&str]) {
 }
 
 #[test]
-fn quiet_cluster_is_called_healthy() {
+fn quiet_cluster_names_its_leader() {
     let captions = play(&mut cluster(""), 500);
-    assert_story(&captions, &["Server 1 leads a healthy cluster. | "]);
+    assert_story(&captions, &["Server 1 is the leader. | "]);
 }
 
 #[test]
@@ -90,8 +88,8 @@ fn dropped_entry_is_reported_with_its_retry() {
     run.act(run.world().now(), Action::Drop(id));
     let dropped = "AppendEntries from server 1 to server 3 was dropped. | ";
     let expected = [
-        &*format!("{dropped}It carried entry 2."),
-        &*format!("{dropped}The leader resent entry 2, and it was delivered."),
+        &*format!("{dropped}It carried entry 2 (term 1)."),
+        &*format!("{dropped}The leader resent entry 2 (term 1), and it was delivered."),
     ];
     assert_story(&play(&mut run, 2_000), &expected);
 }
@@ -103,15 +101,16 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
          at 4s heal",
     );
     let expected = [
-        "Server 3 won the election for term 2. | Servers 1 and 2 are partitioned from the rest. \
-         Server 1 still considers itself the leader",
-        "Your write x = 1 has been waiting since 1.500 s. | Server 3 has appended the request",
-        "Your request was resent and appended to the log again. | The request is applied at most \
-         once.",
+        "Servers 1 and 2 are partitioned from the rest. | Server 3 is the leader.",
+        "Your write x = 1 has been waiting since 1.500 s. | Server 1 has appended it as entry 2 of \
+         term 1, and has not committed it.",
+        "Your write x = 1 has been waiting since 1.500 s. | Server 3 has appended it as entry 3 of \
+         term 2",
+        "Your request was resent and appended to the log again. | ",
     ];
     assert_story(&play(&mut run, 2_900), &expected);
-    let overwritten = "Entries 2 to 3 on servers 1 and 2 were overwritten. | The new entries came \
-                       from server 3. Server 3 leads a healthy cluster. Earlier: ";
+    let overwritten = "Entries 2 to 3 (last term 1) on servers 1 and 2 were overwritten. | The new entries came \
+                       from server 3. Server 3 is the leader. Earlier: ";
     assert_story(&play(&mut run, 1_000), &[overwritten]);
 }
 
@@ -122,7 +121,7 @@ fn overwrite_names_both_servers_whichever_is_reached_first() {
             "option pre-vote on; at 1s partition 1 2 | rest; at 1010ms write x=1 to 1; \
              at 1100ms abandon; at {heal_ms}ms heal"
         ));
-        let overwritten = "Entry 2 on servers 1 and 2 was overwritten.";
+        let overwritten = "Entry 2 (term 1) on servers 1 and 2 was overwritten.";
         assert_story(&play(&mut run, 1_500), &[overwritten]);
     }
 }
@@ -133,15 +132,71 @@ fn abandoned_write_is_reported_with_its_outcome() {
         "at 1s partition 1 2 | rest; then after 160ms campaign 3; at 1500ms write x=4 to 1; \
          at 1600ms abandon; then write x=5 to 4; at 2s heal",
     );
-    let lost = "You stopped waiting for your write x = 4; it has not been applied yet.";
-    assert_story(&play(&mut run, 900), &[lost]);
+    // Until it is overwritten, the write may still be applied.
+    assert!(!play(&mut run, 900).concat().contains("acknowledged"));
+    let lost = "Your write x = 4 was overwritten. It was never acknowledged. | It was entry 2 \
+                (term 1).";
     assert_story(&play(&mut run, 1_000), &[lost]);
     run.act(run.world().now(), parse_action("write x=6").unwrap());
-    assert!(!play(&mut run, 500).concat().contains("stopped waiting"));
+    assert!(!play(&mut run, 500).concat().contains("x = 4"));
 
     let mut run = cluster("at 1010ms write x=4 to 1; then abandon");
-    let applied = "You stopped waiting for your write x = 4, but it was applied.";
+    let applied = "Your write x = 4 was applied, but never acknowledged.";
     assert_story(&play(&mut run, 500), &[applied]);
+}
+
+#[test]
+fn stale_read_is_reported_only_if_it_missed_a_write() {
+    let faults = "option pre-vote on; at 500ms write x=1; at 1s isolate 5; at 1010ms write x=2";
+    let mut run = cluster(&format!("{faults}; at 1100ms read x stale to 5"));
+    let stale = "Your read of x returned a stale value. | Server 5 had not applied the write x = 2";
+    assert_story(&play(&mut run, 130), &[stale]);
+    let mut run = cluster(&format!("{faults}; at 1100ms read x stale to 1"));
+    assert!(!play(&mut run, 130).concat().contains("stale"));
+}
+
+#[test]
+fn wiped_disk_is_reported() {
+    let captions = play(&mut cluster("at 1010ms wipe 2"), 500);
+    assert_story(&captions, &["The disk of server 2 was wiped. | "]);
+}
+
+#[test]
+fn failed_leadership_transfer_is_reported() {
+    let captions = play(&mut cluster("at 1s crash 2; at 1010ms transfer 2"), 1_000);
+    let failed = "Server 1's leadership transfer to server 2 timed out. | ";
+    assert_story(&captions, &[failed]);
+}
+
+#[test]
+fn removed_server_is_announced_and_not_called_a_follower() {
+    for server in [1, 5] {
+        let mut run = cluster(&format!("at 1010ms remove {server}"));
+        let removed = format!("Server {server} was removed from the cluster.");
+        assert_story(&play(&mut run, 2_000), &[&removed]);
+        let selection = Selection::Server(ServerId(server));
+        let card = selection_summary(run.world(), run.world().now().0, selection).unwrap();
+        assert!(card.title.contains("non-member"), "{}", card.title);
+    }
+}
+
+/// Server 5 is refused a pre-vote and restarts. Its next round has not failed yet when it starts.
+#[test]
+fn pre_vote_is_not_credited_for_a_round_that_a_crash_ended() {
+    let mut run = cluster("option pre-vote on; option stickiness on; at 1s cut 1 -> 5");
+    let role = |run: &Run| run.world().hosts()[4].node().role();
+    let wait_for_round = |run: &mut Run| {
+        while role(run) != Role::PreCandidate {
+            run.step_forward();
+        }
+    };
+    wait_for_round(&mut run);
+    run.seek_time(run.world().now().after_us(50_000));
+    for action in ["crash 5", "restart 5"] {
+        run.act(run.world().now(), parse_action(action).unwrap());
+    }
+    wait_for_round(&mut run);
+    assert_eq!(run.world().significant_events().next(), None);
 }
 
 #[test]
@@ -154,13 +209,11 @@ fn redirect_is_reported_until_the_next_request() {
 }
 
 #[test]
-fn retry_is_called_harmless_only_if_duplicates_are_detected() {
+fn duplicate_request_is_reported_with_both_entries() {
     let retry = "at 1010ms write x=1 to 1; then duplicate request to 1";
-    let entries = "It was appended as entry 2 on server 1, then as entry 3 on server 1.";
-    let harmless = format!("| The request is applied at most once. {entries}");
-    assert_story(&play(&mut cluster(retry), 500), &[&harmless]);
-    let captions = play(&mut cluster(&format!("rule apply-once off; {retry}")), 500);
-    assert!(!captions.concat().contains("at most once"), "{captions:#?}");
+    let entries = "| It was appended as entry 2 (term 1) on server 1, then as entry 3 (term 1) on \
+                   server 1.";
+    assert_story(&play(&mut cluster(retry), 500), &[entries]);
 }
 
 #[test]
@@ -170,8 +223,8 @@ fn rejoining_follower_deposes_the_leader_unless_pre_vote_is_on() {
     let deposed = "Server 1 was deposed by a higher term from server 5.";
     assert_story(&captions, &[deposed, &format!("Earlier: {deposed}")]);
 
-    let prevented = "PreVote kept server 5 from disrupting the cluster. | Server 5 timed out but \
-                     stayed in term 1, so server 1 remained the leader.";
+    let prevented = "Server 5 timed out and asked for pre-votes. | Server 5 \
+                     stayed in term 1, and server 1 remained the leader.";
     for faults in [faults, "at 1s cut 1 -> 5; at 0s switch stickiness on"] {
         let mut run = cluster(&format!("option pre-vote on; {faults}"));
         assert_story(&play(&mut run, 3_000), &[prevented]);
@@ -194,8 +247,7 @@ fn snapshot_is_reported_when_it_is_sent_and_installed() {
         "option trailing 0; at 300ms crash 5; then write x=1; at 900ms snapshot 1; \
          at 1100ms restart 5",
     );
-    let installed =
-        "Server 5 installed a snapshot from server 1. | The snapshot covers the log up to entry 2.";
+    let installed = "Server 5 installed a snapshot from server 1. | The snapshot covers the log up to entry 2 (term 1).";
     let expected = [
         "Server 1 started sending a snapshot to server 5.",
         installed,
@@ -223,8 +275,8 @@ fn each_stage_of_adding_a_server_is_reported() {
 #[test]
 fn newer_action_or_lost_quorum_replaces_the_event() {
     for (action, expected) in [
-        ("crash 2", "Server 2 is down. A quorum remains. | "),
-        ("crash 2 3 4", "Three of six voters are down."),
+        ("crash 2", "Server 2 is down. Server 1 is the leader. | "),
+        ("crash 2 3 4", "Servers 2, 3 and 4 are down."),
     ] {
         let mut run = cluster("at 500ms add server");
         run.act(Time(1_000_000), parse_action(action).unwrap());
@@ -236,7 +288,7 @@ fn newer_action_or_lost_quorum_replaces_the_event() {
         &mut cluster("at 900ms crash 2 3 4; at 1010ms add server"),
         100,
     );
-    assert!(captions[0].starts_with("Three of five voters are down."));
+    assert!(captions[0].starts_with("Servers 2, 3 and 4 are down."));
     assert_story(&captions, &["Server 6 started with an empty log."]);
 }
 

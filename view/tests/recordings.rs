@@ -17,7 +17,6 @@ use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions};
 use raftworks_view::cluster::{ClusterLayout, DrawOptions, ElectionTimers, Viewport, draw_cluster};
 use raftworks_view::describe::last_event_text;
 use raftworks_view::explain::status::observed_status;
-use raftworks_view::i18n::{Language, with_language};
 use raftworks_view::panels::events::{CaptionCache, events};
 use raftworks_view::panels::inspector::{InspectorView, inspector};
 use raftworks_view::panels::logs::logs;
@@ -419,10 +418,6 @@ fn sentences_state_only_what_was_observed() {
             assert!(
                 reasons.iter().all(|it| !sentence.contains(it)),
                 "{sentence}"
-            );
-            assert_ne!(
-                sentence,
-                with_language(Language::German, || last_event_text(world))
             );
             if let Some(change) = changes.iter().position(|it| sentence.contains(it)) {
                 let hosts = before.hosts().iter().zip(world.hosts());

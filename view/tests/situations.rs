@@ -1,12 +1,9 @@
-//! Table-driven tests of the status caption that summarizes a cluster's health and suggests
-//! remedies.
+//! Table-driven tests of the status caption, and of its button that undoes a fault.
 
 use std::sync::Arc;
 
-use raftworks_sim::analysis::diagnosis::Diagnosis;
 use raftworks_sim::{Run, Scenario, Time};
-use raftworks_view::explain::status::ClusterStatus;
-use raftworks_view::i18n::{Language, set_language};
+use raftworks_view::explain::status::{self, Claim, ClusterStatus};
 
 /// Runs the scenario in `text` up to `at_us`.
 fn run_of(text: &str, at_us: u64) -> Run {
@@ -18,11 +15,11 @@ fn run_of(text: &str, at_us: u64) -> Run {
 }
 
 fn cluster_status(run: &Run) -> ClusterStatus {
-    raftworks_view::explain::status::cluster_status(run.world(), &Diagnosis::new(run.world()))
+    status::cluster_status(run.world())
 }
 
-/// Scenario with `;` between lines, time in milliseconds, expected headline, expected
-/// explanation, and expected label of the first remedy.
+/// Scenario with `;` between lines, time in milliseconds, expected headline, expected details,
+/// and expected label of the button.
 type Case = (
     &'static str,
     u64,
@@ -32,305 +29,295 @@ type Case = (
 );
 
 const CASES: &[Case] = &[
-    // Healthy clusters of various sizes and configurations.
+    // Clusters without faults.
     (
         "servers 5",
         0,
-        "There is no leader. An election will follow.",
-        "A candidate needs three of five votes.",
+        "There is no leader.",
+        "All five voters are running. An election needs three.",
         None,
     ),
     (
         "servers 5",
         1000,
-        "Server 2 leads a healthy cluster.",
-        "An entry is committed once three of five voters have stored it. The cluster tolerates \
-         two more failures.",
-        None,
-    ),
-    (
-        "servers 3; server 1 campaign off; server 3 campaign off",
-        1000,
-        "Server 2 leads a healthy cluster.",
-        "An entry is committed once two of three voters have stored it. If the leader fails, no \
-         other server can replace it.",
+        "Server 2 is the leader.",
+        "All five voters are available. A commit needs three.",
         None,
     ),
     (
         "servers 1",
         1000,
         "Server 1 is the leader and the only voter.",
-        "Any further failure may stop writes.",
+        "",
         None,
     ),
     (
         "servers 2",
         1000,
-        "Server 2 leads a healthy cluster.",
-        "An entry is committed once two of two voters have stored it. Any further failure may \
-         stop writes.",
+        "Server 2 is the leader.",
+        "Both voters are available. A commit needs two.",
         None,
     ),
     (
         "servers 25",
         1000,
-        "Server 24 leads a healthy cluster.",
-        "An entry is committed once 13 of 25 voters have stored it. The cluster tolerates \
-         twelve more failures.",
+        "Server 24 is the leader.",
+        "All 25 voters are available. A commit needs 13.",
         None,
     ),
     (
         "servers 4; members 1 2 3 learners 4",
         1000,
-        "Server 2 leads a healthy cluster.",
-        "An entry is committed once two of three voters have stored it. The cluster tolerates \
-         one more failure. Server 4 is a learner and does not vote.",
-        None,
-    ),
-    (
-        "servers 3; members 1 2 3 witnesses 3",
-        1000,
-        "Server 2 leads a healthy cluster.",
-        "An entry is committed once two of three voters have stored it. Server 3 is a witness: \
-         it votes, but stores no commands.",
+        "Server 2 is the leader.",
+        "All three voters are available. A commit needs two. Server 4 is a learner and does \
+         not vote.",
         None,
     ),
     (
         "servers 5; members 1 2 3 4 5 quorums 4 2",
         1000,
-        "Server 2 leads a healthy cluster.",
-        "An election requires four of five voters, and a commit requires two. The cluster tolerates \
-         one more failure.",
+        "Server 2 is the leader.",
+        "All five voters are available. A commit needs two.",
         None,
     ),
-    // One, two, three or all of five servers crash.
+    // Some or all of five servers crash.
     (
         "servers 5; at 1s crash 1",
         1001,
-        "Server 1 is down. A quorum remains.",
-        "Server 2 is the leader, and writes continue. The cluster tolerates one more failure.",
+        "Server 1 is down. Server 2 is the leader.",
+        "Four of five voters are available to server 2. A commit needs three.",
         Some("Restart server 1"),
     ),
     (
-        "servers 5; at 1s crash 1; at 1s crash 3",
+        "servers 5; at 1s crash 1 3 4",
         1001,
-        "Two of five voters are down. A quorum remains.",
-        "Server 2 is the leader, and writes continue. Any further failure may stop writes.",
-        Some("Restart servers 1 and 3"),
-    ),
-    (
-        "servers 5; at 1s crash 1; at 1s crash 3; at 1s crash 4",
-        1001,
-        "Three of five voters are down. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, but only two are available.",
+        "Servers 1, 3 and 4 are down. Server 2 leads without a quorum.",
+        "Two of five voters are available to server 2. A commit needs three.",
         Some("Restart servers 1, 3 and 4"),
     ),
     (
-        "servers 5; at 1s crash 1; at 1s crash 2; at 1s crash 3",
+        "servers 5; at 1s crash 1 2 3",
         1001,
-        "Three of five voters are down. No leader can be elected.",
-        "A candidate needs three of five votes.",
+        "Servers 1, 2 and 3 are down. There is no leader.",
+        "Two of five voters are running. An election needs three. The running members still \
+         regard server 2 as the leader.",
         Some("Restart servers 1, 2 and 3"),
     ),
     (
         "servers 5; at 1s crash all",
         1001,
-        "All servers are down. No leader can be elected.",
-        "A candidate needs three of five votes.",
+        "Five servers are down. There is no leader.",
+        "None of the five voters is running. An election needs three.",
         Some("Restart five servers"),
+    ),
+    (
+        "servers 5; members 1 2 3 4 5 quorums 4 2; at 1s crash 1 2",
+        1001,
+        "Servers 1 and 2 are down. There is no leader.",
+        "Three of five voters are running. An election needs four. The running members still \
+         regard server 2 as the leader.",
+        Some("Restart servers 1 and 2"),
     ),
     // The leader fails.
     (
         "servers 5; at 1s crash leader",
         1001,
-        "Server 2 is down. An election will follow.",
-        "The followers still regard server 2 as the leader until an election timeout expires.",
+        "Server 2 is down. There is no leader.",
+        "Four of five voters are running. An election needs three. The running members still \
+         regard server 2 as the leader.",
         Some("Restart server 2"),
     ),
     (
         "servers 5; at 1s crash leader",
         1400,
-        "Server 2 is down. A quorum remains.",
-        "Server 3 is the leader, and writes continue. The cluster tolerates one more failure.",
+        "Server 2 is down. Server 3 is the leader.",
+        "Four of five voters are available to server 3. A commit needs three.",
         Some("Restart server 2"),
     ),
     (
         "servers 5; at 1s pause leader",
         1001,
-        "Server 2 is paused. An election will follow.",
-        "The followers still regard server 2 as the leader until an election timeout expires.",
+        "Server 2 is paused. No leader is running.",
+        "Four of five voters are running. An election needs three. The running members still \
+         regard server 2 as the leader.",
         Some("Resume server 2"),
     ),
-    // Servers with outdated logs cannot win an election.
     (
-        "servers 5; log 1: 1 1 1; log 2: 1 1 1; log 3: 1 1 1; log 4: 1; log 5: 1",
-        0,
-        "There is no leader. An election will follow.",
-        "A candidate needs three of five votes. Servers 4 and 5 cannot win yet, because their \
-         logs are behind.",
-        None,
-    ),
-    (
-        "servers 3; members 1 2 3 witnesses 3; log 1: 1 1; log 2: 1; log 3: 1 1; at 0s crash 1",
-        100,
-        "Server 1 is down. No leader can be elected.",
-        "Server 2 cannot win yet, because its log is behind.",
-        Some("Restart server 1"),
+        "servers 3; server 1 campaign off; server 3 campaign off; at 1s crash 2; at 2200ms \
+         snapshot 1",
+        2200,
+        "Server 2 is down. There is no leader.",
+        "No server has been leader for 1.2 s. Two of three voters are running. An election \
+         needs two. The running members still regard server 2 as the leader. Servers 1 and 3 are \
+         not allowed to campaign.",
+        Some("Restart server 2"),
     ),
     // Partitions: with and without a majority side, one-way, and partial.
     (
         "servers 5; at 1s partition 1 2 | rest",
         1001,
-        "Servers 1 and 2 are partitioned from the rest. An election will follow.",
-        "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
-         cannot commit new writes.",
+        "Servers 1 and 2 are partitioned from the rest. Server 2 leads without a quorum.",
+        "Two of five voters are available to server 2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s partition 1 2 | rest",
         1800,
-        "Servers 1 and 2 are partitioned from the rest. A quorum remains.",
-        "Server 3 is the leader, and writes continue. Any further failure may stop writes. \
-         Server 2 still considers itself the leader, but cannot commit new writes.",
+        "Servers 1 and 2 are partitioned from the rest. Server 3 is the leader.",
+        "Three of five voters are available to server 3. A commit needs three. Server 2 still \
+         considers itself the leader of term 1.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s partition 1 2 | 3 4 | 5",
         1800,
-        "The network is split into three partitions. New writes cannot commit.",
-        "Nothing has been committed for about 800 ms. Server 2 needs three of five voters to \
-         commit, but only two are available.",
+        "The network is split into three partitions. Server 2 leads without a quorum.",
+        "Nothing has been committed for 1.5 s. Two of five voters are available to server 2. A \
+         commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 25; at 1s partition minority | rest",
         1001,
-        "Twelve servers are partitioned from the rest. A quorum remains.",
-        "Server 24 is the leader, and writes continue. Any further failure may stop writes.",
+        "Twelve servers are partitioned from the rest. Server 24 is the leader.",
+        "13 of 25 voters are available to server 24. A commit needs 13.",
         Some("Heal the network"),
     ),
     (
-        "servers 5; option check-quorum on; at 1s cut followers -> leader",
-        1100,
-        "Servers 1, 3, 4 and 5 cannot reach server 2. An election will follow.",
-        "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
-         cannot commit new writes.",
+        "servers 5; at 1s cut followers -> leader",
+        1001,
+        "Servers 1, 3, 4 and 5 cannot reach server 2. Server 2 leads without a quorum.",
+        "One of five voters is available to server 2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut leader -> 1",
         1001,
         "Server 2 cannot reach server 1. Server 2 is the leader.",
-        "Elections started by server 1 may depose it and interrupt writes.",
-        Some("Heal the network"),
-    ),
-    (
-        "servers 5; option pre-vote on; at 1s cut leader -> 1",
-        1001,
-        "Server 2 cannot reach server 1. A quorum remains.",
-        "Server 2 is the leader, and writes continue.",
-        Some("Heal the network"),
-    ),
-    (
-        "servers 5; at 1s cut 1 -> leader",
-        1001,
-        "Server 1 cannot reach server 2. A quorum remains.",
-        "Server 2 is the leader, and writes continue.",
+        "Four of five voters are available to server 2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s clog all -> all",
         1001,
-        "Messages between all members are being held. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, but only one is available.",
+        "Messages between all members are being held. Server 2 leads without a quorum.",
+        "One of five voters is available to server 2. A commit needs three.",
         Some("Release the messages"),
     ),
-    // Server 4 is the only server that the others can reach.
     (
         "servers 5; at 1s cut all -> all; at 1s restore all -> 4; at 1s restore 4 -> all",
         1001,
-        "Links between six pairs of servers are cut. An election will follow.",
-        "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
-         cannot commit new writes.",
-        Some("Heal the network"),
-    ),
-    (
-        "servers 5; option pre-vote on; option check-quorum on; at 1s cut all -> all; \
-         at 1s restore all -> 4; at 1s restore 4 -> all",
-        1001,
-        "Links between six pairs of servers are cut. An election will follow.",
-        "A candidate needs three of five votes. Server 2 still considers itself the leader, but \
-         cannot commit new writes.",
+        "Links between six pairs of servers are cut. Server 2 leads without a quorum.",
+        "Two of five voters are available to server 2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut 2 -> 3; at 1s cut 3 -> 2",
         1001,
         "Servers 2 and 3 cannot reach each other. Server 2 is the leader.",
-        "Elections started by server 3 may depose it and interrupt writes.",
+        "Four of five voters are available to server 2. A commit needs three.",
         Some("Heal the network"),
     ),
-    // Disk faults.
+    // Voters behind slow links are not counted either way.
     (
-        "servers 5; at 1s disk leader stuck",
+        "servers 5; at 1s set 2 -> 3 latency 400ms",
         1001,
-        "Server 2 has a stuck disk. Writes commit, but clients receive no response.",
+        "Links from server 2 to server 3 are slow. Server 2 is the leader.",
         "",
+        Some("Reduce link latency"),
+    ),
+    // Disk faults. A slow state machine is a setting, and is not listed.
+    (
+        "servers 5; option apply 30ms; at 1s disk leader stuck",
+        1001,
+        "Server 2 has a stuck disk. Server 2 is the leader.",
+        "Four of five voters are available to server 2. A commit needs three.",
         Some("Repair the disk of server 2"),
     ),
     (
         "servers 5; at 1s disk leader full",
         1001,
-        "Server 2 has a full disk. Writes are stalled.",
-        "",
+        "Server 2 has a full disk. Server 2 is the leader.",
+        "Four of five voters are available to server 2. A commit needs three.",
         Some("Repair the disk of server 2"),
     ),
     (
         "servers 5; at 1s disk all stuck",
         1001,
-        "Five servers have stuck disks. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, but none are available. Servers 1, 3, 4 \
-         and 5 still follow it.",
+        "Five servers have stuck disks. Server 2 leads without a quorum.",
+        "None of the five voters is available to server 2. A commit needs three.",
         Some("Repair the disks of five servers"),
+    ),
+    // Several faults are all listed, and none is in the headline.
+    (
+        "servers 5; at 1s crash 1; then pause 3; then disk 4 full; then cut 5 -> 2",
+        1001,
+        "Server 2 leads without a quorum.",
+        "Server 1 is down. Server 3 is paused. Server 4 has a full disk. Server 5 cannot reach \
+         server 2. One of five voters is available to server 2. A commit needs three.",
+        Some("Restart server 1"),
+    ),
+    // No button undoes a fault where that is unsafe.
+    (
+        "servers 5; at 1s wipe 1",
+        1001,
+        "Server 1 is down. Server 2 is the leader.",
+        "Four of five voters are available to server 2. A commit needs three.",
+        None,
+    ),
+    (
+        "servers 5; at 1s wipe 1; then cut 3 -> 2",
+        1001,
+        "Server 2 is the leader.",
+        "Server 1 is down. Server 3 cannot reach server 2. Three of five voters are available \
+         to server 2. A commit needs three.",
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s wipe 1; at 1100ms restart 1",
         1500,
-        "Server 1 has lost entries that it had acknowledged. A quorum remains.",
-        "Server 2 is the leader, and writes continue.",
-        Some("Remove and shut down server 1"),
+        "Server 1 has lost entries that it had acknowledged. Server 2 is the leader.",
+        "Four of five voters are available to server 2. A commit needs three.",
+        None,
     ),
-    // Learners, flexible quorums and joint consensus.
+    (
+        "servers 5; at 1s disk 1 lying; then crash 3",
+        1001,
+        "Server 2 is the leader.",
+        "Server 3 is down. Server 1 has a disk that ignores fsync.",
+        None,
+    ),
+    (
+        "servers 5; at 1s crash 2 3 4 5; then force members 1 2 on 1",
+        1001,
+        "Server 2 is down. There is no leader.",
+        "One of two voters is running. An election needs two.",
+        None,
+    ),
+    // Learners and joint consensus.
     (
         "servers 4; members 1 2 3 learners 4; at 1s crash 4",
         1001,
-        "Server 4 is down. Server 2 is the leader, and writes continue.",
-        "The cluster tolerates one more failure. \
-         Server 4 is a learner and does not vote.",
+        "Server 4 is down. Server 2 is the leader.",
+        "All three voters are available. A commit needs two. Server 4 is a learner and does \
+         not vote.",
         Some("Restart server 4"),
-    ),
-    (
-        "servers 5; members 1 2 3 4 5 quorums 4 2; at 1s crash 1",
-        1001,
-        "Server 1 is down. A quorum remains.",
-        "Server 2 is the leader, and writes continue. Any further failure may stop writes.",
-        Some("Restart server 1"),
     ),
     (
         "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 3 4 5 stay",
         1500,
-        "The cluster is in joint consensus.",
-        "Server 2 is the leader, and writes continue. Every decision needs a quorum of servers \
-         1, 2 and 3 and a quorum of servers 3, 4 and 5.",
-        Some("Leave joint consensus"),
+        "Server 2 is the leader.",
+        "The cluster is in joint consensus. Every decision needs a quorum of servers 1, 2 and \
+         3 and a quorum of servers 3, 4 and 5.",
+        None,
     ),
     (
-        "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 3 4 5 stay; \
-         at 1500ms crash 4; at 1500ms crash 5",
+        "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 3 4 5 stay; at \
+         1500ms crash 4 5",
         1501,
-        "Two of five voters are down. New writes cannot commit.",
-        "Every decision needs a quorum of servers 1, 2 and 3 and a quorum of servers 3, 4 and \
-         5.",
+        "Servers 4 and 5 are down. Server 2 leads without a quorum.",
+        "The cluster is in joint consensus. Every decision needs a quorum of servers 1, 2 and \
+         3 and a quorum of servers 3, 4 and 5.",
         Some("Restart servers 4 and 5"),
     ),
     // Disabled rules.
@@ -341,35 +328,38 @@ const CASES: &[Case] = &[
         "This rule is not enforced: “A server votes for at most one candidate per term.”",
         Some("Enable the rule"),
     ),
-    // Pending client requests.
+    // Pending client requests. In the first, the majority has committed another entry at index 2.
     (
         "servers 5; at 1s partition 2 | rest",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "Server 2 accepted the request, but is not the current leader. If no response arrives, your client will retry at 1.900 s.",
-        Some("Resend to the current leader"),
+        "Server 2 has appended it as entry 2 of term 1, and has not committed it. Server 2 is \
+         isolated. Server 3 is the leader. Server 2 still considers itself the leader of term \
+         1.",
+        Some("Heal the network"),
     ),
     (
         "servers 5; at 1s crash 2",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "The request was sent to server 2, which is not running. If no response arrives, your client will retry at 1.900 s.",
-        Some("Resend to the current leader"),
+        "The request was sent to server 2, which is not running. Server 2 is down. Server 3 is \
+         the leader.",
+        Some("Restart server 2"),
     ),
     (
         "servers 5; at 1s crash followers",
         1520,
-        "Four of five voters are down. New writes cannot commit.",
-        "Server 2 needs three of five voters to commit, but only one is available. Your \
-         write x = 9 has been waiting since 1.500 s.",
+        "Servers 1, 3, 4 and 5 are down. Server 2 leads without a quorum.",
+        "One of five voters is available to server 2. A commit needs three. Your write x = 9 \
+         has been waiting since 1.500 s.",
         Some("Restart servers 1, 3, 4 and 5"),
     ),
     (
         "servers 5; client pause 20ms; at 1s crash followers",
         1700,
-        "Four of five voters are down. New writes cannot commit.",
-        "Nothing has been committed for about 700 ms. Server 2 needs three of five voters to \
-         commit, but only one is available.",
+        "Servers 1, 3, 4 and 5 are down. Server 2 leads without a quorum.",
+        "Nothing has been committed for 0.7 s. One of five voters is available to server 2. A \
+         commit needs three.",
         Some("Restart servers 1, 3, 4 and 5"),
     ),
 ];
@@ -392,9 +382,9 @@ fn each_case_has_the_expected_status() {
     let mut failures = Vec::new();
     for case in CASES {
         let (_, status) = run_case(case);
-        let (_, _, headline, explanation, remedy) = *case;
-        let first = status.suggestions.first().map(|it| it.label.as_str());
-        if status.headline != headline || status.details != explanation || first != remedy {
+        let (_, _, headline, explanation, button) = *case;
+        let first = status.repair.as_ref().map(|repair| repair.label.as_str());
+        if status.headline != headline || status.details != explanation || first != button {
             let first = first.unwrap_or_default();
             failures.push(format!(
                 "{} @{} => {} | {} | {first}",
@@ -408,95 +398,45 @@ fn each_case_has_the_expected_status() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// The first suggestion must restore service.
 #[test]
-fn suggested_remedies_restore_service() {
-    for case in CASES {
-        let (mut run, before) = run_case(case);
-        if before.is_serving || before.suggestions.is_empty() {
-            continue;
+fn buttons_undo_the_faults_one_by_one() {
+    let text = "servers 5\nat 1s crash 1\nthen pause 3\nthen disk 4 full\nthen cut 5 -> 2";
+    let mut run = run_of(text, 1_500_000);
+    let mut labels = Vec::new();
+    while let Some(repair) = cluster_status(&run).repair {
+        assert!(!labels.contains(&repair.label), "{labels:?}");
+        labels.push(repair.label);
+        for action in repair.actions {
+            run.act(run.world().now(), action);
         }
-        for action in &before.suggestions[0].actions {
-            let now = run.world().now();
-            run.act(now, action.clone());
+    }
+    assert_eq!(labels.len(), 4, "{labels:?}");
+    run.seek_time(Time(4_000_000));
+    let details = "All five voters are available. A commit needs three.";
+    assert_eq!(cluster_status(&run).details, details);
+}
+
+/// However many requests are queued, the status changes only at the first election.
+#[test]
+fn cluster_without_faults_is_never_reported_as_stalled() {
+    for load in [
+        "client pause 20ms",
+        "election-timeout 1s..2s; heartbeat 100ms; latency 1ms; client every 100us outstanding 1000",
+        "option batch 1; option window 1; client every 1ms outstanding 1000",
+        "option apply 20ms; client every 1ms outstanding 1000",
+    ] {
+        let mut run = run_of(&format!("servers 5; {load}").replace("; ", "\n"), 0);
+        while !cluster_status(&run).is_serving {
+            assert!(run.next_event_by(Time(2_500_000)).is_some(), "{load}");
         }
-        let later = run.world().now().after_us(2_500_000);
-        run.seek_time(later);
+        let first = cluster_status(&run);
         assert!(
-            cluster_status(&run).is_serving,
-            "{case:#?}: {:#?}",
-            cluster_status(&run)
+            matches!(first.claims[..], [Claim::Leads(_), Claim::Available { .. }]),
+            "{load}: {first:?}"
         );
-    }
-}
-
-/// The German text must contain the same numbers as the English text, and no English words.
-#[test]
-fn german_status_matches_english() {
-    let numbers = |text: &str| {
-        let parts = text.split(|c: char| !c.is_ascii_digit());
-        let mut numbers: Vec<String> = parts.map(str::to_owned).collect();
-        numbers.retain(|number| !number.is_empty());
-        numbers.sort_unstable();
-        numbers
-    };
-    let english = [
-        "the", "is", "are", "and", "of", "leads", "it", "nobody", "one",
-    ];
-    for case in CASES {
-        let (run, status) = run_case(case);
-        set_language(Language::German);
-        let german = cluster_status(&run);
-        set_language(Language::English);
-        let texts = |original: &ClusterStatus| {
-            let labels = original.suggestions.iter().map(|it| it.label.clone());
-            let all: Vec<String> = labels.chain([original.details.clone()]).collect();
-            format!("{} {}", original.headline, all.join(" "))
-        };
-        let (original, translated) = (texts(&status), texts(&german));
-        assert_eq!(
-            numbers(&original),
-            numbers(&translated),
-            "{original}\n{translated}"
-        );
-        let lowercase = translated.to_lowercase();
-        let mut words = lowercase.split(|c: char| !c.is_alphabetic());
-        assert!(!words.any(|word| english.contains(&word)), "{translated}");
-        assert!(
-            german.headline.chars().count() <= 100,
-            "{}",
-            german.headline
-        );
-    }
-}
-
-/// The status of a healthy cluster must not change after the first election.
-#[test]
-fn healthy_cluster_status_changes_only_once() {
-    let mut run = run_of("servers 5\nclient pause 20ms", 0);
-    let mut statuses = vec![cluster_status(&run)];
-    while run.world().now() < Time(5_000_000) && run.step_forward().is_some() {
-        let now = cluster_status(&run);
-        if statuses.last() != Some(&now) {
-            statuses.push(now);
+        for _ in 0..200 {
+            run.seek_time(run.world().now().after_us(5_000));
+            assert_eq!(cluster_status(&run), first, "{load}");
         }
     }
-    let statuses: Vec<&str> = statuses
-        .iter()
-        .map(|statuses| statuses.headline.as_str())
-        .collect();
-    assert_eq!(
-        statuses,
-        [
-            "There is no leader. An election will follow.",
-            "Server 2 leads a healthy cluster."
-        ]
-    );
-}
-
-#[test]
-fn lost_quorum_is_not_an_unknown_cause() {
-    let status = cluster_status(&run_of("servers 5\nat 1s wipe 1 3 4\n", 4_000_000));
-    assert!(status.headline.starts_with("Three of five voters are down"));
-    assert!(!status.details.contains("unknown"), "{}", status.details);
 }

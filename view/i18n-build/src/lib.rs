@@ -1,13 +1,13 @@
-//! A helper for build scripts. It checks a crate's translation files, which are in the Fluent
+//! A helper for build scripts. It checks a crate's message catalogs, which are in the Fluent
 //! format, and embeds them in the crate.
 //!
-//! [`compile`] reads `locales/<language>/*.ftl` and writes `$OUT_DIR/messages.rs`, which the
-//! crate includes in a module that has `raftworks_view::i18n::{Catalog, Signature}` in scope.
-//! That file defines `CATALOG`, `SIGNATURES` and `load_translations`.
+//! [`compile`] reads `locales/en/*.ftl` and writes `$OUT_DIR/messages.rs`, which the crate
+//! includes in a module that has `raftworks_view::i18n::{Catalog, Signature}` in scope. That file
+//! defines `CATALOG` and `SIGNATURES`.
 //!
-//! The build fails unless every language has exactly the messages, attributes and variables of
-//! English. A variable that only some languages need is declared in the comment of the English
-//! message: `# Optional: $count`.
+//! A caller must pass exactly the variables of a message. If a message and its attributes are
+//! formatted with the same arguments, a comment declares those that some of them do not use:
+//! `# Optional: $count`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -18,42 +18,21 @@ use fluent_syntax::ast::{
 };
 use fluent_syntax::{parser, serializer};
 
-/// Code of the language that all others are checked against.
-const ENGLISH: &str = "en";
-
 /// Checks the catalogs of the crate that is being built, and generates `messages.rs`.
 ///
 /// # Errors
 ///
-/// Returns a description of the first unreadable file, syntax error or mismatch with English.
+/// Returns a description of the first unreadable file, syntax error or duplicate message.
 pub fn compile() -> Result<(), String> {
     println!("cargo::rerun-if-changed=locales");
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
-    let locales = Path::new("locales");
-    let english = Locale::read(&locales.join(ENGLISH))?;
-    write(&out_dir.join("en.ftl"), &english.minify())?;
-
-    let mut translations = Vec::new();
-    for folder in sorted_entries(locales)? {
-        let code = folder.file_name().unwrap_or_default().to_string_lossy();
-        if code == ENGLISH || !folder.is_dir() {
-            continue;
-        }
-        let locale = Locale::read(&folder)?;
-        locale
-            .check_against(&english)
-            .map_err(|error| format!("{}: {error}", folder.display()))?;
-        write(&out_dir.join(format!("{code}.ftl")), &locale.minify())?;
-        translations.push(format!(r#"("{code}", include_str!("{code}.ftl"))"#));
-    }
-    write(
-        &out_dir.join("messages.rs"),
-        &generate(&english, &translations.join(", ")),
-    )
+    let messages = Messages::read(Path::new("locales/en"))?;
+    write(&out_dir.join("messages.ftl"), &messages.minify())?;
+    write(&out_dir.join("messages.rs"), &generate(&messages))
 }
 
-/// The merged catalogs of one language, by key (`message` or `message.attribute`).
-struct Locale(BTreeMap<String, Template>);
+/// The merged catalogs of a crate, by key (`message` or `message.attribute`).
+struct Messages(BTreeMap<String, Template>);
 
 /// The value of a message or attribute.
 struct Template {
@@ -62,8 +41,8 @@ struct Template {
     optional: BTreeSet<String>,
 }
 
-impl Locale {
-    fn read(folder: &Path) -> Result<Locale, String> {
+impl Messages {
+    fn read(folder: &Path) -> Result<Messages, String> {
         let mut messages = Vec::new();
         for path in sorted_entries(folder)? {
             if path.extension().is_some_and(|extension| extension == "ftl") {
@@ -72,10 +51,10 @@ impl Locale {
                 messages.extend(parsed.map_err(|error| format!("{}: {error}", path.display()))?);
             }
         }
-        Locale::new(messages).map_err(|error| format!("{}: {error}", folder.display()))
+        Messages::new(messages).map_err(|error| format!("{}: {error}", folder.display()))
     }
 
-    fn new(messages: Vec<Message<String>>) -> Result<Locale, String> {
+    fn new(messages: Vec<Message<String>>) -> Result<Messages, String> {
         let mut templates = BTreeMap::new();
         for message in messages {
             let optional = optional_variables(&message);
@@ -96,7 +75,7 @@ impl Locale {
                 }
             }
         }
-        Ok(Locale(templates))
+        Ok(Messages(templates))
     }
 
     /// Returns Fluent source with one message per key, in the order of the keys. Messages are
@@ -115,22 +94,6 @@ impl Locale {
         serializer::serialize(&Resource {
             body: messages.collect(),
         })
-    }
-
-    fn check_against(&self, english: &Locale) -> Result<(), String> {
-        let mut keys = self.0.keys();
-        if let Some(key) = keys.find(|key| !english.0.contains_key(*key)) {
-            return Err(format!("{key} does not exist in English"));
-        }
-        for (key, expected) in &english.0 {
-            let found = self.0.get(key);
-            let found = found.ok_or_else(|| format!("{key} is missing"))?;
-            let mut different = found.used.symmetric_difference(&expected.used);
-            if let Some(name) = different.find(|name| !expected.optional.contains(*name)) {
-                return Err(format!("{key} differs from English in its use of ${name}"));
-            }
-        }
-        Ok(())
     }
 }
 
@@ -195,26 +158,19 @@ fn collect_inline(
 }
 
 /// Returns the source of `messages.rs`.
-fn generate(english: &Locale, translations: &str) -> String {
-    let signatures = english.0.iter().map(|(key, template)| {
+fn generate(messages: &Messages) -> String {
+    let signatures = messages.0.iter().map(|(key, template)| {
         let names: Vec<&String> = template.used.union(&template.optional).collect();
         format!("    Signature {{ key: {key:?}, variables: &{names:?} }},\n")
     });
     let signatures: String = signatures.collect();
     format!(
-        r#"const TRANSLATIONS: &[(&str, &str)] = &[{translations}];
-
-/// The messages of this crate.
-pub static CATALOG: Catalog = Catalog::new(include_str!("en.ftl"), TRANSLATIONS);
+        r#"/// The messages of this crate.
+pub static CATALOG: Catalog = Catalog::new(include_str!("messages.ftl"));
 
 /// The signatures of all messages, sorted by key. Used only at compile time.
 pub const SIGNATURES: &[Signature] = &[
 {signatures}];
-
-/// Makes the translations available if the `lazy-translations` feature has left them out.
-pub fn load_translations() {{
-    CATALOG.add_translations(TRANSLATIONS);
-}}
 "#
     )
 }
@@ -235,50 +191,39 @@ fn write(path: &Path, contents: &str) -> Result<(), String> {
 mod tests {
     use super::*;
 
-    fn locale(source: &str) -> Result<Locale, String> {
-        Locale::new(parse(source)?)
-    }
-
-    fn check(english: &str, translation: &str) -> Result<(), String> {
-        locale(translation)?.check_against(&locale(english)?)
+    fn messages(source: &str) -> Result<Messages, String> {
+        Messages::new(parse(source)?)
     }
 
     #[test]
-    fn a_translation_must_have_the_keys_and_variables_of_english() {
-        let english = "a = { $x } { $y }\n    .title = t\n";
-        assert_eq!(check(english, "a = { $y }{ $x }\n .title = u\n"), Ok(()));
-        for (translation, expected) in [
-            ("a = { $x } { $y }\n", "a.title is missing"),
-            ("a = { $x }\n .title = t\n", "use of $y"),
-            ("a = { $x }{ $y }\n .title = { $z }\n", "use of $z"),
-            ("a = { $x }{ $y }\n .title = t\nb = b\n", "b does not exist"),
+    fn invalid_catalogs_are_rejected() {
+        for (source, expected) in [
             ("a = a\na = b\n", "a is defined twice"),
             ("a = a\nb = { $x\n", "line "),
             ("a = { b }\n", "only variables"),
             ("-a = a\n", "terms are not supported"),
         ] {
-            let error = check(english, translation).unwrap_err();
+            let error = messages(source).err().unwrap();
             assert!(error.contains(expected), "{error}");
         }
     }
 
     #[test]
     fn variables_inside_selectors_count() {
-        let english = "a = { $count ->\n [one] { $x }\n *[other] many\n }\n";
-        assert_eq!(check(english, "a = { $count } { $x }\n"), Ok(()));
-        assert!(check(english, "a = { $count }\n").is_err());
+        let source = "a = { $count ->\n [one] { $x }\n *[other] many\n }\n";
+        let code = generate(&messages(source).unwrap());
+        assert!(code.contains(r#"variables: &["count", "x"]"#), "{code}");
     }
 
     #[test]
-    fn optional_variables_may_differ() {
-        let english = "# Optional: $x $y\na = { $x }\n";
-        assert_eq!(check(english, "a = { $y }\n"), Ok(()));
-        assert!(check(english, "a = { $z }\n").is_err());
+    fn optional_variables_are_part_of_the_signature() {
+        let code = generate(&messages("# Optional: $x $y\na = { $x }\n").unwrap());
+        assert!(code.contains(r#"variables: &["x", "y"]"#), "{code}");
     }
 
     #[test]
     fn minifying_sorts_by_key_and_drops_ids_and_comments() {
-        let english = locale("# Comment\nb = 2\na = 0\n    .title = 1\n").unwrap();
-        assert_eq!(english.minify(), "m = 0\nm = 1\nm = 2\n");
+        let sorted = messages("# Comment\nb = 2\na = 0\n    .title = 1\n").unwrap();
+        assert_eq!(sorted.minify(), "m = 0\nm = 1\nm = 2\n");
     }
 }

@@ -20,8 +20,6 @@ editor-properties-hold = no unexpected property violations
 editor-failed = { $expectation }: failed with seed { $seed } ({ $count } of { $seeds } seeds failed): { $actual }
 editor-run = Play scenario
 editor-run-title = Close the editor and play this scenario in the playground (Ctrl + Enter)
-editor-show-translations = Show translations
-editor-hide-translations = Hide translations
 editor-format = Format
 editor-format-title = Format the scenario source
 editor-check = Check expectations
@@ -33,9 +31,6 @@ editor-as-scenario = As a scenario
 editor-as-scenario-title = Replace the editor's contents with the current run, including its seed and your actions
 editor-as-test = As a Rust test
 editor-as-test-title = Save a test that replays this run and compares its digest
-editor-as-trace = As a trace
-editor-open-trace = Open trace…
-editor-open-trace-title = Replay and verify a Raftworks trace, or inspect a trace from another implementation
 editor-passed =
     { $count ->
         [one] { $expectation }: passed with the scenario's own seed
@@ -72,7 +67,7 @@ parse-expected-client-number = a client number
 parse-expected-how-many-servers = the number of servers
 parse-expected-election-quorum = the election quorum size
 parse-expected-commit-quorum = the commit quorum size
-parse-expected-member-kind = server, voter, learner or witness
+parse-expected-member-kind = voter or learner
 parse-expected-positive-time = a time greater than zero
 parse-expected-heartbeat-time = a time greater than zero, such as 50ms
 parse-expected-short-heartbeat = a time shorter than the election timeout, such as 50ms
@@ -90,7 +85,6 @@ parse-expected-index = an index
 parse-expected-entry-index = the index of an entry
 parse-expected-first-lost = the index of the first lost entry
 parse-expected-entries = a number of entries
-parse-expected-priority = a priority
 parse-expected-most = a maximum of at least 1
 parse-expected-times = a number of occurrences
 parse-expected-which-message = a message number, starting at 1
@@ -126,9 +120,6 @@ parse-expected-wrong-choice = “wrong” followed by a choice
 parse-expected-right-choice = a correct choice
 parse-expected-because = “because” and the reason, or another wrong choice
 parse-expected-topic = a topic, such as logs
-parse-expected-text-above = a preceding line with text to translate
-parse-expected-language-code = a language code, such as de
-parse-expected-one-translation = at most one translation per language
 parse-limit-text-bytes = at most { $limit } bytes
 parse-limit-steps = at most { $limit } steps
 parse-limit-expectations = at most { $limit } expectations
@@ -152,9 +143,6 @@ parse-limit-chunk = a number of bytes from 1 to { $limit }
 
 ## Unmet expectations
 
-# A time, as written in a scenario (1500ms) or as elsewhere in the playground (1.500 s).
-# Optional: $literal $localized
-outcome-time = { $literal }
 outcome-at = at { $time }: { $actual }
 outcome-at-end = at the end: { $actual }
 outcome-too-short = the run ended at { $time }, before the result was known
@@ -175,8 +163,7 @@ outcome-log-end = log ends at entry { $index } of term { $term }, applied { $app
 outcome-empty-log = an empty log
 outcome-log = log { $terms }
 outcome-term = term { $term }
-# $ids has a space before each number; $servers is a phrase, such as "servers 1 and 3".
-# Optional: $ids $servers
+# $ids has a space before each number.
 outcome-voters = voters{ $ids }
 outcome-uncommitted = { $voters }, not committed
 outcome-joint = { $voters }, joint

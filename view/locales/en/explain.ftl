@@ -2,16 +2,13 @@
 
 status-count = { $count } servers
 
-## Status: faults and settings
+## Status: faults
 
 status-down =
     { $count ->
         [one] { $servers } is down.
        *[other] { $servers } are down.
     }
-status-voters-down = { $down } of { $voters } voters are down.
-status-all-voters-down = All voters are down.
-status-all-down = All servers are down.
 status-paused =
     { $count ->
         [one] { $servers } is paused.
@@ -37,6 +34,16 @@ status-disk-slow =
         [one] { $servers } has a slow disk.
        *[other] { $servers } have slow disks.
     }
+status-disk-lying =
+    { $count ->
+        [one] { $servers } has a disk that ignores fsync.
+       *[other] { $servers } have disks that ignore fsync.
+    }
+status-log-full =
+    { $count ->
+        [one] { $servers } has a full log.
+       *[other] { $servers } have full logs.
+    }
 status-regressed =
     { $count ->
         [one] { $servers } has lost entries that it had acknowledged.
@@ -61,16 +68,6 @@ status-may-not-campaign =
     { $count ->
         [one] { $servers } is not allowed to campaign.
        *[other] { $servers } are not allowed to campaign.
-    }
-status-slow-state-machine =
-    { $count ->
-        [one] { $servers } has a slow state machine.
-       *[other] { $servers } have slow state machines.
-    }
-status-long-timer =
-    { $count ->
-        [one] { $servers } has an unusually long election timer running.
-       *[other] { $servers } have unusually long election timers running.
     }
 status-isolated =
     { $count ->
@@ -98,12 +95,8 @@ status-links-clogged = Messages { $route } are being held.
 status-links-dropping = Every message { $route } is lost.
 status-links-flapping = Connectivity { $route } is intermittent.
 status-links-lossy = Some messages { $route } are lost.
-status-links-slow = Messages { $route } may be delayed.
+status-links-slow = Links { $route } are slow.
 status-links-throttled = Traffic { $route } is throttled.
-status-timeout-too-short = Votes can take longer than the election timeout. Collecting a vote can take { $vote }, and the timeout can be as short as { $timeout }.
-status-timeout-not-random = The election timeout range is too narrow to avoid split votes.
-status-log-full = The leader's log is full.
-status-limit = The “{ $limit }” limit is low.
 status-attack = An attacker has interfered with messages.
 status-rule-disabled = A Raft rule is disabled.
 status-rules-disabled = { $rules } Raft rules are disabled.
@@ -111,137 +104,89 @@ status-disabled-rule = This rule is not enforced: “{ $rule }”
 
 ## Status: leaders and elections
 
-status-healthy = Server { $leader } leads a healthy cluster.
-status-single-voter = Server { $leader } is the leader and the only voter.
-status-writes-continue = Server { $leader } is the leader, and writes continue.
 status-leads = Server { $leader } is the leader.
-status-quorum-remains = A quorum remains.
+status-single-voter = Server { $leader } is the leader and the only voter.
+status-leads-without-quorum = Server { $leader } leads without a quorum.
 status-transferring = Writes are blocked while server { $leader } transfers leadership to server { $target }.
-status-no-leader = There is no leader.
-status-unnoticed = The followers still regard server { $leader } as the leader until an election timeout expires.
-status-stale-leader =
-    { $count ->
-        [one] { $servers } still considers itself the leader, but cannot commit new writes.
-       *[other] { $servers } still consider themselves leaders, but cannot commit new writes.
-    }
+status-other-leader = Server { $leader } still considers itself the leader of term { $term }.
 status-locked-out-leader = Server { $leader } still considers itself the leader, although the forced configuration of server { $server } excludes it.
-status-leader-lacks-quorum =
-    { $count ->
-        [0] Server { $leader } needs { $needed } of { $voters } voters to commit, but none are available.
-        [one] Server { $leader } needs { $needed } of { $voters } voters to commit, but only one is available.
-       *[other] Server { $leader } needs { $needed } of { $voters } voters to commit, but only { $available } are available.
-    }
-status-still-follow =
-    { $count ->
-        [one] { $servers } still follows it.
-       *[other] { $servers } still follow it.
-    }
-status-steps-down = CheckQuorum will make it step down.
-status-election-follows = An election will follow.
-status-rivals = { $servers } are candidates in the same term and may split the vote.
-status-logs-behind =
-    { $count ->
-        [one] { $servers } cannot win yet, because its log is behind.
-       *[other] { $servers } cannot win yet, because their logs are behind.
-    }
-status-may-disrupt = Elections started by { $servers } may depose it and interrupt writes.
-
-## Status: writes
-
-status-writes-interrupted = Writes are interrupted.
-status-writes-stalled = Writes are stalled.
-status-writes-may-stall = Writes may stall.
-status-writes-unanswered = Writes commit, but clients receive no response.
-status-cannot-commit = New writes cannot commit.
-status-cannot-elect = No leader can be elected.
-status-nothing-committed-for = Nothing has been committed for about { $duration }.
-status-cause-unknown = The cause is unknown.
+status-no-leader = There is no leader.
+status-no-running-leader = No leader is running.
+status-unnoticed = The running members still regard server { $leader } as the leader.
+status-rivals = { $servers } are candidates in term { $term }.
+status-no-leader-for = No server has been leader for { $duration }.
+status-nothing-committed-for = Nothing has been committed for { $duration }.
 
 ## Status: quorums and members
 
-status-commit-quorum = An entry is committed once { $commit } of { $total } voters have stored it.
-status-quorums = An election requires { $elect } of { $total } voters, and a commit requires { $commit }.
-status-votes-needed = A candidate needs { $needed } of { $total } votes.
-status-joint = The cluster is in joint consensus.
-status-joint-quorums = Every decision needs a quorum of { $old } and a quorum of { $new }.
-status-tolerates =
+status-all-available =
     { $count ->
-        [0] Any further failure may stop writes.
-        [one] The cluster tolerates one more failure.
-       *[other] The cluster tolerates { $failures } more failures.
+        [2] Both voters are available.
+       *[other] All { $voters } voters are available.
     }
-status-no-successor = If the leader fails, no other server can replace it.
+status-available =
+    { $count ->
+        [0] None of the { $voters } voters is available to server { $leader }.
+        [one] One of { $voters } voters is available to server { $leader }.
+       *[other] { $available } of { $voters } voters are available to server { $leader }.
+    }
+status-commit-needs = A commit needs { $needed }.
+status-all-running =
+    { $count ->
+        [2] Both voters are running.
+       *[other] All { $voters } voters are running.
+    }
+status-running =
+    { $count ->
+        [0] None of the { $voters } voters is running.
+        [one] One of { $voters } voters is running.
+       *[other] { $running } of { $voters } voters are running.
+    }
+status-election-needs = An election needs { $needed }.
+status-joint = The cluster is in joint consensus. Every decision needs a quorum of { $old } and a quorum of { $new }.
 status-learners =
     { $count ->
         [one] { $servers } is a learner and does not vote.
        *[other] { $servers } are learners and do not vote.
     }
-status-witnesses =
-    { $count ->
-        [one] { $servers } is a witness: it votes, but stores no commands.
-       *[other] { $servers } are witnesses: they vote, but store no commands.
-    }
-status-end-joint = Leave joint consensus
 
 ## Status: pending requests
 
 status-write = write { $write }
 status-read = read of { $key }
 status-your-request-waits = Your { $request } has been waiting since { $since }.
-status-client-waits = Client { $client } has been waiting since { $since }.
-status-uncommitted = Server { $server } has appended the request as entry { $index }, which is not committed yet.
-status-unapplied = Server { $server } has committed the request as entry { $index }, but has not applied it yet.
-status-at-former-leader = Server { $server } accepted the request, but is not the current leader.
-status-read-held = Server { $server } is deferring the read until it can serve it safely.
-status-in-flight = The request or its response is in flight.
+status-uncommitted = Server { $server } has appended it as entry { $index } of term { $term }, and has not committed it.
+status-unapplied = Server { $server } has committed it as entry { $index } of term { $term }, and has not applied it.
+status-read-held = Server { $server } is holding the read.
+status-in-flight = A message to or from your client is in flight.
 status-at-stopped-server = The request was sent to server { $server }, which is not running.
 status-leases-disabled = The request is a lease read, but leases are disabled.
-status-no-result = The last attempt was refused or lost.
-status-retries-at = If no response arrives, your client will retry at { $time }.
 
-## Status: suggested repairs
+## Status: buttons that undo a fault
 
-remedy-restart = Restart { $servers }
-remedy-resume = Resume { $servers }
-remedy-repair-disk =
+repair-restart = Restart { $servers }
+repair-resume = Resume { $servers }
+repair-disk =
     { $count ->
         [one] Repair the disk of { $servers }
        *[other] Repair the disks of { $servers }
     }
-remedy-remove = Remove and shut down { $servers }
-remedy-speed-up = Speed up { $servers }
-remedy-repair-clock =
+repair-speed-up = Speed up { $servers }
+repair-clock =
     { $count ->
         [one] Repair the clock of { $servers }
        *[other] Repair the clocks of { $servers }
     }
-remedy-shut-down = Shut down { $servers }
-remedy-allow-campaign = Allow { $servers } to campaign
-remedy-time-out = Make { $servers } time out now
-remedy-heal = Heal the network
-remedy-unclog = Release the messages
-remedy-stop-loss = Stop dropping messages
-remedy-speed-up-links = Reduce link latency
-remedy-longer-timeout = Use a longer election timeout
-remedy-wider-timeout = Widen the range of election timeouts
-remedy-raise-limit = Raise the limit
-remedy-enable-rules =
+repair-heal = Heal the network
+repair-unclog = Release the messages
+repair-stop-loss = Stop dropping messages
+repair-latency = Reduce link latency
+repair-throttling = Stop throttling links
+repair-enable-rules =
     { $count ->
         [one] Enable the rule
        *[other] Enable the rules
     }
-remedy-all = Apply all fixes
-remedy-send-to-leader = Resend to the current leader
-
-## Status: warnings before an action
-
-preflight-writes-stop = This would stop all writes.
-preflight-writes-may-stall = This may stall writes.
-preflight-may-lose-writes = Committed writes may be lost.
-preflight-why-lost = Two leaders could commit entries concurrently, or a server that lacks committed entries could become leader.
-preflight-afterwards = Afterwards: { $state }
-preflight-first = { $remedy } first
-preflight-anyway = { $label } anyway
 
 ## Significant events
 
@@ -249,28 +194,51 @@ news-earlier = Earlier: { $event }
 news-elected = Server { $leader } won the election for term { $term }.
 news-deposed = Server { $leader } was deposed by a higher term from server { $from }.
 news-no-quorum = Server { $leader } stepped down: it did not hear from a quorum.
-news-disk-stalled = Server { $leader } stepped down: its disk was too slow.
+news-no-longer-voter = Server { $leader } stepped down: it was no longer a voter.
+news-transfer-timed-out = Server { $leader }'s leadership transfer to server { $target } timed out.
 news-stepped-down = Server { $leader } stepped down as leader.
-news-pre-vote = PreVote kept server { $server } from disrupting the cluster.
-news-pre-vote-details = Server { $server } timed out but stayed in term { $term }, so server { $leader } remained the leader.
-news-overwritten-entry = Entry { $first } on { $servers } was overwritten.
-news-overwritten-entries = Entries { $first } to { $last } on { $servers } were overwritten.
+news-pre-vote = Server { $server } timed out and asked for pre-votes.
+news-pre-vote-details = Server { $server } stayed in term { $term }, and server { $leader } remained the leader.
+news-overwritten-entry = { $entries } on { $servers } was overwritten.
+news-overwritten-entries = { $entries } on { $servers } were overwritten.
 news-overwritten-details = The new entries came from server { $leader }.
 news-snapshot-started = Server { $leader } started sending a snapshot to server { $follower }.
 news-snapshot-installed = Server { $follower } installed a snapshot from server { $leader }.
-news-snapshot-details = The snapshot covers the log up to entry { $last }.
+news-snapshot-details = The snapshot covers the log up to { $entry }.
 news-dropped = { $message } was dropped.
-news-dropped-entry = It carried entry { $index }.
-news-entry-resent = The leader resent entry { $index }, and it was delivered.
+news-dropped-entry = It carried { $entry }.
+news-entry-resent = The leader resent { $entry }, and it was delivered.
 news-client-retried = The client has since retried.
 news-later-message = A later message has since arrived.
 news-appended-again = Your request was resent and appended to the log again.
-news-applied-once = The request is applied at most once.
-news-appended-again-details = It was appended as entry { $first } on server { $first_leader }, then as entry { $index } on server { $leader }.
+news-appended-again-details = It was appended as { $first } on server { $first_leader }, then as { $entry } on server { $leader }.
 news-redirected = Server { $from } redirected your request to server { $to }.
 news-redirected-details = Only the leader accepts writes.
-news-abandoned = You stopped waiting for your { $request }; it has not been applied yet.
-news-abandoned-applied = You stopped waiting for your { $request }, but it was applied.
+news-abandoned-applied = Your { $request } was applied, but never acknowledged.
+news-write-overwritten = Your { $request } was overwritten. It was never acknowledged.
+news-write-overwritten-details = It was { $entry }.
+news-stale-read = Your { $request } returned a stale value.
+news-stale-read-details = Server { $server } had not applied the { $write }, which was acknowledged before the read began.
+news-wiped =
+    { $count ->
+        [one] The disk of { $servers } was wiped.
+       *[other] The disks of { $servers } were wiped.
+    }
+news-rolled-back =
+    { $count ->
+        [one] The disk of { $servers } was restored from a backup.
+       *[other] The disks of { $servers } were restored from backups.
+    }
+news-truncated =
+    { $count ->
+        [one] The log on the disk of { $servers } was truncated.
+       *[other] The logs on the disks of { $servers } were truncated.
+    }
+news-removed =
+    { $count ->
+        [one] { $servers } was removed from the cluster.
+       *[other] { $servers } were removed from the cluster.
+    }
 news-started = Server { $server } started with an empty log.
 news-started-details = A new server joins as a learner before it becomes a voter.
 news-learner = Server { $server } was added as a learner.
@@ -281,16 +249,30 @@ news-voter = Server { $server } became a voter.
 news-voter-details = The quorum size changed to { $quorum } of { $voters } voters.
 news-refused = The leader refused to add server { $server }.
 
+## Health check before an action
+
+health-no-majority = Leaves no majority
+health-no-joint-majority = Leaves no joint majority
+health-no-commit-quorum = Leaves no commit quorum
+health-no-election-quorum = Leaves no election quorum
+health-others-keep-quorum = The others keep a quorum
+health-behind =
+    { $count ->
+        [one] S{ $server } is 1 entry behind
+       *[other] S{ $server } is { $count } entries behind
+    }
+
 ## Report on the last action
 
-report-title = Effect of “{ $action }”
+report-title = After “{ $action }”
 report-downtime = Write downtime
 report-none = none
+report-downtime-spanning = { $total }, { $after } of it after this action
 report-caught-up = Catch-up
 report-not-yet = incomplete
 report-immediately = immediately
 report-after = after { $duration }
-report-max-latency = Slowest request
+report-close-after = within an election timeout of the leader after { $duration }
 report-replicas = Logs and values
 report-agree = agree
 report-diverged = { $servers } have applied different commands
@@ -315,142 +297,51 @@ report-not-compared =
        *[other] { $servers } are not running and were not compared
     }
 
-## "Why?" questions and their explanations
+## "Why?" on an event
 
+why-question = Why did event { $event } happen?
 why-go = Go to this event
-why-asked = Why { $question }
-why-no-progress = stuck, hangs, no progress, no leader
-why-event = did this happen?
-why-election = did server { $server } start an election?
-why-refusal = did server { $server } refuse the request?
-why-not-elected = has server { $server } not been elected?
-why-stepped-down = did server { $server } step down?
-why-entries-overwritten = were entries on server { $server } overwritten?
-why-server-down = is server { $server } down?
-why-not-committed = is entry { $index } not committed?
-why-waiting = is { $client } still waiting?
-why-stale-read = did { $client } read this value?
-why-stalled = is nothing happening?
-why-your-client = your client
-why-client = client { $client }
-why-your-client-first = Your client
-why-client-first = Client { $client }
-why-timed-out = Server { $server } has not heard from a leader since its election timer started at { $time }.
-    .paper = election timeout
-    .section = §5.2
-why-old-term = Entry { $index } is stored on a majority, but it is from term { $term }, so another leader could still overwrite it. It commits together with entry { $waits_for }, the first entry from the leader's current term.
-    .paper = only entries from the leader's current term are committed by counting replicas
-    .section = §5.4.2, Figure 8
-why-committed = Entry { $index } is committed.
-    .paper = replicated on a majority
-    .section = §5.3
-why-no-such-entry = The leader's log has no entry { $index }. The entry can commit only if a server that has it becomes leader.
-    .paper = the leader's log is authoritative
-    .section = §5.3
-why-not-accepting = Server { $leader } is the leader, but cannot complete writes right now.
-why-works = Server { $leader } is the leader and can reach a quorum.
-    .paper = { "" }
-    .section = { "" }
-why-no-leader = There is no leader, so nothing can be committed.
-    .paper = leader election
-    .section = §5.2
-why-may-not-campaign = Server { $server } is not allowed to campaign, and refuses to vote for any candidate whose log is behind its own.
-    .paper = election restriction
-    .section = §5.4.1
-why-no-electable-server = No server can win an election right now.
-    .paper = a candidate needs a majority
-    .section = §5.2
-why-election-pending = Server { $server } is due to time out at { $time } and could then win an election.
-    .paper = election timeout
-    .section = §5.2
-why-log-behind = Server { $voter } would not vote for server { $candidate }, because its own log is more up to date.
-    .paper = election restriction
-    .section = §5.4.1
-why-request-pending = { $client } has been waiting since { $since }. It last sent the request to server { $server }{ $attempt }.
-    .paper = { "" }
-    .section = §8
-why-attempt = { " " }(attempt { $attempt })
-why-in-log = Server { $server } has appended the request as entry { $index } and will respond after applying it.
-    .paper = { "" }
-    .section = §5.3
-why-read-waits = Server { $server } will serve the read once a quorum confirms that it is still the leader.
-    .paper = { "" }
-    .section = dissertation 6.4
-why-waits-to-apply = Server { $server } will respond once it has applied entry { $index }. Its last applied index is { $applied }.
-    .paper = { "" }
-    .section = dissertation 6.4
-why-in-flight = The request or its response is still in flight.
-    .paper = { "" }
-    .section = { "" }
-why-will-retry = The client will retry at { $time }.
-    .paper = { "" }
-    .section = §8
-why-read-saw = The server that served the read had applied its log up to index { $applied }. The highest commit index in the cluster was { $committed }.
-    .paper = { "" }
-    .section = dissertation 6.4
-why-read-saw-unconfirmed = The server that served the read had applied its log up to index { $applied }, and did not check whether its state was up to date. The highest commit index in the cluster was { $committed }.
-    .paper = { "" }
-    .section = dissertation 6.4
-why-needs-all = To make progress, the cluster needs { $servers }.
-    .paper = { "" }
-    .section = { "" }
-why-needs-any = To make progress, the cluster needs any { $enough } of { $servers }.
-    .paper = { "" }
-    .section = { "" }
-why-elect = Server { $server } needs { $needed } votes to win. It can get votes from { $have }, but not from { $missing }.
-    .paper = a candidate needs a majority
-    .section = §5.2
-why-commit = Entry { $index } must be stored on { $needed } servers to commit. It is stored on { $have }, but has not yet been acknowledged by { $missing }.
-    .paper = replicated on a majority
-    .section = §5.3
-why-lead = Server { $server } is the leader, but needs { $needed } servers to commit. It can rely on { $have }, but not on { $missing }.
-    .paper = replicated on a majority
-    .section = §5.3
-why-missing = Server { $server } { $obstacle }.
-why-down = is down
-why-paused = is paused
-why-disk-stuck = cannot persist anything because its disk is stuck
-why-disk-full = cannot store entries because its disk is full
-why-cut-to = is unreachable: messages to it are not delivered
-why-cut-from = cannot respond: its messages are not delivered
-why-regressed = has lost entries that it had acknowledged, and does not count toward a quorum until an operator intervenes
-why-writing = is still writing to disk
-why-not-arrived = has not responded yet: messages are still in flight
-why-probing = is behind, and the leader is still searching for the last index at which their logs match
-why-refused = refused the request
-why-silent = has not responded yet
-why-figure-2 = Figure 2
+why-no-cause = No earlier cause is recorded.
+why-timer-reset = Server { $server } resets its election timer for the last time before it expires.
+
+## Broken assumptions
+
+assumption-broken = Broken assumption: { $happened }
+assumption-lying =
+    { $count ->
+        [one] The disk of { $servers } ignored fsync.
+       *[other] The disks of { $servers } ignored fsync.
+    }
+assumption-forced = A configuration was forced on { $servers }.
+assumption-clock =
+    { $count ->
+        [one] The clock of { $servers } exceeded the drift bound of lease reads.
+       *[other] The clocks of { $servers } exceeded the drift bound of lease reads.
+    }
+assumption-attack = An attacker tampered with messages.
+assumption-rules =
+    { $count ->
+        [one] Disabled rule: { $names }.
+       *[other] Disabled rules: { $names }.
+    }
 
 ## Counterexamples
 
 counterexample-two-leaders = Two leaders in term { $term }.
-    .consequence = Each leader accepts writes independently, so their logs will diverge.
-counterexample-leader-lacks = The new leader is missing entry { $index }.
-    .consequence = The entry was committed and clients rely on it, but it will now be overwritten.
-counterexample-disagree = Two servers disagree on entry { $index }.
-    .consequence = The result of a read now depends on which server handles it.
+counterexample-leader-lacks = The new leader is missing committed entry { $index }.
+counterexample-disagree = Two servers disagree on the entry at index { $index }.
 counterexample-committed-removed = Committed entry { $index } was removed.
-    .consequence = A client may already have been told that its write succeeded.
 counterexample-committed-early = Server { $server } commits an entry too early.
-    .consequence = The entry can still be lost, even if a client was told that its write succeeded.
 counterexample-logs-differ = Two logs match at entry { $index } but differ before it.
-    .consequence = Raft will not detect this, because the consistency check compares only one entry.
 counterexample-leader-removed = Server { $leader } removes entries while it is the leader.
-    .consequence = The followers still have the removed entries.
 counterexample-copy-missing = The leader assumes that server { $follower } has entries that it actually lacks.
-    .consequence = An entry can then be committed with too few replicas and later be lost.
 counterexample-loses-track = The leader loses track of server { $follower }'s progress.
-    .consequence = The leader will resend entries that were already acknowledged.
 counterexample-stale-read = A client reads a stale value.
-    .consequence = The value had been overwritten before the read began.
 counterexample-impossible = A client receives an impossible result.
-    .consequence = No ordering of the requests is consistent with the responses that clients received.
 counterexample-twice = A request is applied twice.
-    .consequence = The duplicate overwrites any intervening writes.
-counterexample-rule-forbids = The rule would have prevented this step ({ $section }).
-counterexample-raft-forbids = Raft does not allow this step ({ $property }).
+counterexample-rule-forbids = The disabled rule forbids this step ({ $section }).
+counterexample-no-longer-holds = { $property } ({ $source }) no longer holds after this step.
 counterexample-believed = Raft cannot detect that this information is false.
-counterexample-only-cause = Disabling this rule alone is enough to cause the failure.
 counterexample-proven = Raft cannot detect that this information is false. However, server { $culprit } signed two contradictory messages, which proves that it equivocated.
 counterexample-is-violated = { $property } is violated
 counterexample-second-leader = Server { $server } also becomes leader in term { $term }.
@@ -579,9 +470,8 @@ counterexample-fault-newer-snapshots = Server { $server } installs a snapshot th
     .mark = rolled back its state
 counterexample-fault-removed-campaigns = Server { $server } is being removed, so it does not start an election.
     .mark = does not campaign
-# $lowercase_rule is the same sentence as $rule, with a lowercase first letter.
-# Optional: $rule $lowercase_rule
-counterexample-prevents = This rule prevents the failure: { $lowercase_rule }
+# $lowercase_rule is the rule's sentence with a lowercase first letter.
+counterexample-disabled-rule = This rule is disabled: { $lowercase_rule }
 
 ## The "Break it" tab
 
@@ -589,17 +479,12 @@ break-it-invitation = Disable a rule to see why Raft needs it.
 break-it-what-happens = A short simulation runs with the rule disabled and stops when the failure occurs.
 break-it-find = Search rules
 break-it-none = No matches.
-break-it-found = This failure was found by fuzzing your cluster without the rule, and then minimized.
 break-it-enable = Enable rule
 break-it-holds = With the rule enabled, no failure occurs.
 break-it-holds-more = This is the same scenario, with the rule enforced.
 break-it-disable = Disable rule
 break-it-back-to-the-course = Back to the course
 break-it-all-rules = All rules
-break-it-in-your-cluster = Reproduce in my cluster
-break-it-another-way = Find another failure
-break-it-searching = Fuzzing your cluster with the rule disabled. Runs so far: { $count }.
-break-it-not-found = Fuzzing did not reproduce this failure in your cluster.
 break-it-disable-row = Disable
 break-it-enable-row = Enable
 break-it-disable-another = Disable another rule
@@ -611,5 +496,5 @@ break-it-stay-disabled =
        *[other] The { $count } crossed-out rules stay disabled.
     }
 break-it-several = Raft is running with { $count } of its rules disabled.
-break-it-several-more = The simulation stops when the failure occurs and explains the cause.
+break-it-several-more = If a failure occurs, the simulation stops and shows the steps that led to it.
 break-it-masked = No failure is detected in this scenario. That does not mean that Raft is correct without these rules.

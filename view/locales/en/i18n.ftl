@@ -1,6 +1,5 @@
 ## Numbers
 
-format-decimal-separator = .
 # A number within a sentence.
 format-number-word =
     { $count ->

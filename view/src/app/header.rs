@@ -4,12 +4,12 @@
 use raftworks_sim::Run;
 
 use crate::controls::rule_switches;
-use crate::i18n::localize;
+use crate::markup::emphasis;
 
 /// Contents of the playground's header.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HeaderView {
-    /// The scenario's title, localized.
+    /// The scenario's title.
     pub title: String,
     /// The run's seed.
     pub seed: u64,
@@ -20,11 +20,11 @@ pub struct HeaderView {
 /// Returns the header contents for `run`.
 pub fn header(run: &Run) -> HeaderView {
     HeaderView {
-        title: localize(run.world(), &run.scenario().title).to_string(),
+        title: emphasis::plain(&run.scenario().title),
         seed: run.seed(),
         modified: rule_switches::modified_badge(run.world()),
     }
 }
 
-/// The product name, which is the same in all languages.
+/// The product name.
 pub const NAME: &str = "Raftworks";

@@ -16,7 +16,7 @@ pub enum HistoryStep {
     OpenInExplore,
     /// The run was restarted.
     Restart,
-    /// A scenario, link or trace replaced the run.
+    /// A scenario or link replaced the run.
     Open,
 }
 

@@ -1,4 +1,4 @@
-//! Provides the localized titles of the playground's tabs and panels, and the section headings in
+//! Provides the titles of the playground's tabs and panels, and the section headings in
 //! its command palette.
 
 use super::commands::CommandCategory;
@@ -25,7 +25,6 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
         Panel::Values => t!("player-values"),
         Panel::Requests => t!("player-requests"),
         Panel::Next => t!("player-pending"),
-        Panel::Metrics => t!("player-metrics"),
         Panel::Members => t!("player-members"),
         Panel::Options => t!("player-options"),
         Panel::Properties => t!("player-properties"),

@@ -5,15 +5,13 @@
 //!   palette.
 //! - `share_link`: the URL formats of share links and embeds.
 //! - `embedding`: settings of the embedded player.
-//! - `branches`: the tree of alternative runs, and the comparison of two.
+//! - `branches`: the tree of alternative runs.
 //! - `sandbox`: the runs that the Explore tab starts from.
 //! - `history`: the steps of Undo and Redo.
-//! - `counterexample_search`: the search for a failing run on the "Break it" tab.
 //! - `header`, `labels`: the page header, and the names of tabs and panels.
 
 pub mod branches;
 pub mod commands;
-pub mod counterexample_search;
 pub mod embedding;
 pub mod header;
 pub mod history;

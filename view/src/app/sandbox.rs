@@ -22,7 +22,7 @@ const READY: Time = Time(600_000);
 /// leader on reconnection, which hides whatever the user wanted to see, such as a snapshot transfer.
 pub fn new_cluster(servers: u64) -> SavedRun {
     let text = format!(
-        "title \"My cluster\"\nin de \"Mein Cluster\"\nservers {servers}\nseed 3\n\
+        "title \"My cluster\"\nservers {servers}\nseed 3\n\
          option pre-vote on\n\n\
          when leader write x=1 to leader\n\
          then when reply write x=2\n\

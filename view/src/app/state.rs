@@ -8,10 +8,8 @@ use std::any::Any;
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
-use raftworks_sim::analysis::causes::CausalQuery;
 
 use crate::app::embedding::{EmbedControls, Embedding};
-use crate::explain::confirmation::PreflightWarning;
 use crate::selection::Selection;
 
 /// A tab of the playground, or one of the labs within the *Labs* tab. Each tab has its own
@@ -95,8 +93,6 @@ pub enum Panel {
     Requests,
     /// Upcoming events.
     Next,
-    /// Cluster metrics.
-    Metrics,
     /// All controls for the current selection.
     Controls,
     /// Cluster membership.
@@ -110,13 +106,12 @@ pub enum Panel {
 }
 
 /// The panels listed in the panel's tab bar. The others open from the elements they relate to.
-pub const TABBED_PANELS: [Panel; 6] = [
+pub const TABBED_PANELS: [Panel; 5] = [
     Panel::Logs,
     Panel::Events,
     Panel::Values,
     Panel::Requests,
     Panel::Next,
-    Panel::Metrics,
 ];
 
 /// The panels that a recording can have, in the order of their tabs.
@@ -137,7 +132,6 @@ impl Panel {
             Panel::Values => "values",
             Panel::Requests => "requests",
             Panel::Next => "next",
-            Panel::Metrics => "metrics",
             Panel::Controls => "controls",
             Panel::Members => "members",
             Panel::Options => "options",
@@ -155,8 +149,6 @@ pub enum MainView {
     Ring,
     /// The sequence diagram.
     Sequence,
-    /// Two branches side by side.
-    Compare,
 }
 
 /// A modal dialog.
@@ -174,8 +166,6 @@ pub enum Dialog {
     Share,
     /// Keyboard shortcuts and the legend.
     Help,
-    /// Trace import and export.
-    Traces,
     /// The file picker and the examples for recordings.
     Recordings,
 }
@@ -217,8 +207,6 @@ pub struct AppState {
     /// Whether an action was just applied to the selection. This hides the context menu so that it
     /// does not cover the effect.
     pub is_menu_dismissed: bool,
-    /// Actions that await the user's confirmation, with the warning to show.
-    pub confirmation: Option<Rc<PreflightWarning>>,
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
     /// While the user is defining a partition, the servers on one side of it, sorted by ID.
@@ -231,8 +219,8 @@ pub struct AppState {
     pub previous_tab: Tab,
     /// Query parameters of a link to a lab or to *Build*, kept until that has parsed them.
     pub pending_lab_query: Option<Rc<str>>,
-    /// The "why" question whose answer is on display.
-    pub question: Option<CausalQuery>,
+    /// The number of the event whose causes are on display.
+    pub explained_event: Option<u64>,
     /// Whether presentation mode is on. It shows only the cluster view, the caption and the
     /// timeline.
     pub is_presenting: bool,
@@ -261,8 +249,6 @@ pub enum UiChange {
     Select(Selection),
     /// Records that an action was applied to the selection.
     ActionApplied,
-    /// Shows or dismisses the confirmation prompt for risky actions.
-    SetConfirmation(Option<Rc<PreflightWarning>>),
     /// Selects an element and shows all of its controls.
     ShowControls(Selection),
     /// Opens a dialog.
@@ -281,13 +267,13 @@ pub enum UiChange {
     SetPendingLabQuery(Option<Rc<str>>),
     /// Closes the bottom sheet.
     CloseSheet,
-    /// Shows or dismisses the answer to a "why" question.
-    AskWhy(Option<CausalQuery>),
+    /// Shows the causes of the event with this number, or dismisses them.
+    AskWhy(Option<u64>),
     /// Follows the player to a recording, or back to the user's own run.
     ShowRecording(bool),
     /// Toggles presentation mode.
     TogglePresentation,
-    /// Dismisses the topmost prompt, dialog, mode, panel or selection, as the Escape key does.
+    /// Dismisses the topmost dialog, mode, panel or selection, as the Escape key does.
     Back,
 }
 
@@ -344,8 +330,6 @@ impl AppState {
     #[must_use]
     pub fn with_change(&self, change: &UiChange) -> AppState {
         let mut next = self.clone();
-        // Any other interaction dismisses a pending confirmation.
-        next.confirmation = None;
         // A link to Build may hold code, which must outlast any key press during the download.
         let replaces_link = matches!(change, UiChange::SwitchTab(_) | UiChange::SetLabState(_));
         if self.tab != Tab::Build || replaces_link {
@@ -366,7 +350,7 @@ impl AppState {
                 next.tab = tab;
                 next.is_recording &= tab == Tab::Explore;
                 next.dialog = None;
-                next.question = None;
+                next.explained_event = None;
                 next.is_sheet_open = false;
                 if tab != self.tab {
                     next.main_view = MainView::Ring;
@@ -386,9 +370,6 @@ impl AppState {
             UiChange::ShowCommands(is_shown) => next.commands_choice = Some(is_shown),
             UiChange::Select(selection) => next.select(selection),
             UiChange::ActionApplied => next.is_menu_dismissed = true,
-            UiChange::SetConfirmation(ref confirmation) => {
-                next.confirmation.clone_from(confirmation);
-            }
             UiChange::ShowControls(selection) => {
                 next.selection = selection;
                 next.panel = Panel::Controls;
@@ -417,10 +398,9 @@ impl AppState {
                 next.is_sheet_open = false;
                 next.panel = Panel::default();
             }
-            UiChange::AskWhy(ref question) => next.question.clone_from(question),
+            UiChange::AskWhy(event) => next.explained_event = event,
             UiChange::ShowRecording(is_shown) => next.show_recording(is_shown),
             UiChange::TogglePresentation => next.is_presenting = !next.is_presenting,
-            UiChange::Back if self.confirmation.is_some() => {}
             UiChange::Back => next.go_back(),
         }
         next
@@ -432,7 +412,7 @@ impl AppState {
         self.panel = Panel::default();
         self.main_view = MainView::Ring;
         self.selection = Selection::Nothing;
-        (self.partition_side, self.question) = (None, None);
+        (self.partition_side, self.explained_event) = (None, None);
         self.is_sheet_open = false;
         if is_shown {
             (self.panel, self.dialog) = (Panel::Properties, None);
@@ -450,7 +430,7 @@ impl AppState {
         }
         self.selection = selection;
         self.is_menu_dismissed = false;
-        self.question = None;
+        self.explained_event = None;
         if self.panel == Panel::Controls {
             self.panel = Panel::default();
         }
@@ -463,8 +443,8 @@ impl AppState {
         self.is_sheet_open = false;
         if self.is_presenting {
             self.is_presenting = false;
-        } else if self.question.is_some() {
-            self.question = None;
+        } else if self.explained_event.is_some() {
+            self.explained_event = None;
         } else if !TABBED_PANELS.contains(&self.panel) && !self.is_recording {
             self.panel = Panel::default();
         } else {
@@ -536,7 +516,7 @@ mod tests {
         let mut state = after([
             UiChange::SwitchTab(Tab::Explore),
             UiChange::ShowControls(server),
-            UiChange::AskWhy(Some(CausalQuery::NoProgress)),
+            UiChange::AskWhy(Some(7)),
             UiChange::OpenDialog(Dialog::Help),
         ]);
         let mut steps = 0;

@@ -142,7 +142,6 @@ fn servers(layout: &ClusterLayout) -> Vec<LegendEntry> {
             t!("legend-paused"),
         ),
         (member(MemberRole::Learner), t!("legend-learner")),
-        (member(MemberRole::Witness), t!("legend-witness")),
         (member(MemberRole::NonMember), t!("legend-non-member")),
         (
             ServerShape {
@@ -473,7 +472,7 @@ mod tests {
 
     /// Scenarios that, together with the chapters, draw everything.
     const SCENARIOS: [&str; 5] = [
-        "servers 5\nmembers 1 2 3 learners 4 witnesses 3\noption pre-vote on\nat 1ms campaign 1\nat 100ms pause 2\n\
+        "servers 5\nmembers 1 2 3 learners 4\noption pre-vote on\nat 1ms campaign 1\nat 100ms pause 2\n\
          at 110ms cas x 1 2 to 1\nat 300ms resume 2\nat 400ms transfer 2\nat 600ms crash 2\n",
         "servers 3\nat 1ms timeout 1\nat 100ms crash 3\nat 110ms write x=1 to 1\nat 200ms snapshot 1\n\
          at 250ms restart 3\n",

@@ -15,17 +15,16 @@ use super::outlines::caption_outlines;
 use super::partitions::partition;
 use super::what_if_overlay::quorum_outlines;
 use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
-use crate::i18n::{self, Language};
 
 /// Draws the cluster view and caches its links and messages between calls.
 #[derive(Default)]
 pub struct Painter {
-    cached_for: Option<(ClusterLayout, Language)>,
+    cached_for: Option<ClusterLayout>,
     links: PartCache,
     messages: PartCache,
 }
 
-/// All inputs of a cached part, apart from the layout and the language.
+/// All inputs of a cached part, apart from the layout.
 #[derive(PartialEq)]
 enum PartKey {
     Link(LinkView),
@@ -46,10 +45,9 @@ impl Painter {
         layout: &ClusterLayout,
         options: &DrawOptions<'_>,
     ) -> Vec<Rc<SvgPart>> {
-        let cached_for = Some((layout.clone(), i18n::language()));
-        if self.cached_for != cached_for {
+        if self.cached_for.as_ref() != Some(layout) {
             *self = Painter {
-                cached_for,
+                cached_for: Some(layout.clone()),
                 ..Painter::default()
             };
         }

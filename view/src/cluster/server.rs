@@ -5,17 +5,17 @@
 //! election, its votes. While the caption is about values, they replace the role.
 
 use raftworks_sim::external::MessageInfo;
-use raftworks_sim::trace::playback::TracePlayback;
 use raftworks_sim::{Body, DeliveryOutcome, Host, Message, Packet, Role, ServerId, Term, World};
 
 use super::cells::CellStyle;
 use super::layout::{ClusterLayout, LabelPosition, LabelSide};
 use super::{CaptionTopic, DrawOptions, Motion};
-use crate::describe::role_name;
 use crate::markup::svg::{Anchor, Drawing, Point, polyline, split_in_half, text_width};
 use crate::markup::term_colours::term_class;
 use crate::panels::logs::LogWindow;
-use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
+use crate::panels::members::{
+    MemberRole, effective_configuration, is_regressed, member_role, role_in_cluster,
+};
 use crate::selection::hover::HoverTarget;
 use crate::selection::lane_of;
 use crate::{markup, selection, t};
@@ -86,7 +86,6 @@ impl ServerShape {
             (self.role.is_none(), " down"),
             (self.is_paused, " paused"),
             (self.membership == MemberRole::Learner, " learner"),
-            (self.membership == MemberRole::Witness, " witness"),
             (self.membership == MemberRole::NonMember, " outside"),
             (self.is_violator, " wrong"),
         ];
@@ -251,8 +250,7 @@ impl ServerDrawer<'_> {
         let is_about_timers = self.options.topic == Some(CaptionTopic::ElectionTimer);
         ServerShape {
             id,
-            term: (node.reports_status() && !is_unknown(self.world, self.host))
-                .then(|| node.term()),
+            term: node.reports_status().then(|| node.term()),
             role: self.is_up().then_some(self.role()),
             membership: effective_configuration(self.world)
                 .map_or(MemberRole::Voter, |it| member_role(it, id)),
@@ -322,9 +320,6 @@ impl ServerDrawer<'_> {
         if host.is_paused() {
             return t!("drawing-paused").to_owned();
         }
-        if is_unknown(self.world, host) {
-            return t!("drawing-no-data").to_owned();
-        }
         if !node.reports_status() {
             return String::new();
         }
@@ -342,7 +337,6 @@ impl ServerDrawer<'_> {
             (Role::PreCandidate, ..) => t!("drawing-pre-candidate").to_owned(),
             (_, _, MemberRole::Learner) => t!("drawing-learner").to_owned(),
             (_, _, MemberRole::NonMember) => t!("drawing-outside").to_owned(),
-            (_, _, MemberRole::Witness) => t!("drawing-witness").to_owned(),
             (_, Some(candidate), _) if node.leader().is_none() && candidate != host.id() => {
                 t!("drawing-votes-for", candidate)
             }
@@ -518,16 +512,11 @@ impl ServerDrawer<'_> {
     }
 }
 
-/// Returns whether `world` plays a trace that says nothing about the server's current state.
-fn is_unknown(world: &World, host: &Host) -> bool {
-    TracePlayback::of(world.scenario()).is_some_and(|trace| !trace.is_known(host.id(), world.now()))
-}
-
 /// Returns the accessible name of a server: its role, term and status, and the last and committed
 /// indexes of its log, as far as they are known.
 fn accessible_name(world: &World, host: &Host, status: &str) -> String {
     let (server, node) = (host.id(), host.node());
-    let (role, term) = (role_name(node.role()), node.term());
+    let (role, term) = (role_in_cluster(world, host), node.term());
     // The status may begin with the role.
     let rest = status.strip_prefix(role).unwrap_or(status);
     let rest = rest.trim_start_matches(", ");
@@ -543,7 +532,7 @@ fn accessible_name(world: &World, host: &Host, status: &str) -> String {
             last,
             committed
         )
-    } else if node.reports_status() && !is_unknown(world, host) {
+    } else if node.reports_status() {
         t!("external-server", server, role, term, status)
     } else {
         t!("event-one-server", server) + &status

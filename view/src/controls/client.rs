@@ -7,7 +7,6 @@
 use raftworks_sim::scenario::{DisplayMicros, Percent};
 use raftworks_sim::{Action, ClientSettings, DelayDistribution, KeyDistribution, ReadMode, Run};
 
-use super::hint_values::{min_network_us, request_rate};
 use super::setup::SetupChange;
 use super::{
     Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlInput, ControlTopic,
@@ -29,7 +28,7 @@ pub(super) fn groups(run: &Run, id: u32) -> Vec<ControlGroup> {
         return Vec::new();
     };
     let client = WorkloadClient { id, current };
-    let mut controls = client.rate_controls(min_network_us(run.world()));
+    let mut controls = client.rate_controls();
     controls.extend(client.request_mix_controls());
     controls.extend(client.retry_controls());
     vec![group(Some(ControlTopic::Setup), true, controls)]
@@ -93,7 +92,7 @@ impl WorkloadClient {
 
     /// Returns the controls for the request rate: open or closed loop, pause, and outstanding
     /// requests.
-    fn rate_controls(&self, round_trip_us: u64) -> Vec<Control> {
+    fn rate_controls(&self) -> Vec<Control> {
         const OUTSTANDING: u32 = 8;
         let current = &self.current;
         let loops = [
@@ -123,8 +122,7 @@ impl WorkloadClient {
                 current.think_time.to_string(),
                 &pauses,
                 pause,
-            )
-            .with_consequence(request_rate(current, round_trip_us)),
+            ),
         ];
         if let Some(max_outstanding) = current.open_loop_limit {
             let presets = [1, 2, 4, 8, 16, 32, 64];

@@ -1,19 +1,17 @@
 //! Defines the buttons and sliders that act on the whole cluster. For example, they let the user
 //! partition the network or change the settings of every link, disk or clock at once.
 
-use raftworks_sim::check::availability::QuorumAnalysis;
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Topology, World};
 
 use super::{
-    Consequence, Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link,
-    server, setup,
+    Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link, server, setup,
 };
 use crate::sort::sort_short;
 
 pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
     let world = run.world();
     let all = Selector::All;
-    let links = link::settings(world, &link::all(world));
+    let links = link::settings(&link::all(world));
     vec![
         group(Some(ControlTopic::Partitions), true, partitions(world)),
         group(Some(ControlTopic::Network), true, links),
@@ -50,28 +48,8 @@ fn partitions(world: &World) -> Vec<Control> {
         shape(ControlId::Bridge, Topology::Bridge(Newest)),
         shape(ControlId::Ring, Topology::Ring),
         shape(ControlId::Chain, Topology::Chain),
-        Control::button(ControlId::HealAll, Action::Heal).with_consequence(leader_reach(world)),
+        Control::button(ControlId::HealAll, Action::Heal),
     ]
-}
-
-/// Counts the running voters that have a two-way link to the leader, for comparison with the commit
-/// quorum.
-fn leader_reach(world: &World) -> Consequence {
-    let Some(host) = world.leader().and_then(|leader| world.host(leader)) else {
-        return Consequence::NoLeader;
-    };
-    let (leader, configuration) = (host.id(), host.node().configuration());
-    let analysis = QuorumAnalysis::new(world);
-    let is_reachable = |id: ServerId| {
-        let is_connected = analysis.can_reach(leader, id) && analysis.can_reach(id, leader);
-        is_connected && world.host(id).is_some_and(Host::is_running) && configuration.is_voter(id)
-    };
-    let ids = world.hosts().iter().map(Host::id);
-    Consequence::LeaderReach {
-        leader: leader.0,
-        reachable: ids.filter(|&id| is_reachable(id)).count(),
-        has_quorum: configuration.missing(is_reachable).is_empty(),
-    }
 }
 
 /// Returns the buttons that synchronize or stagger the election timers by making clocks jump, and

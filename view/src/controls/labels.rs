@@ -1,16 +1,14 @@
-//! Localized text for the playground's controls, such as the button that crashes a server. The text
+//! Text for the playground's controls, such as the button that crashes a server. The text
 //! includes labels, tooltips, and the names of the values and Raft options that the user can
 //! choose.
 
 use raftworks_sim::{ResourceLimit, Rule, ServerOverride, Setting};
 
-use super::timer_warning::TimerWarning;
 use super::{ControlId, ControlTopic, DiskCondition, LatencyModel, LinkScope, OptionGroup};
 use crate::describe::rule_text;
-use crate::i18n::duration;
 use crate::t;
 
-/// The localized text of a control.
+/// The text of a control.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ControlText {
     /// The visible label.
@@ -46,7 +44,6 @@ pub fn control_text(id: ControlId) -> ControlText {
         ControlId::Transfer => control_text!("control-transfer"),
         ControlId::AddVoter => control_text!("control-add-voter"),
         ControlId::AddLearner => control_text!("control-add-learner"),
-        ControlId::AddWitness => control_text!("control-add-witness"),
         ControlId::Remove => control_text!("control-remove"),
         ControlId::Snapshot => control_text!("control-snapshot"),
         ControlId::Wipe => control_text!("control-wipe"),
@@ -64,7 +61,6 @@ pub fn control_text(id: ControlId) -> ControlText {
         ControlId::ClockAhead => control_text!("control-clock-ahead"),
         ControlId::ClockBack => control_text!("control-clock-back"),
         ControlId::ResetClock => control_text!("control-clock-reset"),
-        ControlId::Priority => control_text!("control-priority"),
         ControlId::Drop => control_text!("control-drop"),
         ControlId::Duplicate => control_text!("control-duplicate"),
         ControlId::Hold => control_text!("control-hold"),
@@ -118,25 +114,6 @@ pub fn control_text(id: ControlId) -> ControlText {
     }
 }
 
-/// The localized text of a disk condition.
-#[derive(Clone, Copy)]
-pub struct DiskText {
-    /// The name of the condition.
-    pub name: &'static str,
-    /// Its effect on the server.
-    pub consequence: &'static str,
-}
-
-/// Looks up a [`DiskText`] by message id.
-macro_rules! disk_text {
-    ($id:literal) => {
-        DiskText {
-            name: t!($id),
-            consequence: t!(concat!($id, ".consequence")),
-        }
-    };
-}
-
 /// Returns the heading of a group of controls.
 pub fn topic(topic: ControlTopic) -> &'static str {
     match topic {
@@ -150,15 +127,15 @@ pub fn topic(topic: ControlTopic) -> &'static str {
     }
 }
 
-/// Returns the name of a disk condition and its effect on the server.
-pub fn disk_condition(condition: DiskCondition) -> DiskText {
+/// Returns the name of a disk condition.
+pub fn disk_condition(condition: DiskCondition) -> &'static str {
     match condition {
-        DiskCondition::Healthy => disk_text!("controls-disk-healthy"),
-        DiskCondition::Stuck => disk_text!("controls-disk-stuck"),
-        DiskCondition::Full => disk_text!("controls-disk-full"),
-        DiskCondition::Failing => disk_text!("controls-disk-failing"),
-        DiskCondition::Lying => disk_text!("controls-disk-lying"),
-        DiskCondition::Corrupt => disk_text!("controls-disk-corrupt"),
+        DiskCondition::Healthy => t!("controls-disk-healthy"),
+        DiskCondition::Stuck => t!("controls-disk-stuck"),
+        DiskCondition::Full => t!("controls-disk-full"),
+        DiskCondition::Failing => t!("controls-disk-failing"),
+        DiskCondition::Lying => t!("controls-disk-lying"),
+        DiskCondition::Corrupt => t!("controls-disk-corrupt"),
     }
 }
 
@@ -181,7 +158,7 @@ pub fn latency_model(model: LatencyModel) -> &'static str {
     }
 }
 
-/// The localized text of a Raft option.
+/// The text of a Raft option.
 #[derive(Clone, Copy)]
 pub struct OptionText {
     /// The visible label.
@@ -209,7 +186,6 @@ pub fn option_text(setting: Setting) -> OptionText {
     match setting {
         Setting::PreVote(_) => option_text!("option-pre-vote"),
         Setting::CheckQuorum(_) => option_text!("option-check-quorum"),
-        Setting::CheckDisk(_) => option_text!("option-check-disk"),
         Setting::Stickiness(_) => option_text!("option-stickiness"),
         Setting::CatchUp(_) => option_text!("option-catch-up"),
         Setting::Lease(_) => option_text!("option-lease"),
@@ -219,7 +195,6 @@ pub fn option_text(setting: Setting) -> OptionText {
         Setting::Snapshots(_) => option_text!("option-snapshots"),
         Setting::Trailing(_) => option_text!("option-trailing"),
         Setting::Chunk(_) => option_text!("option-chunk"),
-        Setting::Priority(..) => option_text!("option-priority"),
         Setting::ReadTimeout(_) => option_text!("option-read-timeout"),
         Setting::Limit(limit, _) => match limit {
             ResourceLimit::UncommittedEntries => option_text!("option-limit-uncommitted-entries"),
@@ -271,24 +246,6 @@ pub fn option_group(group: OptionGroup) -> &'static str {
         OptionGroup::Elections => t!("options-group-elections"),
         OptionGroup::Replication => t!("options-group-replication"),
         OptionGroup::SnapshotsAndReads => t!("options-group-snapshots-and-reads"),
-        OptionGroup::Priorities => t!("options-group-priorities"),
         OptionGroup::Limits => t!("options-group-limits"),
-    }
-}
-
-/// Returns the text of a warning about unstable timer settings.
-pub fn timer_warning(warning: TimerWarning) -> String {
-    match warning {
-        TimerWarning::Heartbeat => t!("options-few-heartbeats").to_owned(),
-        TimerWarning::RoundTrip {
-            round_trip_us,
-            min_timeout_us,
-        } => {
-            t!(
-                "options-slow-votes",
-                round_trip = duration(round_trip_us),
-                timeout = duration(min_timeout_us)
-            )
-        }
     }
 }

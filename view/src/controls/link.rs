@@ -10,8 +10,8 @@ use raftworks_sim::{
 };
 
 use super::{
-    Consequence, Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlTopic,
-    common_value, group, labels, server_ids,
+    Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlTopic, common_value,
+    group, labels, server_ids,
 };
 
 /// Default duty cycle of a flapping link.
@@ -88,7 +88,7 @@ pub(super) fn groups(
     };
     vec![
         group(None, true, connectivity_controls.collect()),
-        group(Some(ControlTopic::Network), true, settings(world, &chosen)),
+        group(Some(ControlTopic::Network), true, settings(&chosen)),
     ]
 }
 
@@ -160,35 +160,14 @@ impl Links<'_> {
         let current = common_value(self.links.iter().map(|link| current(&link.settings)));
         Control::slider(id, current, values, |value| self.change(change(value)))
     }
-
-    /// Returns the worst value of each setting across the links, or `None` if there are no links.
-    fn worst(&self) -> Option<LinkSettings> {
-        let narrower = |a: u64, b: u64| if a == 0 || b == 0 { a.max(b) } else { a.min(b) };
-        let all = self.links.iter().map(|link| link.settings);
-        all.reduce(|mut worst, next| {
-            if next.latency.max_us > worst.latency.max_us {
-                worst.latency = next.latency;
-            }
-            if next.straggler_ppm > worst.straggler_ppm {
-                (worst.straggler_ppm, worst.straggler) = (next.straggler_ppm, next.straggler);
-            }
-            worst.loss_ppm = worst.loss_ppm.max(next.loss_ppm);
-            worst.duplicate_ppm = worst.duplicate_ppm.max(next.duplicate_ppm);
-            worst.corrupt_ppm = worst.corrupt_ppm.max(next.corrupt_ppm);
-            worst.jitter_us = worst.jitter_us.max(next.jitter_us);
-            worst.bandwidth = narrower(worst.bandwidth, next.bandwidth);
-            worst.capacity = narrower(worst.capacity.into(), next.capacity.into()) as u32;
-            worst
-        })
-    }
 }
 
 /// Returns the controls for latency, loss, bandwidth and the other link settings.
-pub(super) fn settings(world: &World, selected: &Links<'_>) -> Vec<Control> {
-    let Some(worst) = selected.worst() else {
+pub(super) fn settings(selected: &Links<'_>) -> Vec<Control> {
+    let latencies = selected.links.iter().map(|link| link.settings.latency);
+    let Some(longest) = latencies.max_by_key(|latency| latency.max_us) else {
         return Vec::new();
     };
-    let flaps = selected.links.iter().find_map(|link| link.flaps);
     let cycle = format!(
         "{} up {}",
         DisplayMicros(DEFAULT_DUTY_CYCLE.period_us),
@@ -202,19 +181,18 @@ pub(super) fn settings(world: &World, selected: &Links<'_>) -> Vec<Control> {
             duty_cycle: cycle,
         })
     });
-    let mut controls = latency(world, selected, worst.latency);
-    controls.extend(probabilities(world, selected, &worst));
-    controls.extend(delays(world, selected, &worst));
+    let mut controls = latency(selected, longest);
+    controls.extend(probabilities(selected));
+    controls.extend(delays(selected));
     controls.extend([
-        Control::field(ControlId::Flap, cycle, flap)
-            .with_consequence(flaps.map(|(cycle, _)| Consequence::flaps(world, cycle))),
+        Control::field(ControlId::Flap, cycle, flap),
         Control::button(ControlId::ResetLink, selected.change(defaults())),
     ]);
     controls
 }
 
 /// Returns the sliders for the probabilities of loss, duplication and corruption.
-fn probabilities(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control; 3] {
+fn probabilities(selected: &Links<'_>) -> [Control; 3] {
     let probabilities = [0, 1, 2, 5, 10, 20, 30, 50, 70, 90, 100].map(|n| Percent(n * 10_000));
     let unchanged = LinkChange::default;
     let loss = |Percent(ppm)| LinkChange {
@@ -230,32 +208,24 @@ fn probabilities(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [
         ..unchanged()
     };
     [
-        selected
-            .slider(
-                ControlId::Loss,
-                |s| Percent(s.loss_ppm),
-                &probabilities,
-                loss,
-            )
-            .with_consequence(Consequence::loss(world, worst.loss_ppm, false)),
-        selected
-            .slider(
-                ControlId::Duplication,
-                |s| Percent(s.duplicate_ppm),
-                &probabilities,
-                duplicate,
-            )
-            .with_consequence(Consequence::Duplication {
-                ppm: worst.duplicate_ppm,
-            }),
-        selected
-            .slider(
-                ControlId::Corrupt,
-                |s| Percent(s.corrupt_ppm),
-                &probabilities,
-                corrupt,
-            )
-            .with_consequence(Consequence::loss(world, worst.corrupt_ppm, true)),
+        selected.slider(
+            ControlId::Loss,
+            |s| Percent(s.loss_ppm),
+            &probabilities,
+            loss,
+        ),
+        selected.slider(
+            ControlId::Duplication,
+            |s| Percent(s.duplicate_ppm),
+            &probabilities,
+            duplicate,
+        ),
+        selected.slider(
+            ControlId::Corrupt,
+            |s| Percent(s.corrupt_ppm),
+            &probabilities,
+            corrupt,
+        ),
     ]
 }
 
@@ -270,7 +240,7 @@ impl Display for Stragglers {
 }
 
 /// Returns the sliders for jitter, stragglers, bandwidth and capacity.
-fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control; 4] {
+fn delays(selected: &Links<'_>) -> [Control; 4] {
     let unchanged = LinkChange::default;
     let jitter = |DisplayMicros(us)| LinkChange {
         jitter_us: Some(us),
@@ -308,30 +278,20 @@ fn delays(world: &World, selected: &Links<'_>, worst: &LinkSettings) -> [Control
     let stragglers_of = |s: &LinkSettings| Stragglers(s.straggler_ppm, s.straggler);
     let capacity_of = |s: &LinkSettings| OrOff(s.capacity.into());
     [
-        selected
-            .slider(
-                ControlId::Jitter,
-                |s| DisplayMicros(s.jitter_us),
-                &jitters,
-                jitter,
-            )
-            .with_consequence(Consequence::reordering(worst)),
-        selected
-            .slider(ControlId::Stragglers, stragglers_of, &presets, stragglers)
-            .with_consequence(Consequence::stragglers(world, worst)),
-        selected
-            .slider(
-                ControlId::Bandwidth,
-                |s| OrOff(s.bandwidth),
-                &bytes,
-                bandwidth,
-            )
-            .with_consequence(Consequence::bandwidth(world, worst.bandwidth)),
-        selected
-            .slider(ControlId::Capacity, capacity_of, &max_messages, capacity)
-            .with_consequence(Consequence::Capacity {
-                max_messages: worst.capacity,
-            }),
+        selected.slider(
+            ControlId::Jitter,
+            |s| DisplayMicros(s.jitter_us),
+            &jitters,
+            jitter,
+        ),
+        selected.slider(ControlId::Stragglers, stragglers_of, &presets, stragglers),
+        selected.slider(
+            ControlId::Bandwidth,
+            |s| OrOff(s.bandwidth),
+            &bytes,
+            bandwidth,
+        ),
+        selected.slider(ControlId::Capacity, capacity_of, &max_messages, capacity),
     ]
 }
 
@@ -351,7 +311,7 @@ fn defaults() -> LinkChange {
 }
 
 /// Returns the latency slider and the drop-down for its distribution.
-fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec<Control> {
+fn latency(selected: &Links<'_>, longest: DelayDistribution) -> Vec<Control> {
     let latency = |delay| {
         selected.change(LinkChange {
             latency: Some(delay),
@@ -359,7 +319,7 @@ fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec
         })
     };
     let all = || selected.links.iter().map(|link| link.settings.latency);
-    let (model, centre_us) = (LatencyModel::of(worst), centre_us(worst));
+    let (model, centre_us) = (LatencyModel::of(longest), centre_us(longest));
     let presets = [0, 1, 2, 5, 10, 20, 40, 60, 80, 120, 200, 400, 1_000];
     let mut presets = presets.map(|ms| model.around(ms * 1_000)).to_vec();
     presets.dedup();
@@ -373,8 +333,7 @@ fn latency(world: &World, selected: &Links<'_>, worst: DelayDistribution) -> Vec
     });
     let current = common_value(all().map(|delay| LatencyModel::of(delay).around(centre_us)));
     vec![
-        Control::slider(ControlId::Latency, common_value(all()), &presets, latency)
-            .with_consequence(Consequence::round_trip(world)),
+        Control::slider(ControlId::Latency, common_value(all()), &presets, latency),
         Control::select(ControlId::LatencyModel, current, models.to_vec()),
     ]
 }

@@ -1,22 +1,17 @@
 //! Builds the view models for the playground's buttons, sliders and other controls. The controls
 //! act on whatever the user has selected, such as a server, a link or a message.
 //!
-//! Each [`Control`] carries its label, its current value, the [`ControlEffect`] of every value it
-//! offers, and an optional hint about the [`Consequence`] of the current value. The front end can
-//! therefore render controls without knowing anything about Raft. [`controls()`] returns the
-//! controls for a selection, and [`options()`] those for the Raft options.
+//! Each [`Control`] carries its label, its current value and the [`ControlEffect`] of every value it
+//! offers. The front end can therefore render controls without knowing anything about Raft.
+//! [`controls()`] returns the controls for a selection, and [`options()`] those for the Raft options.
 //!
 //! - `server`, `link`, `message`, `client`, `cluster`: the controls for each kind of selection.
 //! - `options`, `setup`, `rule_switches`: Raft options, the initial setup, and rules that can be
 //!   disabled.
 //! - `id`, `labels`: the identifier and the text of each control.
-//! - `hint_values`, `hints`: the effect of a value, and the text that explains it.
-//! - `timer_warning`: the warning about unstable timer settings.
 
 mod client;
 mod cluster;
-mod hint_values;
-pub mod hints;
 mod id;
 pub mod labels;
 mod link;
@@ -27,11 +22,9 @@ mod server;
 mod setup;
 #[cfg(test)]
 mod tests;
-pub mod timer_warning;
 
 use std::fmt::Display;
 
-pub use hint_values::Consequence;
 pub use id::ControlId;
 pub use link::{LINK_SCOPES, LatencyModel, LinkScope};
 pub use options::{OptionGroup, OptionView, options};
@@ -60,8 +53,6 @@ pub struct Control {
     pub input: ControlInput,
     /// Whether the control can be used now. A disabled control is still shown.
     pub enabled: bool,
-    /// Hint about the effect of the current value.
-    pub consequence: Option<Consequence>,
 }
 
 /// The kind of widget that a [`Control`] uses.
@@ -219,7 +210,6 @@ impl Control {
             keywords: text.keywords,
             input,
             enabled: true,
-            consequence: None,
         }
     }
 
@@ -251,11 +241,6 @@ impl Control {
 
     fn enabled_if(mut self, enabled: bool) -> Control {
         self.enabled = enabled;
-        self
-    }
-
-    fn with_consequence(mut self, consequence: impl Into<Option<Consequence>>) -> Control {
-        self.consequence = consequence.into();
         self
     }
 

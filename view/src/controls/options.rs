@@ -1,11 +1,11 @@
 //! Controls for the Raft options, such as pre-vote and the heartbeat interval, grouped by topic.
 
 use raftworks_sim::{
-    Action, Backoff, ClusterSettings, DelayDistribution, Host, LIMITS, PROTECTIONS, ResourceLimit,
+    Action, Backoff, ClusterSettings, DelayDistribution, LIMITS, PROTECTIONS, ResourceLimit,
     ServerId, Setting, World,
 };
 
-use super::{Consequence, Control, ControlChoice, ControlInput, labels};
+use super::{Control, ControlChoice, ControlInput, labels};
 use crate::t;
 
 /// A Raft option with its control and description.
@@ -28,8 +28,6 @@ pub enum OptionGroup {
     Replication,
     /// Snapshots, and reads that bypass the log.
     SnapshotsAndReads,
-    /// Per-server leadership priorities.
-    Priorities,
     /// Resource limits, beyond which work is refused or delayed.
     Limits,
 }
@@ -38,17 +36,12 @@ pub enum OptionGroup {
 pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
     let cluster = world.settings();
     let (current, first) = (&cluster.options, cluster.server_config(ServerId(1)));
-    let priority = |host: &Host| {
-        let id = host.id();
-        Setting::Priority(id, cluster.server_config(id).priority)
-    };
     let groups = [
         (
             OptionGroup::Elections,
             vec![
                 Setting::PreVote(current.pre_vote),
                 Setting::CheckQuorum(current.check_quorum),
-                Setting::CheckDisk(current.check_disk),
                 Setting::Stickiness(current.stickiness),
                 Setting::Backoff(current.backoff),
                 Setting::ElectionTimeout(cluster.election_timeout),
@@ -77,10 +70,6 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
             ],
         ),
         (
-            OptionGroup::Priorities,
-            world.hosts().iter().map(priority).collect(),
-        ),
-        (
             OptionGroup::Limits,
             LIMITS
                 .map(|limit| Setting::Limit(limit, limit.value_in(&first)))
@@ -97,20 +86,15 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
 fn view(world: &World, setting: Setting) -> OptionView {
     let text = labels::option_text(setting);
     let (key, current) = name_and_value(setting);
-    let label = match setting {
-        Setting::Priority(id, _) => format!("{} {id}", text.label),
-        _ => text.label.to_owned(),
-    };
     OptionView {
         setting,
         control: Control {
             key,
-            label,
+            label: text.label.to_owned(),
             title: "",
             keywords: text.keywords,
             input: input(world, setting, current),
             enabled: true,
-            consequence: Consequence::setting(world, &setting),
         },
         purpose: text.purpose,
     }
@@ -121,7 +105,7 @@ fn name_and_value(setting: Setting) -> (String, String) {
     let text = setting.to_string();
     let name_len = match setting {
         Setting::Override(..) => 3,
-        Setting::Limit(..) | Setting::Priority(..) => 2,
+        Setting::Limit(..) => 2,
         _ => 1,
     };
     let end = text.match_indices(' ').nth(name_len - 1);
@@ -137,7 +121,6 @@ fn input(world: &World, setting: Setting, current: String) -> ControlInput {
     match setting {
         Setting::PreVote(on) => checkbox(on, Setting::PreVote(!on)),
         Setting::CheckQuorum(on) => checkbox(on, Setting::CheckQuorum(!on)),
-        Setting::CheckDisk(on) => checkbox(on, Setting::CheckDisk(!on)),
         Setting::Stickiness(on) => checkbox(on, Setting::Stickiness(!on)),
         Setting::CatchUp(on) => checkbox(on, Setting::CatchUp(!on)),
         Setting::Rule(rule, on) => checkbox(on, Setting::Rule(rule, !on)),
@@ -203,9 +186,6 @@ fn presets(setting: Setting) -> Vec<Setting> {
         ]
         .map(timeout)
         .to_vec(),
-        Setting::Priority(id, _) => [0, 1, 2, 3, 5, 10]
-            .map(|priority| Setting::Priority(id, priority))
-            .to_vec(),
         Setting::Limit(limit, _) => {
             let max = limit_presets(limit).iter();
             max.map(|&max| Setting::Limit(limit, max)).collect()

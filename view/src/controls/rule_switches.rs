@@ -14,7 +14,7 @@ pub struct RuleView {
     pub rule: Rule,
     /// Whether the rule is enabled.
     pub on: bool,
-    /// The localized description of the rule.
+    /// The description of the rule.
     pub text: RuleText,
 }
 

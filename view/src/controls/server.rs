@@ -10,8 +10,8 @@ use raftworks_sim::{
 };
 
 use super::{
-    Consequence, Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlInput,
-    ControlTopic, common_value, group, labels,
+    Control, ControlChoice, ControlEffect, ControlGroup, ControlId, ControlInput, ControlTopic,
+    common_value, group, labels,
 };
 use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
 
@@ -71,16 +71,14 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
             .enabled_if(can_promote(world, id))
     };
     let learner = || change(ControlId::AddLearner, MemberChange::AddLearner(id.into()));
-    let witness = || change(ControlId::AddWitness, MemberChange::AddWitness(id.into()));
     let remove = || change(ControlId::Remove, MemberChange::Remove(id.into()));
     let can_lead = host.is_up() && !host.is_leader() && role == MemberRole::Voter;
     let transfer = |to| Action::Transfer { to, by: None };
     let mut controls = vec![button(ControlId::Transfer, transfer).enabled_if(can_lead)];
     controls.extend(match role {
         MemberRole::Voter => vec![learner(), remove()],
-        MemberRole::Witness => vec![remove()],
         MemberRole::Learner => vec![voter(), remove()],
-        MemberRole::NonMember => vec![learner(), voter(), witness()],
+        MemberRole::NonMember => vec![learner(), voter()],
     });
     controls.push(button(ControlId::Snapshot, Action::Snapshot).enabled_if(host.is_up()));
     controls.push(button(ControlId::Wipe, Action::Wipe));
@@ -107,11 +105,7 @@ fn can_promote(world: &World, id: ServerId) -> bool {
 /// offered only if those voters are not a quorum and `host` can campaign.
 fn force_members(world: &World, host: &Host) -> Option<Action> {
     let (analysis, configuration) = (QuorumAnalysis::new(world), host.node().configuration());
-    let is_reachable = |id: ServerId| {
-        analysis
-            .obstacle(host.id(), id, Contribution::Vote)
-            .is_none()
-    };
+    let is_reachable = |id: ServerId| analysis.can_contribute(host.id(), id, Contribution::Vote);
     if !is_reachable(host.id())
         || !host.node().may_campaign()
         || configuration.is_quorum(is_reachable)
@@ -124,10 +118,7 @@ fn force_members(world: &World, host: &Host) -> Option<Action> {
         .copied()
         .filter(|id| is_reachable(*id));
     let members = MemberSettings {
-        voters: reachable.clone().collect(),
-        witnesses: reachable
-            .filter(|id| configuration.is_witness(*id))
-            .collect(),
+        voters: reachable.collect(),
         ..MemberSettings::default()
     };
     let on = Selector::Server(host.id());
@@ -178,21 +169,11 @@ fn selected_hosts<'a>(world: &'a World, target: &Selector) -> Vec<&'a Host> {
     world.hosts().iter().filter(is_selected).collect()
 }
 
-/// Returns the disk and speed controls, followed by the server's election priority, timeout and
-/// eligibility.
+/// Returns the disk and speed controls, followed by the server's election timeout and eligibility.
 fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control> {
     let mut controls = disks(world, target);
     let id = host.id();
     let config = world.settings().server_config(id);
-    let current = config.priority.to_string();
-    let set_priority = |priority| Action::Switch(Setting::Priority(id, priority)).into();
-    let presets = [0, 1, 2, 3, 5, 10];
-    controls.push(Control::slider(
-        ControlId::Priority,
-        current,
-        &presets,
-        set_priority,
-    ));
     let set_override =
         |set_override| ControlEffect::from(Action::Switch(Setting::Override(id, set_override)));
     let current = DelayDistribution::between(
@@ -230,9 +211,6 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
             .iter()
             .map(|host| host.disk().latency().unwrap_or(default))
     };
-    let longest = latencies()
-        .max_by_key(|latency| latency.max_us)
-        .unwrap_or(default);
     let presets = [
         DelayDistribution::exactly(0),
         DelayDistribution::between(500, 2 * MS),
@@ -243,7 +221,6 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
         DelayDistribution::between(300 * MS, 600 * MS),
     ];
     let set_latency = |latency| disk_fault(target.clone(), DiskFault::Latency(latency)).into();
-    let slow = hosts.iter().map(|host| host.slow_us()).max().unwrap_or(0);
     let current_delay = common_value(hosts.iter().map(|host| ProcessingDelay(host.slow_us())));
     let delays = [0, 1, 2, 5, 10, 20, 50, 100].map(|ms| ProcessingDelay(ms * MS));
     let delay = |ProcessingDelay(us)| {
@@ -259,10 +236,8 @@ pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
             common_value(latencies()),
             &presets,
             set_latency,
-        )
-        .with_consequence(Consequence::disk_latency(world, longest)),
-        Control::slider(ControlId::ProcessingDelay, current_delay, &delays, delay)
-            .with_consequence(Consequence::ProcessingDelay { us: slow }),
+        ),
+        Control::slider(ControlId::ProcessingDelay, current_delay, &delays, delay),
     ]
 }
 
@@ -280,7 +255,7 @@ impl std::fmt::Display for ProcessingDelay {
 }
 
 /// The condition of a disk, as offered in the disk drop-down.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskCondition {
     /// The disk works normally.
     Healthy,
@@ -333,16 +308,15 @@ impl DiskCondition {
 }
 
 fn condition(hosts: &[&Host], target: &Selector) -> Control {
-    let conditions = || hosts.iter().map(|host| DiskCondition::of(host));
+    let conditions = hosts.iter().map(|host| DiskCondition::of(host));
     let choice = |condition: DiskCondition| ControlChoice {
         value: condition.fault().to_string(),
-        name: labels::disk_condition(condition).name.to_owned(),
+        name: labels::disk_condition(condition).to_owned(),
         effect: disk_fault(target.clone(), condition.fault()).into(),
     };
-    let current = common_value(conditions().map(DiskCondition::fault));
+    let current = common_value(conditions.map(DiskCondition::fault));
     let choices = DISK_CONDITIONS.map(choice).to_vec();
-    let worst = conditions().max().map(Consequence::Disk);
-    Control::select(ControlId::DiskState, current, choices).with_consequence(worst)
+    Control::select(ControlId::DiskState, current, choices)
 }
 
 /// Returns the controls for clock rate and clock jumps.
@@ -364,8 +338,7 @@ pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
     };
     let current = common_value(rates().map(as_percent));
     let mut controls = vec![
-        Control::slider(ControlId::ClockRate, current, &presets, set_rate)
-            .with_consequence(hosts.first().map(|host| Consequence::clock(world, host))),
+        Control::slider(ControlId::ClockRate, current, &presets, set_rate),
         jump(ControlId::ClockAhead, ClockFault::Ahead),
         jump(ControlId::ClockBack, ClockFault::Back),
     ];

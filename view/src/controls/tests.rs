@@ -1,14 +1,13 @@
-//! Tests for the effects of controls, with both preset and typed values, and for their hints.
+//! Tests for the effects of controls, with both preset and typed values.
 
 use std::collections::BTreeSet;
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{Action, Run, ServerId};
 
-use super::{hints, *};
+use super::*;
 use crate::{run_of, selection};
 
-const SERVER: Selection = selection::Selection::Server(ServerId(1));
 const LINK: Selection = selection::Selection::Link(ServerId(1), ServerId(2));
 
 /// Returns the controls of every possible selection, and those of the Raft options.
@@ -64,7 +63,7 @@ fn sample_runs() -> Vec<Run> {
         ),
         (
             "servers 4\nseed 3\nmembers 1 2 3 learners 4\noption catch-up off\n",
-            "add witness 4 | wipe 2 | restart 2",
+            "add voter 4 | wipe 2 | restart 2",
         ),
     ]
     .into_iter()
@@ -204,7 +203,6 @@ fn control_shows_the_chosen_value() {
         (one, LinkScope::Forward, ControlId::DiskState, "corrupt"),
         (one, LinkScope::Forward, ControlId::ProcessingDelay, "5ms"),
         (one, LinkScope::Forward, ControlId::ClockRate, "99%"),
-        (one, LinkScope::Forward, ControlId::Priority, "3"),
     ] {
         let mut run = run_after("");
         let before = control(&run, selection, scope, id);
@@ -225,11 +223,6 @@ fn differing_values_are_shown_as_mixed() {
     let run = run_after("set 1 -> 2 loss 10%");
     let both = control(&run, LINK, LinkScope::Both, ControlId::Loss);
     assert_eq!(shown_value(&both), MIXED);
-    // The hint is computed from the worst link.
-    let Some(Consequence::HeartbeatLoss { one_ppm, .. }) = both.consequence else {
-        panic!("{:?}", both.consequence)
-    };
-    assert_eq!(one_ppm, 100_000);
     let one = control(&run, LINK, LinkScope::Forward, ControlId::Loss);
     assert_eq!(shown_value(&one), "10%");
     let run = run_after("disk 2 full");
@@ -324,104 +317,6 @@ fn setup_controls_change_the_scenario() {
     assert!(changed.cluster.options.pre_vote);
 }
 
-fn consequence_after(lines: &str, selection: Selection, id: ControlId) -> (Consequence, String) {
-    let control = control(&run_after(lines), selection, LinkScope::Forward, id);
-    let consequence = control.consequence.unwrap();
-    (consequence, hints::consequence(&consequence))
-}
-
-#[test]
-fn link_controls_have_hints_and_warnings() {
-    let (hint, text) = consequence_after("", LINK, ControlId::Latency);
-    let round_trip = Consequence::RoundTrip {
-        us: 28_000,
-        min_timeout_us: 150_000,
-    };
-    assert_eq!(hint, round_trip);
-    assert!(!hint.is_warning(), "{text}");
-    assert!(text.contains("28 ms") && text.contains("150 ms"), "{text}");
-    let warns = |lines, id| consequence_after(lines, LINK, id).0.is_warning();
-    assert!(warns("set 1 -> 2 latency 60ms", ControlId::Latency));
-    // Three heartbeats of 50 ms fit into 150 ms, so all are lost with probability 0.5³.
-    let (hint, text) = consequence_after("set 1 -> 2 loss 50%", LINK, ControlId::Loss);
-    let expected = Consequence::HeartbeatLoss {
-        one_ppm: 500_000,
-        heartbeats: 3,
-        all_ppm: 125_000,
-        corrupt: false,
-    };
-    assert_eq!(hint, expected);
-    assert!(hint.is_warning(), "{text}");
-    assert!(text.contains("50 %") && text.contains("12 %"), "{text}");
-    assert!(!warns("set 1 -> 2 loss 5%", ControlId::Loss));
-    assert!(warns("set 1 -> 2 stragglers 1% 1s", ControlId::Stragglers));
-    let (hint, _) = consequence_after("set 1 -> 2 bandwidth 2000", LINK, ControlId::Bandwidth);
-    let expected = Consequence::TransmissionTime {
-        us: Some(50_000),
-        min_timeout_us: 150_000,
-    };
-    assert_eq!(hint, expected);
-}
-
-#[test]
-fn server_controls_have_hints_and_warnings() {
-    let slow = "disk 1 latency 100ms..200ms";
-    let (hint, _) = consequence_after(slow, SERVER, ControlId::DiskLatency);
-    assert!(matches!(hint, Consequence::DiskLatency { us: 200_000, .. }));
-    assert!(hint.is_warning());
-    let warns = |lines, id| consequence_after(lines, SERVER, id).0.is_warning();
-    assert!(!warns("", ControlId::DiskLatency));
-    assert!(warns("disk 1 stuck", ControlId::DiskState));
-    assert!(warns("slow 1 20ms", ControlId::ProcessingDelay));
-    let (hint, text) = consequence_after("clock 1 rate 200%", SERVER, ControlId::ClockRate);
-    let Consequence::Clock { timeout_us, .. } = hint else {
-        panic!("{hint:?}")
-    };
-    assert_eq!(timeout_us, Some(75_000));
-    assert!(hint.is_warning() && text.contains("75 ms"), "{text}");
-    let drifts = "switch lease drift 1% | clock 1 rate 110%";
-    let (hint, text) = consequence_after(drifts, SERVER, ControlId::ClockRate);
-    assert!(hint.is_warning(), "{text}");
-    assert!(text.contains("10 %") && text.contains("1 %"), "{text}");
-}
-
-#[test]
-fn options_have_hints_and_warnings() {
-    let hint = |line: &str, key: &str| {
-        let mut run = run_of("servers 3\nseed 1\n", 0);
-        act(&mut run, line);
-        let mut all = option_controls(&run).into_iter();
-        let control = all.find(|control| control.key == key).unwrap();
-        control.consequence.unwrap()
-    };
-    assert_eq!(
-        hint("switch heartbeat 40ms", "heartbeat"),
-        Consequence::HeartbeatsPerTimeout { heartbeats: 3 }
-    );
-    assert!(hint("switch heartbeat 100ms", "heartbeat").is_warning());
-    let narrow = hint("switch election-timeout 150ms..155ms", "election-timeout");
-    assert!(matches!(
-        narrow,
-        Consequence::TimeoutRange { round_trips: 0, .. }
-    ));
-    assert!(narrow.is_warning());
-    let short = hint("switch election-timeout 51ms..100ms", "election-timeout");
-    assert!(matches!(short, Consequence::RoundTrip { .. }) && short.is_warning());
-    let lease = hint("switch lease drift 50%", "lease");
-    let Consequence::Lease { us, .. } = lease else {
-        panic!("{lease:?}")
-    };
-    assert_eq!(us, Some(100_000));
-    assert!(!lease.is_warning());
-    let per_second = 64 * 1_000_000 / 16_000;
-    assert_eq!(
-        hint("switch batch 1", "batch"),
-        Consequence::ReplicationThroughput { per_second }
-    );
-    assert!(hint("switch backoff candidates 5ms..10ms", "backoff").is_warning());
-    assert!(!hint("switch backoff exponential", "backoff").is_warning());
-}
-
 /// Options are keyed by their names in the scenario language.
 #[test]
 fn options_show_their_values() {
@@ -433,23 +328,11 @@ fn options_show_their_values() {
     for (key, value) in [
         ("lease", "drift 1%"),
         ("limit reads", "7"),
-        ("priority 3", "0"),
         ("read-timeout", "300ms"),
         ("backoff", "redraw"),
     ] {
         let control = all.iter().find(|control| control.key == key).unwrap();
         assert_eq!(shown_value(control), value);
-    }
-}
-
-#[test]
-fn every_hint_is_a_short_sentence() {
-    for control in sample_runs().iter().flat_map(all_controls) {
-        let Some(consequence) = control.consequence else {
-            continue;
-        };
-        let text = hints::consequence(&consequence);
-        assert!(text.ends_with('.') && text.len() < 190, "{text}");
     }
 }
 
@@ -463,75 +346,6 @@ fn custom_value_is_inserted_in_order_among_presets() {
     assert_eq!(values_for("500us").1, 1);
     assert_eq!(values_for("2s").1, 4);
     assert_eq!(values_for("2s").0.len(), 5);
-}
-
-#[test]
-fn timer_warning_and_hints_agree_on_the_vote_time() {
-    for (lines, expected_us) in [
-        ("disk 1 latency 30ms", 84_000),
-        ("set all -> all jitter 30ms", 88_000),
-        ("set 1 -> 2 latency 60ms", 76_000),
-        ("slow 1 50ms", 78_000),
-    ] {
-        let warning = timer_warning::timer_warning(run_after(lines).world());
-        let expected = timer_warning::TimerWarning::RoundTrip {
-            round_trip_us: expected_us,
-            min_timeout_us: 150_000,
-        };
-        assert_eq!(warning, Some(expected), "{lines}");
-        let (hint, _) = consequence_after(lines, LINK, ControlId::Latency);
-        assert!(matches!(hint, Consequence::RoundTrip { us, .. } if us == expected_us));
-        assert!(hint.is_warning());
-    }
-}
-
-#[test]
-fn vote_time_matches_the_simulation() {
-    let mut run = run_of("servers 3\nlatency 10ms\ndisk 7ms\nat 0s timeout 1\n", 0);
-    while run.world().leader().is_none() {
-        run.step_forward();
-    }
-    assert_eq!(hint_values::vote_us(run.world()), run.world().now().0);
-}
-
-#[test]
-fn highest_request_rate_is_not_exceeded() {
-    let run = run_of("servers 3\nclient pause 5ms\nat 0s timeout 1\n", 10_000_000);
-    let client = selection::Selection::Client(1);
-    let pause = control(&run, client, LinkScope::Forward, ControlId::ClientPause);
-    let Some(Consequence::RequestRate { in_ten_seconds }) = pause.consequence else {
-        panic!("{pause:?}");
-    };
-    let completed = run.world().clients()[1].completed();
-    assert!((100..=in_ten_seconds).contains(&completed), "{completed}");
-}
-
-#[test]
-fn hints_do_not_rule_out_what_can_happen() {
-    let (_, text) = consequence_after("set 1 -> 2 loss 0.1%", LINK, ControlId::Loss);
-    assert!(text.ends_with("close to zero."), "{text}");
-    let stragglers = "set 1 -> 2 latency 10ms | set 1 -> 2 stragglers 1% 1s";
-    let (hint, _) = consequence_after(stragglers, LINK, ControlId::Jitter);
-    assert_eq!(hint, Consequence::Reordering { us: 1_000_000 });
-}
-
-#[test]
-fn leader_needs_both_quorums_of_a_joint_configuration() {
-    let text = "servers 5\nmembers 1 2 3 learners 4 5\nat 0s timeout 1\n\
-                at 1s reconfigure 1 4 5\nat 1s crash 2 3\n";
-    let cluster = selection::Selection::Cluster;
-    let heal = control(
-        &run_of(text, 1_100_000),
-        cluster,
-        LinkScope::Forward,
-        ControlId::HealAll,
-    );
-    let expected = Consequence::LeaderReach {
-        leader: 1,
-        reachable: 3,
-        has_quorum: false,
-    };
-    assert_eq!(heal.consequence, Some(expected));
 }
 
 #[test]

@@ -14,7 +14,7 @@ use super::sentence::sentence;
 use super::{Sentence, servers};
 use crate::t;
 
-pub(super) fn action_sentence(
+pub(crate) fn action_sentence(
     action: &Action,
     groups: &[Vec<ServerId>],
     skipped: Option<&SkipReason>,
@@ -165,7 +165,6 @@ fn member_change(change: &MemberChange, target: &dyn Display) -> String {
     match change {
         MemberChange::AddVoter(_) => t!("action-add-voter", servers = target),
         MemberChange::AddLearner(_) => t!("action-add-learner", servers = target),
-        MemberChange::AddWitness(_) => t!("action-add-witness", servers = target),
         MemberChange::Remove(_) => t!("action-remove", servers = target),
         MemberChange::Replace { members, .. } => t!("action-replace", members),
         MemberChange::Leave => t!("action-leave").to_owned(),

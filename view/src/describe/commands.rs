@@ -1,4 +1,4 @@
-//! Localized labels for UI commands, such as writing a key, and the keywords by which the command
+//! Labels for UI commands, such as writing a key, and the keywords by which the command
 //! palette finds them.
 
 use raftworks_sim::Action;
@@ -8,7 +8,7 @@ use crate::{describe, t};
 /// The label of a command, with its search keywords.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CommandName {
-    /// Localized label.
+    /// Label.
     pub name: &'static str,
     /// Additional search keywords, matched regardless of case.
     pub keywords: &'static str,

@@ -1,9 +1,9 @@
-//! Turns a Raft server's decisions, such as refusing an `AppendEntries` request, into localized
+//! Turns a Raft server's decisions, such as refusing an `AppendEntries` request, into
 //! sentences for the user.
 
 use raftworks_sim::{
-    AppendRefusal, CommitReason, ElectionReason, Note, ServerId, StepDownReason, TransferEnd,
-    VoteRefusal,
+    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, ServerId, StepDownReason,
+    TransferEnd, VoteRefusal, World,
 };
 
 use super::Sentence;
@@ -93,7 +93,6 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
                 }
                 StepDownReason::LeaderExists { leader } => t!("note-leader-exists", leader),
                 StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
-                StepDownReason::DiskStalled => t!("note-disk-stalled").to_owned(),
                 StepDownReason::Removed { index } => t!("note-removed", index),
                 StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
             };
@@ -134,6 +133,53 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     }
 }
 
+/// Describes a decision about log entries, and names the entries with their terms. Returns `None`
+/// for any other decision.
+pub(super) fn log_decision(
+    server: ServerId,
+    note: &Note,
+    before: &World,
+    after: &World,
+) -> Option<String> {
+    let position = |world: &World, index| {
+        let term = world.host(server)?.node().log().term_at(index)?;
+        Some(Position { term, index })
+    };
+    match *note {
+        Note::EntriesAppended { first, last } => {
+            let entries = entries(first, position(after, last)?);
+            Some(t!("note-appended", server, entries))
+        }
+        Note::EntriesRemoved { first, last } => {
+            let entries = entries(first, position(before, last)?);
+            Some(t!("note-entries-removed", server, entries))
+        }
+        Note::CommitAdvanced { index, reason } => {
+            let entry = entry(position(after, index)?);
+            Some(match reason {
+                CommitReason::Majority => t!("note-commits", server, entry),
+                CommitReason::LeaderSaid { .. } => t!("note-learns-commit", server, entry),
+            })
+        }
+        _ => None,
+    }
+}
+
+/// Names an entry by its index and term, as in "entry 5 (term 2)".
+pub fn entry(position: Position) -> String {
+    let Position { term, index } = position;
+    t!("note-entry-of-term", index, term)
+}
+
+/// Names the entries from `first` to `last`. The last entry's term identifies them all (§5.3).
+pub fn entries(first: Index, last: Position) -> String {
+    if first == last.index {
+        return entry(last);
+    }
+    let Position { term, index } = last;
+    t!("note-entries-to-term", first, index, term)
+}
+
 pub(super) fn entry_range(first: u64, last: u64) -> String {
     if first == last {
         t!("note-one-entry", index = first)
@@ -171,14 +217,6 @@ pub(super) fn vote_refused(prefix: &str, reason: &VoteRefusal) -> Sentence {
         VoteRefusal::Leading => sentence!("note-leading", refusal = prefix),
         VoteRefusal::LeaderAlive { leader, .. } => {
             sentence!("note-leader-alive", refusal = prefix, leader)
-        }
-        VoteRefusal::LowerPriority { candidate, voter } => {
-            sentence!(
-                "note-lower-priority",
-                refusal = prefix,
-                priority = voter,
-                candidate_priority = candidate
-            )
         }
         VoteRefusal::LeasePromised { .. } => sentence!("note-lease-promised", refusal = prefix),
     }

@@ -3,12 +3,12 @@
 
 use raftworks_sim::{
     Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
-    Packet, ResponseBody, ServerId, World,
+    Note, Packet, ResponseBody, ServerId, World,
 };
 
 use super::Sentence;
 use super::actions::action_sentence;
-use super::decisions::{note_sentence, weight};
+use super::decisions::{log_decision, note_sentence, weight};
 use super::external::{observed_delivery, observed_event, observed_note};
 use super::names::{command, message_name, read_of, value_or_nothing};
 use super::refusals::request_refusal;
@@ -22,19 +22,31 @@ pub fn initial_sentence() -> Sentence {
 
 /// Describes the latest event in `world`, or says that nothing has happened yet.
 pub fn last_event_text(world: &World) -> String {
-    match world.last_event() {
-        Some(event) => event_sentence(event).text,
-        None if world.capabilities().is_some() => t!("external-start").to_owned(),
-        None => initial_sentence().text,
+    if world.last_event().is_none() && world.capabilities().is_some() {
+        return t!("external-start").to_owned();
     }
+    last_event_sentence(world).text
+}
+
+/// Describes the latest event in `world`, naming a committed entry by its index and term.
+pub fn last_event_sentence(world: &World) -> Sentence {
+    let Some(event) = world.last_event() else {
+        return initial_sentence();
+    };
+    let mut sentence = event_sentence(event);
+    // Other servers may have a different entry at the same index, which is not committed.
+    if let Some((server, note @ Note::CommitAdvanced { .. })) = main_note(event)
+        && !event.is_external
+        && let Some(text) = log_decision(*server, note, world, world)
+    {
+        sentence.text = text;
+    }
+    sentence
 }
 
 /// Describes an event. If it led to several decisions, the sentence covers the most important one.
 pub fn event_sentence(event: &Event) -> Sentence {
-    let main_note = event.notes.iter().max_by_key(|(_, note)| weight(note));
-    if let Some((server, note)) = main_note
-        && weight(note) > 0
-    {
+    if let Some((server, note)) = main_note(event) {
         return if event.is_external {
             observed_note(*server, note)
         } else {
@@ -56,6 +68,9 @@ pub fn event_sentence(event: &Event) -> Sentence {
         EventKind::Lost {
             message, reason, ..
         } => lost(*message, *reason),
+        EventKind::DeadlinePassed { server } if event.sent.is_empty() => {
+            sentence!("event-timer-expires", server)
+        }
         EventKind::DeadlinePassed { server } => sentence!("event-sends-heartbeats", server),
         EventKind::Written { server, .. } => sentence!("event-written", server),
         EventKind::WriteFailed { server, .. } => sentence!("event-write-failed", server),
@@ -70,6 +85,26 @@ pub fn event_sentence(event: &Event) -> Sentence {
             ..
         } => action_sentence(action, groups, skipped.as_ref()),
     }
+}
+
+/// Describes the event that led from `before` to `after`, for a list of events from different times.
+///
+/// Such a list can mention several entries with the same index, so each is named with its term.
+pub fn event_with_terms(before: &World, after: &World) -> String {
+    let Some(event) = after.last_event() else {
+        return initial_sentence().text;
+    };
+    let with_terms = match main_note(event) {
+        Some((server, note)) if !event.is_external => log_decision(*server, note, before, after),
+        _ => None,
+    };
+    with_terms.unwrap_or_else(|| event_sentence(event).text)
+}
+
+/// Returns the most important decision in `event`, unless all are minor.
+fn main_note(event: &Event) -> Option<&(ServerId, Note)> {
+    let notes = event.notes.iter().filter(|(_, note)| weight(note) > 0);
+    notes.max_by_key(|(_, note)| weight(note))
 }
 
 fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
@@ -189,8 +224,7 @@ fn response_sentence(client: &str, body: &ResponseBody) -> Sentence {
     }
 }
 
-/// Prepends the indefinite article, as in "An `AppendEntries`" or "A `RequestVote`". A language may
-/// leave the article empty.
+/// Prepends the indefinite article, as in "An `AppendEntries`" or "A `RequestVote`".
 pub(super) fn with_article(name: &str) -> String {
     let article = if name.starts_with(['A', 'I']) {
         t!("event-article-before-vowel")

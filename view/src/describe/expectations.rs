@@ -1,4 +1,4 @@
-//! Localized error messages for two kinds of failed run. Either an assertion in the scenario (an
+//! Error messages for two kinds of failed run. Either an assertion in the scenario (an
 //! `expect` line) did not hold, or the cluster did not recover after the faults stopped.
 
 use raftworks_sim::check::liveness::{LivenessFailure, Operation};
@@ -7,8 +7,8 @@ use raftworks_sim::scenario::{
 };
 use raftworks_sim::{DelayDistribution, ServerId};
 
-use super::{role_name, servers, violation};
-use crate::i18n::{duration, join, time};
+use super::{role_name, violation};
+use crate::i18n::join;
 use crate::t;
 
 /// Describes when an expectation failed, and the actual state.
@@ -16,11 +16,14 @@ pub fn expectation_failure(failure: &ExpectationFailure) -> String {
     match failure {
         ExpectationFailure::At(at, actual) => t!(
             "outcome-at",
-            time = format_time(at.0),
+            time = DelayDistribution::exactly(at.0),
             actual = describe_actual(actual)
         ),
         ExpectationFailure::AtEnd(actual) => t!("outcome-at-end", actual = describe_actual(actual)),
-        ExpectationFailure::RunTooShort(end) => t!("outcome-too-short", time = format_time(end.0)),
+        ExpectationFailure::RunTooShort(end) => t!(
+            "outcome-too-short",
+            time = DelayDistribution::exactly(end.0)
+        ),
     }
 }
 
@@ -34,7 +37,7 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
         } => {
             let mut problem = t!(
                 "outcome-missing-leader",
-                duration = format_duration(*within_us)
+                duration = DelayDistribution::exactly(*within_us)
             );
             if let Some(count) = returns {
                 problem = t!("outcome-livelock", problem, count);
@@ -53,8 +56,8 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
         } => {
             t!(
                 "outcome-missing-answers",
-                time = format_time(asked.0),
-                duration = format_duration(*within_us)
+                time = DelayDistribution::exactly(asked.0),
+                duration = DelayDistribution::exactly(*within_us)
             )
         }
         LivenessFailure::Convergence { last, applied } => {
@@ -83,22 +86,6 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
             Operation::Transfer(server) => t!("liveness-transfer-failed", server),
         },
     }
-}
-
-fn format_time(us: u64) -> String {
-    t!(
-        "outcome-time",
-        literal = DelayDistribution::exactly(us),
-        localized = time(us)
-    )
-}
-
-fn format_duration(us: u64) -> String {
-    t!(
-        "outcome-time",
-        literal = DelayDistribution::exactly(us),
-        localized = duration(us)
-    )
 }
 
 fn describe_actual(actual: &ActualState) -> String {
@@ -141,7 +128,7 @@ fn describe_state(state: &ActualServerState) -> String {
         ActualServerState::Term(term) => t!("outcome-term", term),
         ActualServerState::Voters(voters, status) => {
             let ids = join(voters.iter().map(|id| format!(" {id}")), "");
-            let voters = t!("outcome-voters", ids, servers = servers(voters));
+            let voters = t!("outcome-voters", ids);
             match status {
                 ConfigurationStatus::Committed => voters,
                 ConfigurationStatus::Uncommitted => t!("outcome-uncommitted", voters),
@@ -156,7 +143,6 @@ mod tests {
     use raftworks_sim::{Index, Position, Role, ServerId, Term, Time};
 
     use super::*;
-    use crate::describe::tests::in_german;
 
     /// Returns a failure in which server 1 has `state` and server 2 is down.
     fn with_states(state: ActualServerState) -> ExpectationFailure {
@@ -165,51 +151,43 @@ mod tests {
     }
 
     #[test]
-    fn expectation_failures_are_described_in_both_languages() {
+    fn expectation_failures_are_described() {
         let position = Position {
             index: Index(7),
             term: Term(3),
         };
-        for (failure, english, german) in [
+        for (failure, expected) in [
             (
                 ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
                 "at 1500ms: there is no leader",
-                "bei 1,500 s: es gibt keinen Leader",
             ),
             (
                 ExpectationFailure::RunTooShort(Time(1_500_000)),
                 "the run ended at 1500ms, before the result was known",
-                "der Lauf endete bei 1,500 s, bevor das Ergebnis feststand",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::EventCount(1)),
                 "at the end: it happened once",
-                "am Ende: es ist 1-mal aufgetreten",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::Violations(Vec::new())),
                 "at the end: no violation",
-                "am Ende: keine Verletzung",
             ),
             (
                 ExpectationFailure::AtEnd(ActualState::Read(None)),
                 "at the end: no response",
-                "am Ende: keine Antwort",
             ),
             (
                 with_states(ActualServerState::Committed(Index(4))),
                 "at the end: server 1: committed 4; server 2: down",
-                "am Ende: Server 1: committet bis 4; Server 2: ausgefallen",
             ),
             (
                 with_states(ActualServerState::Log(position, Index(6))),
                 "at the end: server 1: log ends at entry 7 of term 3, applied 6; server 2: down",
-                "am Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: ausgefallen",
             ),
             (
                 with_states(ActualServerState::Terms(vec![Term(1), Term(3)])),
                 "at the end: server 1: log 1 3; server 2: down",
-                "am Ende: Server 1: Log 1 3; Server 2: ausgefallen",
             ),
             (
                 with_states(ActualServerState::Voters(
@@ -217,17 +195,15 @@ mod tests {
                     ConfigurationStatus::Joint,
                 )),
                 "at the end: server 1: voters 1 3, joint; server 2: down",
-                "am Ende: Server 1: Voter: Server 1 und 3, Joint-Konfiguration; Server 2: ausgefallen",
             ),
         ] {
-            assert_eq!(expectation_failure(&failure), english);
-            assert_eq!(in_german(|| expectation_failure(&failure)), german);
+            assert_eq!(expectation_failure(&failure), expected);
         }
     }
 
     #[test]
-    fn liveness_failures_are_described_in_both_languages() {
-        for (failure, english, german) in [
+    fn liveness_failures_are_described() {
+        for (failure, expected) in [
             (
                 LivenessFailure::Leader {
                     within_us: 500_000,
@@ -235,7 +211,6 @@ mod tests {
                     roles: vec![(ServerId(2), Role::Candidate, Term(9))],
                 },
                 "no leader within 500ms (livelock: the cluster returned to the same state 4 times); server 2 is candidate in term 9",
-                "kein Leader innerhalb von 500 ms; Livelock: Der Cluster kehrte 4-mal in denselben Zustand zurück; Server 2: Kandidat in Term 9",
             ),
             (
                 LivenessFailure::Convergence {
@@ -243,16 +218,13 @@ mod tests {
                     applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
                 },
                 "not every server has applied entry 8: server 1 applied 8, server 2 applied 5",
-                "Eintrag 8 wurde nicht überall angewendet; Server 1: bis 8; Server 2: bis 5",
             ),
             (
                 LivenessFailure::LeavesJoint(ServerId(3)),
                 "server 3 is still in joint consensus",
-                "Server 3 ist noch in einer Joint-Konfiguration",
             ),
         ] {
-            assert_eq!(liveness_failure(&failure), english);
-            assert_eq!(in_german(|| liveness_failure(&failure)), german);
+            assert_eq!(liveness_failure(&failure), expected);
         }
     }
 }

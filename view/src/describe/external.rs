@@ -1,6 +1,6 @@
 //! Describes the events of an [external](raftworks_sim::external) implementation.
 //!
-//! The sentences for the core give reasons, as in "is stored on a majority, so server 1 commits it".
+//! The sentences for the core give reasons, as in "counts enough replicas of its entry 2, and commits it".
 //! Another implementation gives no reasons and may have bugs, so these sentences report only what
 //! was observed.
 

@@ -1,5 +1,5 @@
-//! Turns simulator data, such as events, messages and server roles, into text in the user's
-//! language. This text is shared by all parts of the UI.
+//! Turns simulator data, such as events, messages and server roles, into text. This text is
+//! shared by all parts of the UI.
 //!
 //! Each function chooses a message from the catalogs (see [`crate::i18n`]) and supplies its
 //! arguments. Text that only one feature needs lives with that feature.
@@ -30,15 +30,18 @@ mod rules;
 mod sentence;
 mod violations;
 
+pub(crate) use actions::action_sentence;
 pub use commands::{CommandName, action_label, read_label, write_label};
+pub use decisions::{entries, entry};
 pub use events::{
-    address, client_name, event_sentence, initial_sentence, last_event_text, servers,
+    address, client_name, event_sentence, event_with_terms, initial_sentence, last_event_sentence,
+    last_event_text, servers,
 };
 pub use expectations::{expectation_failure, liveness_failure};
 pub use names::{
     NO_VALUE, axis_time, client_lane, command, configuration, delivery_name, lane, message,
-    message_kind, message_name, outcome, payload, read_mode, read_of, replication_mode,
-    response_name, role_letter, role_name, value_or_nothing,
+    message_name, outcome, payload, read_mode, read_of, replication_mode, response_name,
+    role_letter, role_name, value_or_nothing,
 };
 pub use parse_errors::{parse_error, parse_problem};
 pub use phrases::{capitalize, number_word, servers_or_count};
@@ -49,41 +52,22 @@ pub use properties::{PropertyText, property_text};
 pub use refusals::skip_reason;
 pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};
 pub use sentence::Sentence;
-pub(crate) use sentence::sentence;
 pub use violations::{abort_reason, detail, violation};
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use super::*;
     use crate::controls::labels::control_text;
-    use crate::i18n::Language;
     use crate::run_of;
 
-    /// Returns the numbers in `text`, sorted because word order differs between languages.
-    pub(crate) fn numbers(text: &str) -> Vec<&str> {
-        let is_separator = |c: char| !c.is_ascii_digit();
-        let mut numbers: Vec<&str> = text.split(is_separator).filter(|n| !n.is_empty()).collect();
-        numbers.sort_unstable();
-        numbers
-    }
-
-    pub(crate) fn in_german<R>(f: impl FnOnce() -> R) -> R {
-        crate::i18n::with_language(Language::German, f)
-    }
-
     #[test]
-    fn event_sentences_have_the_same_numbers_in_all_languages() {
+    fn event_sentences_are_short_and_complete() {
         for file in crate::scenarios::LIST {
             let mut run = run_of(file.text(), 0);
             let until = run.scenario().until;
             while run.next_time().is_some_and(|time| time <= until) {
                 let event = run.step_forward().unwrap();
-                let english = event_sentence(event);
-                let german = in_german(|| event_sentence(event));
-                let text = &german.text;
-                assert_ne!(english.text, *text, "{}", file.key);
-                assert_eq!(numbers(&english.text), numbers(text), "{}", file.key);
-                assert_eq!(numbers(english.section), numbers(german.section), "{text}");
+                let text = event_sentence(event).text;
                 let first = text.chars().next().unwrap();
                 assert!(text.ends_with('.') && !first.is_lowercase(), "{text}");
                 assert!(text.chars().count() < 180, "{text}");
@@ -91,53 +75,28 @@ pub(crate) mod tests {
         }
     }
 
-    #[test]
-    fn rules_have_the_same_sections_in_all_languages() {
-        for rule in raftworks_sim::Rule::all() {
-            let (english, german) = (rule_text(rule), in_german(|| rule_text(rule)));
-            assert_ne!(english.sentence, german.sentence);
-            assert_eq!(
-                numbers(english.section),
-                numbers(german.section),
-                "{rule:?}"
-            );
-        }
-    }
-
     /// Users search for the symptom that they see, rather than for the paper's term.
     #[test]
     fn keywords_include_common_symptoms() {
-        let keywords = || {
-            let rules = raftworks_sim::Rule::all().into_iter();
-            let controls = crate::controls::ControlId::ALL.iter();
-            [
-                rules
-                    .map(|rule| rule_text(rule).keywords)
-                    .collect::<Vec<_>>(),
-                raftworks_sim::PROPERTIES
-                    .map(|property| property_text(property).keywords)
-                    .to_vec(),
-                controls.map(|&id| control_text(id).keywords).collect(),
-            ]
-        };
-        let (english, german) = (keywords(), in_german(keywords));
-        for (term_en, term_de) in [
-            ("two leaders", "zwei Leader"),
-            ("split brain", "Split Brain"),
-            ("stale read", "veraltete Antwort"),
-            ("lost write", "verlorenes Schreiben"),
-            ("power loss", "Stromausfall"),
-            ("stuck", "steckt fest"),
+        let rules = raftworks_sim::Rule::all().into_iter();
+        let controls = crate::controls::ControlId::ALL.iter();
+        let lists: [Vec<&str>; 3] = [
+            rules.map(|rule| rule_text(rule).keywords).collect(),
+            raftworks_sim::PROPERTIES
+                .map(|property| property_text(property).keywords)
+                .to_vec(),
+            controls.map(|&id| control_text(id).keywords).collect(),
+        ];
+        for symptom in [
+            "two leaders",
+            "split brain",
+            "stale read",
+            "lost write",
+            "power loss",
+            "stuck",
         ] {
-            for (list_en, list_de) in english.iter().zip(&german) {
-                assert!(
-                    list_en.iter().any(|text| text.contains(term_en)),
-                    "{term_en}"
-                );
-                assert!(
-                    list_de.iter().any(|text| text.contains(term_de)),
-                    "{term_de}"
-                );
+            for list in &lists {
+                assert!(list.iter().any(|text| text.contains(symptom)), "{symptom}");
             }
         }
     }

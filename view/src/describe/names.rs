@@ -1,4 +1,4 @@
-//! Short localized names for values that appear throughout the UI, such as server roles, message
+//! Short names for values that appear throughout the UI, such as server roles, message
 //! kinds, client responses and configurations.
 
 use raftworks_sim::{
@@ -8,7 +8,7 @@ use raftworks_sim::{
 
 use super::events::address;
 use crate::i18n::decimal;
-use crate::{i18n, t};
+use crate::t;
 
 /// Returns the name of a role.
 pub fn role_name(role: Role) -> &'static str {
@@ -30,8 +30,7 @@ pub fn role_letter(role: Role) -> &'static str {
     }
 }
 
-/// Returns the name of a message kind. Raft requests keep their names from the paper in all
-/// languages.
+/// Returns the name of a message kind. Raft requests keep their names from the paper.
 pub fn message_name(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::RequestVote => "RequestVote",
@@ -51,11 +50,6 @@ pub fn message_name(kind: MessageKind) -> &'static str {
         MessageKind::KeyReply => t!("label-key-reply"),
         MessageKind::Other => t!("label-other-message"),
     }
-}
-
-/// Returns the English name of a message kind, for the JavaScript API and the DOM.
-pub fn message_kind(kind: MessageKind) -> &'static str {
-    i18n::with_language(i18n::Language::English, || message_name(kind))
 }
 
 /// Returns `value`, or "nil" if the key is not set.
@@ -126,11 +120,10 @@ pub fn payload(payload: &Payload<Command>) -> String {
             t!("external-membership-change").to_owned()
         }
         Payload::Configuration(next) => t!("label-voters", configuration = configuration(next)),
-        Payload::Omitted => t!("label-omitted").to_owned(),
     }
 }
 
-/// Formats a configuration, such as `1 2 3; learner 4`. Outgoing voters, witnesses and non-majority
+/// Formats a configuration, such as `1 2 3; learner 4`. Outgoing voters and non-majority
 /// quorum sizes are included if there are any.
 pub fn configuration(configuration: &Configuration) -> String {
     let list = |ids: &[ServerId]| {
@@ -144,13 +137,12 @@ pub fn configuration(configuration: &Configuration) -> String {
     if let Some(outgoing) = configuration.outgoing() {
         parts.push(t!("label-joint-with", voters = list(outgoing.voters())));
     }
-    for (word, ids) in [
-        (t!("label-witness"), members.witnesses()),
-        (t!("label-learner"), members.learners()),
-    ] {
-        if !ids.is_empty() {
-            parts.push(format!("{word} {}", list(ids)));
-        }
+    if !members.learners().is_empty() {
+        parts.push(format!(
+            "{} {}",
+            t!("label-learner"),
+            list(members.learners())
+        ));
     }
     let (quorums, voters) = (members.quorums(), members.voters().len());
     if quorums != raftworks_sim::Quorums::majority(voters) {

@@ -1,4 +1,4 @@
-//! Turns an error from parsing a scenario file into a message in the user's language.
+//! Turns an error from parsing a scenario file into a message.
 
 use raftworks_sim::DelayDistribution;
 use raftworks_sim::scenario::{Expected, InputLimit, ParseError, SyntaxElement};
@@ -81,7 +81,6 @@ fn describe_element(element: SyntaxElement) -> &'static str {
         SyntaxElement::EntryIndex => t!("parse-expected-entry-index"),
         SyntaxElement::FirstLostEntry => t!("parse-expected-first-lost"),
         SyntaxElement::EntryCount => t!("parse-expected-entries"),
-        SyntaxElement::Priority => t!("parse-expected-priority"),
         SyntaxElement::Maximum => t!("parse-expected-most"),
         SyntaxElement::OccurrenceCount => t!("parse-expected-times"),
         SyntaxElement::MessageNumber => t!("parse-expected-which-message"),
@@ -117,9 +116,6 @@ fn describe_element(element: SyntaxElement) -> &'static str {
         SyntaxElement::RightChoice => t!("parse-expected-right-choice"),
         SyntaxElement::Explanation => t!("parse-expected-because"),
         SyntaxElement::Topic => t!("parse-expected-topic"),
-        SyntaxElement::PrecedingText => t!("parse-expected-text-above"),
-        SyntaxElement::LanguageCode => t!("parse-expected-language-code"),
-        SyntaxElement::UniqueTranslation => t!("parse-expected-one-translation"),
     }
 }
 
@@ -154,14 +150,13 @@ mod tests {
     use raftworks_sim::scenario::parse_action;
 
     use super::*;
-    use crate::describe::tests::{in_german, numbers};
 
     fn first_error(text: &str) -> ParseError {
         Scenario::parse(text).expect_err(text)
     }
 
     #[test]
-    fn every_expected_token_and_limit_is_translated() {
+    fn every_expected_token_and_limit_is_described() {
         let elements = SyntaxElement::ALL
             .iter()
             .map(|&element| Expected::from(element));
@@ -176,49 +171,30 @@ mod tests {
                 expected,
                 suggestion: Some("crash".to_owned()),
             };
-            let (english, german) = (parse_error(&error), in_german(|| parse_error(&error)));
-            assert_eq!(numbers(&english), numbers(&german), "{german}");
-            assert!(english.contains(&error.expected.to_string()), "{english}");
-            assert!(!german.contains(&error.expected.to_string()), "{german}");
-            for word in ["„crsh“", "„crash“"] {
-                assert!(german.contains(word), "{german}");
-            }
+            let message = parse_error(&error);
+            assert!(message.contains(&error.expected.to_string()), "{message}");
         }
     }
 
     #[test]
     fn error_includes_position_and_suggestion() {
-        let messages = |text: &str| {
-            let error = first_error(text);
-            (parse_error(&error), in_german(|| parse_error(&error)))
-        };
-        let (english, german) = messages("servers 3\nat 1s crsh leader\n");
+        let message = |text: &str| parse_error(&first_error(text));
         let expected = "line 2, column 7: expected an action or a caption, found “crsh”; did you mean “crash”?";
-        assert_eq!(english, expected);
-        let expected = "Zeile 2, Spalte 7: erwartet: eine Aktion oder ein Begleittext; gefunden: „crsh“; ist „crash“ gemeint?";
-        assert_eq!(german, expected);
+        assert_eq!(message("servers 3\nat 1s crsh leader\n"), expected);
         for (text, expected) in [
-            (
-                "at",
-                "erwartet: eine Zeit wie 150ms, höchstens 3600s; gefunden: das Ende der Zeile",
-            ),
+            ("seed", "expected a number, found the end of the line"),
             (
                 "seed 1\nseed 2",
-                "erwartet: nur eine Zeile, die mit „seed“ beginnt; gefunden: „seed“",
+                "expected only one “seed” line, found “seed”",
             ),
             (
                 "until 1.5s\nexpect leader by 2s",
-                "erwartet: eine Zeit vor dem Ende des Szenarios, spätestens 1500ms; gefunden: „2s“",
+                "1500ms at the latest, found “2s”",
             ),
-            (
-                "members 1 2 2",
-                "erwartet: eine gültige Konfiguration: ein Server ist doppelt aufgeführt; gefunden: „1“",
-            ),
-            ("seed", "erwartet: eine Zahl; gefunden: das Ende der Zeile"),
-            ("at 1s cut 1 by", "erwartet: „->“; gefunden: „by“"),
+            ("members 1 2 2", "twice, found “1”"),
+            ("at 1s cut 1 by", "expected “->”, found “by”"),
         ] {
-            let (_, german) = messages(text);
-            assert!(german.ends_with(expected), "{german}");
+            assert!(message(text).ends_with(expected), "{}", message(text));
         }
     }
 
@@ -226,10 +202,5 @@ mod tests {
     fn problem_omits_the_position() {
         let error = parse_action("crash").expect_err("nobody");
         assert!(parse_problem(&error).starts_with("expected servers: a number"));
-        let german = in_german(|| parse_problem(&error));
-        assert!(
-            german.starts_with("erwartet: Server: eine Zahl"),
-            "{german}"
-        );
     }
 }

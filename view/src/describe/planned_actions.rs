@@ -7,6 +7,7 @@ use raftworks_sim::{Action, Fault, Selector};
 
 use super::actions::{action_text, targets};
 use super::faults::link_action_text;
+use crate::markup::emphasis;
 use crate::t;
 
 /// Describes a recorded user action that lies after the playhead.
@@ -19,9 +20,8 @@ pub fn planned_join_step(action: &Action) -> String {
     t!("planned-join-step", description = planned_text(action))
 }
 
-/// Describes a scenario step that has not run yet. `localize` translates the scenario's captions
-/// and questions.
-pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::Arc<str>) -> String {
+/// Describes a scenario step that has not run yet.
+pub fn planned_step(step: &ScenarioStep) -> String {
     match &step.directive {
         Directive::Act(action) => {
             let description = planned_text(action);
@@ -34,9 +34,12 @@ pub fn planned_step(step: &ScenarioStep, localize: impl Fn(&str) -> std::sync::A
             t!("planned-scenario-when", trigger = when, description)
         }
         Directive::Say { text, .. } | Directive::Takeaway(text) => {
-            t!("planned-scenario-says", text = localize(text))
+            t!("planned-scenario-says", text = emphasis::plain(text))
         }
-        Directive::Ask(question) => t!("planned-scenario-asks", text = localize(&question.text)),
+        Directive::Ask(question) => t!(
+            "planned-scenario-asks",
+            text = emphasis::plain(&question.text)
+        ),
         Directive::Invite(_) | Directive::Name { .. } => t!("planned-scenario-line", step),
     }
 }
@@ -129,7 +132,6 @@ fn selector_text(selector: &Selector) -> String {
         Selector::Candidates => t!("planned-candidates"),
         Selector::Voters => t!("planned-voters"),
         Selector::Learners => t!("planned-learners"),
-        Selector::Witnesses => t!("planned-witnesses"),
         Selector::Majority => t!("planned-majority"),
         Selector::Minority => t!("planned-minority"),
         Selector::Newest => t!("planned-newest"),
@@ -144,21 +146,16 @@ mod tests {
     use raftworks_sim::scenario::parse_action;
 
     use super::*;
-    use crate::describe::tests::in_german;
-    use crate::{i18n, run_of};
+    use crate::run_of;
 
     #[test]
-    fn every_scenario_step_is_described_in_all_languages() {
+    fn every_scenario_step_is_described() {
         for file in crate::scenarios::LIST {
             let run = run_of(file.text(), 0);
             for step in &run.scenario().steps {
-                let describe = || planned_step(step, |text| i18n::localize(run.world(), text));
-                let (english, german) = (describe(), in_german(describe));
-                assert_ne!(english, german, "{}", file.key);
-                for text in [english, german] {
-                    assert!(text.ends_with(['.', '\u{201d}']), "{text}");
-                    assert!(!text.contains("  "), "{text}");
-                }
+                let text = planned_step(step);
+                assert!(text.ends_with(['.', '\u{201d}']), "{text}");
+                assert!(!text.contains("  "), "{text}");
             }
         }
     }
@@ -171,37 +168,24 @@ mod tests {
                 description = planned_text(&parse_action(text).unwrap())
             )
         };
-        for (text, english, german) in [
-            ("pause leader", "Pause the leader:", "Pause bei dem Leader:"),
-            (
-                "crash all",
-                "Crash all servers:",
-                "Absturz von allen Servern:",
-            ),
+        for (text, expected) in [
+            ("pause leader", "Pause the leader:"),
+            ("crash all", "Crash all servers:"),
             (
                 "cut leader -> followers",
                 "Cut the link from the leader to all followers.",
-                "Die Verbindung von dem Leader zu allen Followern wird getrennt.",
             ),
-            (
-                "settle",
-                "Stop all faults on a quorum of servers;",
-                "Alle Fehler bei einem Quorum von Servern werden behoben;",
-            ),
+            ("settle", "Stop all faults on a quorum of servers;"),
             (
                 "partition 1 2 | rest",
                 "Partition the network: servers 1 and 2 on one side, the rest on another.",
-                "Netzwerkpartition mit Server 1 und 2 auf einer Seite, dem Rest auf einer anderen.",
             ),
             (
                 "set all -> all latency 5ms",
                 "Change all links (latency 5.0 ms).",
-                "Alle Verbindungen werden geändert (Latenz 5,0 ms).",
             ),
         ] {
-            assert!(describe(text).contains(english), "{}", describe(text));
-            let actual = in_german(|| describe(text));
-            assert!(actual.contains(german), "{actual}");
+            assert!(describe(text).contains(expected), "{}", describe(text));
         }
     }
 
@@ -246,7 +230,6 @@ mod tests {
             let actions = lines.split("; ").map(|line| parse_action(line).unwrap());
             let actions: Vec<Action> = actions.collect();
             assert_eq!(action_title(&actions), expected);
-            assert_ne!(in_german(|| action_title(&actions)), action_title(&actions));
         }
     }
 }

@@ -1,11 +1,11 @@
-//! Localized descriptions of the properties that the simulator checks during a run, such as
+//! Descriptions of the properties that the simulator checks during a run, such as
 //! Election Safety.
 
 use raftworks_sim::Property;
 
 use crate::t;
 
-/// Localized description of a property.
+/// Description of a property.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PropertyText {
     /// The property in one sentence.

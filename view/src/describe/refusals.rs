@@ -78,8 +78,6 @@ fn change_refusal(refusal: &ChangeRefusal) -> String {
         ChangeRefusal::NoEffect => t!("refusal-no-effect").to_owned(),
         ChangeRefusal::Joint => t!("refusal-joint").to_owned(),
         ChangeRefusal::NotJoint => t!("refusal-not-joint").to_owned(),
-        ChangeRefusal::WitnessStays { server } => t!("refusal-witness-stays", server),
-        ChangeRefusal::NobodyCouldLead => t!("refusal-no-eligible-leader").to_owned(),
         ChangeRefusal::Disjoint(pair) => t!("refusal-requires-joint", problem = disjoint(pair)),
         ChangeRefusal::Configuration(error) => members_error(error),
     }
@@ -99,8 +97,6 @@ pub(super) fn members_error(error: &ConfigurationError) -> String {
         ConfigurationError::NoVoters => t!("refusal-no-voters"),
         ConfigurationError::IdIsZero => t!("refusal-id-is-zero"),
         ConfigurationError::Twice => t!("refusal-twice"),
-        ConfigurationError::WitnessWithoutVote => t!("refusal-witness-without-vote"),
-        ConfigurationError::OnlyWitnesses => t!("refusal-only-witnesses"),
         ConfigurationError::QuorumSize => t!("refusal-quorum-size"),
         ConfigurationError::LockedOut { server } => return t!("refusal-locked-out", server),
         ConfigurationError::Disjoint(pair) => return disjoint(pair),

@@ -1,4 +1,4 @@
-//! Localized descriptions of the Raft rules that a user can disable to see what breaks. One such
+//! Descriptions of the Raft rules that a user can disable to see what breaks. One such
 //! rule is that a retried command is applied only once.
 
 use raftworks_core::Rule as RaftRule;
@@ -6,7 +6,7 @@ use raftworks_sim::{Rule, RuleGroup, ServerId};
 
 use crate::t;
 
-/// Localized description of a rule.
+/// Description of a rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RuleText {
     /// The rule in one sentence.

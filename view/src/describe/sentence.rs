@@ -1,11 +1,11 @@
-//! Defines `Sentence`, a localized description of something that happened in a run. Each sentence
+//! Defines `Sentence`, a description of something that happened in a run. Each sentence
 //! also carries the same statement in the Raft paper's terms, and a reference to the relevant
 //! section of the paper.
 
 /// A sentence about the run, with the passage of the paper that explains it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
-    /// The localized sentence.
+    /// The sentence.
     pub text: String,
     /// A restatement in the paper's terminology.
     pub paper: &'static str,

@@ -77,7 +77,6 @@ fn promise_detail(server: raftworks_sim::ServerId, promise: Promise) -> String {
         Promise::MatchIndex => t!("violation-promise-match-index", server),
         Promise::Response => t!("violation-promise-response", server),
         Promise::Regression => t!("violation-promise-regression", server),
-        Promise::Witness => t!("violation-promise-witness", server),
         Promise::Membership => t!("violation-promise-membership", server),
         Promise::ReadQuorum => t!("violation-promise-read-quorum", server),
         Promise::ReadIndex => t!("violation-promise-read-index", server),

@@ -4,12 +4,10 @@
 //! This module converts between the two.
 //!
 //! - `seed_check`: runs a scenario's expectations with several seeds.
-//! - `translations`: hides and restores the translated lines.
 //! - `labels`: status messages and help text.
 
 pub mod labels;
 pub mod seed_check;
-pub mod translations;
 
 use raftworks_sim::Scenario;
 use raftworks_sim::scenario::{Completion, ParseError, complete};

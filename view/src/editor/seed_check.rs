@@ -20,7 +20,7 @@ const MAX_EVENTS: u64 = 150_000;
 pub struct SeedCheckResult {
     /// Whether the check passed with every seed.
     pub passed: bool,
-    /// Localized description of the result.
+    /// Description of the result.
     pub text: String,
 }
 

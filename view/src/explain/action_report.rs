@@ -1,14 +1,13 @@
-//! Reports the effect of the user's last fault or administrative action: write downtime, catch-up
-//! time, worst latency and the differences between the replicas.
+//! Reports what was measured since the user's last fault or administrative action: write downtime,
+//! catch-up time and the differences between the replicas.
 
 use std::cell::RefCell;
 
-use raftworks_sim::analysis::action_impact::ImpactReport;
+use raftworks_sim::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_sim::analysis::replicas::ReplicaComparison;
-use raftworks_sim::check::history::Moment;
 use raftworks_sim::{Action, Event, EventKind, Run, RunAction};
 
-use crate::describe::{action_title, event_sentence, is_reverse, servers, without_effect};
+use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
 use crate::panels::inspector::{InfoCard, InspectorField};
 use crate::t;
@@ -18,7 +17,7 @@ use crate::t;
 pub struct ActionReporter(RefCell<Option<LastAction>>);
 
 /// The seed and the actions that identify a run, and the event of its last action.
-type LastAction = (u64, Vec<RunAction>, Option<Event>);
+type LastAction = (u64, Vec<RunAction>, Option<(Event, ReportStart)>);
 
 /// Returns the report on the user's last action, from that action up to the playhead. Client
 /// requests do not count as actions here.
@@ -35,26 +34,32 @@ pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
     let prefix = actions.get(..=last)?;
     let mut cache = reporter.0.borrow_mut();
     cache.take_if(|(seed, actions, _)| *seed != run.seed() || actions != prefix);
-    let (.., event) =
-        cache.get_or_insert_with(|| (run.seed(), prefix.to_vec(), first_event(run, prefix)));
-    let event = event.as_ref().filter(|it| it.time < world.now())?;
-    let action = Moment {
-        event: event.number,
-        time: event.time,
-    };
-    let report = ImpactReport::measure(world, action, world.now());
-    (!report.is_unavailable).then(|| report_card(&title(event, prefix), &report))
+    let (.., start) = cache.get_or_insert_with(|| {
+        let start = first_event(run, prefix).map(|event| {
+            let start = ReportStart::new(&run.world_at(event.number), &event);
+            (event, start)
+        });
+        (run.seed(), prefix.to_vec(), start)
+    });
+    let (event, start) = start.as_ref()?;
+    let report = ImpactReport::measure(world, *start, world.now());
+    if event.time >= world.now() || report.is_unavailable {
+        return None;
+    }
+    Some(report_card(&title(event, prefix)?, &report))
 }
 
 /// Names the action of `event`, together with its reverse if `actions` has one at the same time.
-fn title(event: &Event, actions: &[RunAction]) -> String {
-    let simultaneous = || actions.iter().filter(|it| it.time == event.time);
-    if let EventKind::Acted { action, .. } = &event.kind
-        && let Some(back) = simultaneous().find(|it| is_reverse(action, &it.action))
-    {
-        return action_title(&[action.clone(), back.action.clone()]);
+fn title(event: &Event, actions: &[RunAction]) -> Option<String> {
+    let EventKind::Acted { action, groups, .. } = &event.kind else {
+        return None;
+    };
+    let mut simultaneous = actions.iter().filter(|other| other.time == event.time);
+    if let Some(back) = simultaneous.find(|other| is_reverse(action, &other.action)) {
+        return Some(action_title(&[action.clone(), back.action.clone()]));
     }
-    without_effect(&event_sentence(event).text).to_owned()
+    // The event's own sentence would describe how a server reacted to the action.
+    Some(without_effect(&action_sentence(action, groups, None).text).to_owned())
 }
 
 /// Returns the first event that was not skipped among the simultaneous actions that end `actions`.
@@ -67,21 +72,29 @@ fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
 }
 
 fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
-    let downtime = match report.downtime_us {
-        0 => t!("report-none").to_owned(),
-        us => duration(us),
+    let downtime = match (report.earlier_downtime_us, report.downtime_us) {
+        (0, 0) => t!("report-none").to_owned(),
+        (0, us) => duration(us),
+        (before_us, after_us) => t!(
+            "report-downtime-spanning",
+            total = duration(before_us + after_us),
+            after = duration(after_us)
+        ),
     };
-    let mut fields = vec![(t!("report-downtime"), downtime)];
     let caught_up = match report.caught_up_us {
         None => t!("report-not-yet").to_owned(),
+        // While writes continue, a member can keep up with the leader and never have every entry.
+        Some(us) if !report.replicas.all_agree() => {
+            t!("report-close-after", duration = duration(us))
+        }
         Some(0) => t!("report-immediately").to_owned(),
         Some(us) => t!("report-after", duration = duration(us)),
     };
-    fields.push((t!("report-caught-up"), caught_up));
-    if report.answered > 0 {
-        fields.push((t!("report-max-latency"), duration(report.max_latency_us)));
-    }
-    fields.push((t!("report-replicas"), replicas_text(&report.replicas)));
+    let fields = [
+        (t!("report-downtime"), downtime),
+        (t!("report-caught-up"), caught_up),
+        (t!("report-replicas"), replicas_text(&report.replicas)),
+    ];
     let fields = fields.into_iter().map(|(name, value)| InspectorField {
         name: name.into(),
         value,
@@ -139,12 +152,11 @@ mod tests {
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
         assert!(card.title.starts_with("Crash server "), "{}", card.title);
-        let [stopped, caught_up, longest, agree] = &card.fields[..] else {
+        let [stopped, caught_up, agree] = &card.fields[..] else {
             panic!("{card:?}");
         };
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
-        assert!(caught_up.value.starts_with("after "), "{caught_up:?}");
-        assert!(longest.value.ends_with(" ms"), "{longest:?}");
+        assert!(caught_up.value.contains("after "), "{caught_up:?}");
         assert!(agree.value.ends_with("is not running and was not compared"));
         run.seek_time(Time(1_050_000));
         assert_eq!(action_report(&run), None, "it is not known yet");
@@ -181,6 +193,20 @@ mod tests {
     }
 
     #[test]
+    fn downtime_includes_the_outage_that_the_action_ended() {
+        let mut run = run_of("servers 3\nat 1s crash 1 2\n", 2_000_000);
+        run.act(Time(2_000_000), parse_action("restart 1").unwrap());
+        run.seek_time(Time(4_000_000));
+        let card = action_report(&ActionReporter::default(), &run).unwrap();
+        let downtime = &card.fields[0].value;
+        assert!(downtime.starts_with("1."), "{downtime}");
+        assert!(
+            downtime.ends_with(" ms of it after this action"),
+            "{downtime}"
+        );
+    }
+
+    #[test]
     fn report_is_titled_in_words() {
         for (lines, title) in [
             (
@@ -188,6 +214,9 @@ mod tests {
                 "Cut the link between server 3 and server 4",
             ),
             ("disk 4 full", "Fill the disk of server 4"),
+            ("remove 5", "Remove server 5 from the cluster"),
+            ("remove 1", "Remove server 1 from the cluster"),
+            ("campaign 2", "Force server 2 to start an election"),
             ("add server", "Add server 6 to the cluster"),
         ] {
             let mut run = run_of("servers 5\nat 10ms timeout 1\n", 1_000_000);

@@ -3,7 +3,7 @@
 
 use raftworks_sim::{ServerId, World};
 
-use crate::i18n::localize;
+use crate::markup::emphasis;
 use crate::t;
 
 /// Returns the feedback for a correct or incorrect answer.
@@ -42,7 +42,7 @@ pub fn bet_outcome(world: &World, bet: ServerId) -> Option<String> {
     let mut outcome = t!("player-bet-lost", bet, answer);
     if let Some(explanation) = &caption.decided_bet.as_ref()?.explanation {
         outcome.push(' ');
-        outcome.push_str(&localize(world, explanation));
+        outcome.push_str(&emphasis::plain(explanation));
     }
     Some(outcome)
 }

@@ -1,19 +1,19 @@
 //! Explanations of what is happening in a run, and why.
 //!
-//! - `status`: the cluster's health in a sentence, such as that a majority is down, with remedies.
+//! - `status`: the cluster's state in a few sentences, such as who leads and which servers are down.
 //! - `news`: the latest significant event, such as a deposed leader, combined with the status.
 //! - `narration`: the caption next to the cluster view.
 //! - `answer_feedback`: feedback on answers to questions and bets.
 //! - `safety`: the limits of the safety checks.
-//! - `why`: chains of causes, such as why a server was elected.
+//! - `why`: the recorded causes of a selected event.
 //! - `counterexample`: the few events that led to a violation or a stall.
-//! - `confirmation`: a warning before a harmful action.
+//! - `health_check`: the note beside an action, such as that it leaves no majority.
 //! - `action_report`: how the cluster recovered from the last action.
 
 pub mod action_report;
 pub mod answer_feedback;
-pub mod confirmation;
 pub mod counterexample;
+pub mod health_check;
 pub mod narration;
 pub mod news;
 pub mod safety;

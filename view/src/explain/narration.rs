@@ -8,13 +8,11 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_sim::{EventKind, Run, Term, World};
 
 use crate::describe::Sentence;
 use crate::explain::news;
-use crate::explain::status::{Suggestion, cluster_status, observed_status};
-use crate::i18n::{localize, localize_marked};
+use crate::explain::status::{Repair, cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
 use crate::sort::sort_short;
@@ -55,8 +53,8 @@ pub struct Narration {
     pub paper: String,
     /// The number of the last event, if any.
     pub event: Option<u64>,
-    /// The actions that would best repair the cluster.
-    pub remedy: Option<Suggestion>,
+    /// A button that undoes an active fault.
+    pub repair: Option<Repair>,
     /// CSS class for the color of the leader's term, used for inline icons.
     pub term_class: String,
 }
@@ -74,15 +72,10 @@ pub enum Audience {
 }
 
 /// Returns the caption for the current playhead position.
-pub fn narration(
-    run: &Run,
-    playhead: Playhead,
-    audience: Audience,
-    diagnoser: &mut Diagnoser,
-) -> Narration {
+pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
     let world = run.world();
     let last = world.last_event();
-    let event = last.map_or_else(describe::initial_sentence, describe::event_sentence);
+    let event = describe::last_event_sentence(world);
     let mut paper: Vec<String> = vec![event.paper.to_owned(), event.section.to_owned()];
     paper.extend(last.map(|event| event_label(event.number)));
     paper.retain(|part| !part.is_empty());
@@ -94,7 +87,7 @@ pub fn narration(
         details: Vec::new(),
         paper: paper.join(" \u{b7} "),
         event: last.map(|event| event.number),
-        remedy: None,
+        repair: None,
         term_class: term_class(term),
     };
     let is_new_caption = last.is_some_and(|event| matches!(event.kind, EventKind::Narrated));
@@ -125,10 +118,9 @@ pub fn narration(
             let scenario = world.scenario();
             if !scenario.title.is_empty() {
                 narration.source = CaptionSource::Scenario;
-                narration.headline = localize(world, &scenario.title).to_string();
-                narration.details = vec![CaptionPiece::Text(
-                    localize(world, &scenario.description).to_string(),
-                )];
+                narration.headline = emphasis::plain(&scenario.title);
+                narration.details =
+                    vec![CaptionPiece::Text(emphasis::plain(&scenario.description))];
             }
         }
         _ if world.capabilities().is_some() && (!is_stepping || last.is_none()) => {
@@ -138,14 +130,14 @@ pub fn narration(
             narration.details = vec![CaptionPiece::Text(details)];
         }
         _ if world.capabilities().is_none() && (!is_stepping || is_user_action) => {
-            let status = cluster_status(world, diagnoser.diagnose(world));
+            let status = cluster_status(world);
             narration.source = CaptionSource::Status;
             let (headline, details) = news::caption(world, &status);
             narration.headline = headline;
             if !details.is_empty() {
                 narration.details = vec![CaptionPiece::Text(details)];
             }
-            narration.remedy = status.suggestions.into_iter().next();
+            narration.repair = status.repair;
         }
         _ => {}
     }
@@ -162,36 +154,33 @@ fn user_has_acted(run: &Run) -> bool {
         .is_some_and(|action| Some(action.time) >= caption_time)
 }
 
-/// Localizes a caption of the scenario, and splits it into its headline and its details.
-fn split_caption(world: &World, original: &str) -> (String, Vec<CaptionPiece>) {
-    let marked = localize_marked(world, original);
-    let plain = emphasis::plain(&marked);
+/// Splits a caption of the scenario into its headline and its details.
+fn split_caption(world: &World, marked: &str) -> (String, Vec<CaptionPiece>) {
+    let plain = emphasis::plain(marked);
     let (headline, rest) = split_first_sentence(&plain);
     let rest_offset = plain.len() - rest.len();
     let (mut details, mut start) = (Vec::new(), rest_offset);
-    for (offset, icon) in icon_offsets(world, original, rest) {
+    for (offset, icon) in icon_offsets(world, marked, rest) {
         let end = rest_offset + offset;
-        details.push(CaptionPiece::Text(emphasis::slice(&marked, start..end)));
+        details.push(CaptionPiece::Text(emphasis::slice(marked, start..end)));
         details.push(CaptionPiece::Icon(icon));
         start = end;
     }
     if start < plain.len() {
-        let text = emphasis::slice(&marked, start..plain.len());
+        let text = emphasis::slice(marked, start..plain.len());
         details.push(CaptionPiece::Text(text));
     }
-    (emphasis::slice(&marked, 0..headline.len()), details)
+    (emphasis::slice(marked, 0..headline.len()), details)
 }
 
 /// Returns the icons for the terms that the scenario uses for the first time, sorted by their offset
-/// in `rest_of_caption`. `original` is the whole untranslated caption.
-fn icon_offsets(world: &World, original: &str, rest_of_caption: &str) -> Vec<(usize, CaptionIcon)> {
+/// in `rest_of_caption`. `marked` is the whole caption, with the markers of bold terms.
+fn icon_offsets(world: &World, marked: &str, rest_of_caption: &str) -> Vec<(usize, CaptionIcon)> {
     let earlier: Vec<String> = {
         // Skip the scenario's title and description.
         let texts = world.scenario().texts().skip(2);
-        let texts = texts.take_while(|text| *text != original);
-        texts
-            .map(|text| localize(world, text).to_string())
-            .collect()
+        let texts = texts.take_while(|text| *text != marked);
+        texts.map(emphasis::plain).collect()
     };
     // The leader icon has the color of one term, which would mislead if there are several leaders.
     let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
@@ -220,7 +209,7 @@ fn find_word(text: &str, word: &str) -> Option<usize> {
 /// The text that describes the current position in a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CaptionView {
-    /// The scenario's current caption, localized.
+    /// The scenario's current caption.
     pub text: Option<Arc<str>>,
     /// Description of the latest event.
     pub event: Sentence,
@@ -234,8 +223,8 @@ pub fn caption(world: &World) -> CaptionView {
     CaptionView {
         text: world
             .caption()
-            .map(|caption| localize(world, &caption.text)),
-        event: last.map_or_else(describe::initial_sentence, describe::event_sentence),
+            .map(|caption| emphasis::plain(&caption.text).into()),
+        event: describe::last_event_sentence(world),
         number: last.map(|event| event.number),
     }
 }
@@ -249,7 +238,7 @@ pub enum CaptionIcon {
     Ring,
 }
 
-/// Returns the localized words that are followed by an icon, each with its icon.
+/// Returns the words that are followed by an icon, each with its icon.
 fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
     let all = [
         (t!("player-leader-words"), CaptionIcon::Leader),
@@ -270,10 +259,6 @@ fn event_label(number: u64) -> String {
 mod tests {
     use super::*;
     use crate::run_of;
-
-    fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
-        super::narration(run, playhead, audience, &mut Diagnoser::default())
-    }
     use crate::timeline::caption_pacing::reading_ms;
 
     fn at(run: &Run, playing: bool) -> Narration {

@@ -5,27 +5,23 @@
 //! never hides the present: while writes do not complete, or after a violation, the status is the
 //! headline, and the status's warnings are always shown.
 
-use raftworks_sim::check::history::OperationStatus;
 use raftworks_sim::{
-    ClientId, CommandKind, Invocation, JoinStage, MessageKind, ServerId, SignificantEvent,
+    DataLoss, JoinStage, MessageId, MessageKind, Position, ServerId, SignificantEvent,
     StepDownReason, World,
 };
 
 use super::status::{Claim, ClusterStatus, describe_request};
 use crate::describe::{self, capitalize, number_word};
 use crate::timeline::caption_pacing::split_first_sentence;
-use crate::{i18n, t};
+use crate::{about_servers, i18n, t};
 
 /// Maximum length of a headline that consists of several sentences, in characters.
 const MAX_HEADLINE_CHARS: usize = 60;
 /// Length in characters up to which optional sentences are added to the details.
 const MAX_DETAILS_CHARS: usize = 165;
-/// Number of recent operations, of all clients, among which an abandoned write is reported.
-const RECENT_OPERATIONS: usize = 256;
 
 /// Returns the headline and the details for `world`, which has this `status`.
 pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
-    let abandoned = abandoned_write(world).unwrap_or_default();
     let mut events = world.significant_events();
     match events.next() {
         Some(latest) if status.is_serving && world.violations().is_empty() => {
@@ -33,21 +29,14 @@ pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
             let earlier = events
                 .next()
                 .map(|it| t!("news-earlier", event = describe_event(it).0));
-            let is_harmless = matches!(latest, SignificantEvent::AppendedAgain { .. })
-                && world.ever_disabled_rules().is_empty();
-            let reassurance = is_harmless.then(|| t!("news-applied-once").to_owned());
-            let context = [reassurance, explanation];
-            (
-                headline,
-                details(context, &abandoned, &status.claims, earlier),
-            )
+            (headline, details(explanation, &status.claims, earlier))
         }
         latest => {
             let (mut headline, mut rest) = (status.headline.as_str(), "");
             if headline.chars().count() > MAX_HEADLINE_CHARS {
                 (headline, rest) = split_first_sentence(headline);
             }
-            let details = join([rest, &abandoned, &status.details]);
+            let details = join([rest, &status.details]);
             let with_event = latest.map(|it| join([&describe_event(it).0, &details]));
             let details = with_event.filter(|it| fits(it)).unwrap_or(details);
             (headline.to_owned(), details)
@@ -55,70 +44,24 @@ pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
     }
 }
 
-/// Reports the outcome of a write that the user stopped waiting for, while it is one of their last
-/// two requests.
-fn abandoned_write(world: &World) -> Option<String> {
-    let history = world.history();
-    let recent = (0..history.len()).rev().take(RECENT_OPERATIONS);
-    let records = recent.filter_map(|number| history.get(number));
-    let mut own = records.filter(|it| it.client == ClientId::USER).take(2);
-    let record = own.find(|it| {
-        matches!(it.status, OperationStatus::Abandoned { .. })
-            && matches!(&it.invocation, Invocation::Command(command)
-                if !matches!(command.kind(), CommandKind::Get))
-    })?;
-    let request = describe_request(&record.invocation);
-    Some(if record.effect.is_some() {
-        t!("news-abandoned-applied", request)
-    } else {
-        t!("news-abandoned", request)
-    })
-}
-
-/// Returns `notice` and the warnings among `claims`, preceded by as much `context` as fits. If there
-/// is room left, names the leader and ends with the `earlier` event.
-fn details(
-    context: [Option<String>; 2],
-    notice: &str,
-    claims: &[Claim],
-    earlier: Option<String>,
-) -> String {
-    let warnings = claims.iter().filter(|claim| is_warning(claim));
-    let warnings = join([notice, &i18n::join(warnings.map(Claim::text), " ")]);
-    let mut opening = String::new();
-    for sentence in context.into_iter().flatten() {
-        if fits(&join([&opening, &sentence, &warnings])) {
-            opening = join([&opening, &sentence]);
+/// Returns the warnings among `claims`, preceded by the `explanation` if it fits. If there is room
+/// left, names the leader and ends with the `earlier` event.
+fn details(explanation: Option<String>, claims: &[Claim], earlier: Option<String>) -> String {
+    let warnings = claims.iter().filter(|claim| claim.is_warning());
+    let mut present = i18n::join(warnings.map(Claim::text), " ");
+    if let Some(explanation) = explanation {
+        let explained = join([&explanation, &present]);
+        if fits(&explained) {
+            present = explained;
         }
     }
-    let present = join([&opening, &warnings]);
     let earlier = earlier.filter(|it| fits(&join([&present, it])));
     let earlier = earlier.unwrap_or_default();
-    let leader = claims.iter().find(|claim| names_leader(claim));
+    let leader = claims.iter().find(|claim| claim.names_leader());
     let with_leader = leader.map(|claim| join([&present, &claim.text(), &earlier]));
     with_leader
         .filter(|it| fits(it))
         .unwrap_or_else(|| join([&present, &earlier]))
-}
-
-fn names_leader(claim: &Claim) -> bool {
-    matches!(
-        claim,
-        Claim::Healthy(_) | Claim::SingleVoter(_) | Claim::WritesContinue(_) | Claim::Leads(_)
-    )
-}
-
-fn is_warning(claim: &Claim) -> bool {
-    let is_background = matches!(
-        claim,
-        Claim::QuorumRemains(_)
-            | Claim::Quorums(..)
-            | Claim::JointQuorums(..)
-            | Claim::Tolerates(_)
-            | Claim::Learners(_)
-            | Claim::Witnesses(_)
-    );
-    !is_background && !names_leader(claim)
 }
 
 fn fits(details: &str) -> bool {
@@ -137,7 +80,7 @@ fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
             let headline = match reason {
                 StepDownReason::HigherTerm { from, .. } => t!("news-deposed", leader, from),
                 StepDownReason::NoQuorum => t!("news-no-quorum", leader),
-                StepDownReason::DiskStalled => t!("news-disk-stalled", leader),
+                StepDownReason::Removed { .. } => t!("news-no-longer-voter", leader),
                 _ => t!("news-stepped-down", leader),
             };
             (headline, None)
@@ -157,10 +100,11 @@ fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
             leader,
         } => {
             let servers = describe::servers_or_count(servers);
-            let headline = if first == last {
-                t!("news-overwritten-entry", first, servers)
+            let entries = describe::entries(*first, *last);
+            let headline = if *first == last.index {
+                t!("news-overwritten-entry", entries, servers)
             } else {
-                t!("news-overwritten-entries", first, last, servers)
+                t!("news-overwritten-entries", entries, servers)
             };
             (
                 capitalize(&headline),
@@ -178,46 +122,82 @@ fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
             } else {
                 t!("news-snapshot-started", leader, follower)
             };
-            (headline, Some(t!("news-snapshot-details", last)))
+            let entry = describe::entry(*last);
+            (headline, Some(t!("news-snapshot-details", entry)))
         }
         SignificantEvent::Dropped {
             message,
             entry,
             is_retried,
-        } => {
-            let retry = is_retried.then(|| match (entry, message.kind) {
-                (Some(index), _) => t!("news-entry-resent", index),
-                (_, MessageKind::Request | MessageKind::Response) => {
-                    t!("news-client-retried").to_owned()
-                }
-                _ => t!("news-later-message").to_owned(),
-            });
-            let contents = entry.map(|index| t!("news-dropped-entry", index));
-            let headline = t!("news-dropped", message = describe::message(*message));
-            (capitalize(&headline), retry.or(contents))
-        }
-        SignificantEvent::AppendedAgain {
-            earlier: (first_leader, first),
-            later: (leader, index),
-        } => (
-            t!("news-appended-again").to_owned(),
-            Some(t!(
+        } => describe_drop(*message, *entry, *is_retried),
+        SignificantEvent::AppendedAgain { earlier, later } => {
+            let details = t!(
                 "news-appended-again-details",
-                first,
-                first_leader,
-                index,
-                leader
-            )),
-        ),
+                first = describe::entry(earlier.1),
+                first_leader = earlier.0,
+                entry = describe::entry(later.1),
+                leader = later.0
+            );
+            (t!("news-appended-again").to_owned(), Some(details))
+        }
         SignificantEvent::Redirected { from, to } => (
             t!("news-redirected", from, to),
             Some(t!("news-redirected-details").to_owned()),
         ),
+        SignificantEvent::AbandonedWriteApplied { write } => {
+            let request = describe_request(write);
+            (t!("news-abandoned-applied", request), None)
+        }
+        SignificantEvent::AbandonedWriteOverwritten { write, entry } => {
+            let (request, entry) = (describe_request(write), describe::entry(*entry));
+            let details = t!("news-write-overwritten-details", entry);
+            (t!("news-write-overwritten", request), Some(details))
+        }
+        SignificantEvent::StaleRead {
+            read,
+            server,
+            missed,
+        } => {
+            let (request, write) = (describe_request(read), describe_request(missed));
+            let details = t!("news-stale-read-details", server, write);
+            (t!("news-stale-read", request), Some(details))
+        }
+        SignificantEvent::TransferTimedOut { leader, target } => {
+            (t!("news-transfer-timed-out", leader, target), None)
+        }
+        SignificantEvent::DataErased(servers, loss) => (describe_data_loss(servers, *loss), None),
+        SignificantEvent::Removed(servers) => (about_servers!(servers, "news-removed"), None),
         SignificantEvent::Joining(server, stage) => {
             let (headline, explanation) = describe_join(*server, stage);
             (headline, Some(explanation))
         }
     }
+}
+
+/// Returns a sentence that reports the `loss` of data on `servers`.
+pub(super) fn describe_data_loss(servers: &[ServerId], loss: DataLoss) -> String {
+    match loss {
+        DataLoss::Wiped => about_servers!(servers, "news-wiped"),
+        DataLoss::RolledBack => about_servers!(servers, "news-rolled-back"),
+        DataLoss::Truncated => about_servers!(servers, "news-truncated"),
+    }
+}
+
+fn describe_drop(
+    message: MessageId,
+    entry: Option<Position>,
+    is_retried: bool,
+) -> (String, Option<String>) {
+    let is_client_message = matches!(message.kind, MessageKind::Request | MessageKind::Response);
+    let details = match entry.map(describe::entry) {
+        Some(entry) if is_retried => Some(t!("news-entry-resent", entry)),
+        Some(entry) => Some(t!("news-dropped-entry", entry)),
+        None if !is_retried => None,
+        None if is_client_message => Some(t!("news-client-retried").to_owned()),
+        None => Some(t!("news-later-message").to_owned()),
+    };
+    let headline = t!("news-dropped", message = describe::message(message));
+    (capitalize(&headline), details)
 }
 
 fn describe_join(server: ServerId, stage: &JoinStage) -> (String, String) {

@@ -1,5 +1,5 @@
-//! Stores a crate's translated messages and formats them in the current language. A message's key
-//! is resolved to an index at compile time, so lookups at run time need no search.
+//! Stores a crate's messages and formats them. A message's key is resolved to an index at compile
+//! time, so lookups at run time need no search.
 
 use std::cmp::Ordering;
 use std::fmt::Display;
@@ -9,45 +9,26 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
 use fluent_syntax::ast::{Entry, Pattern};
 
-use super::{LANGUAGES, Language, language};
-
-/// Language codes and their Fluent sources.
-type Translations = &'static [(&'static str, &'static str)];
-
-/// The messages of one crate in all languages. A language is parsed on first use.
-///
-/// The build script sorts the messages of every language by key, so that one index
-/// identifies a message in all of them.
+/// The messages of one crate, which are parsed on first use.
 pub struct Catalog {
-    english: &'static str,
-    built_in: Translations,
-    added: OnceLock<Translations>,
-    parsed: [OnceLock<ParsedLocale>; LANGUAGES.len()],
+    source: &'static str,
+    parsed: OnceLock<ParsedMessages>,
 }
 
 impl Catalog {
-    /// Creates a catalog. With the `lazy-translations` feature, it does not refer to
-    /// `translations`, so that they can be split off into a download of their own.
-    pub const fn new(english: &'static str, translations: Translations) -> Catalog {
-        let is_lazy = cfg!(feature = "lazy-translations");
+    /// Creates a catalog from Fluent source. The position of a message is its index.
+    pub const fn new(source: &'static str) -> Catalog {
         Catalog {
-            english,
-            built_in: if is_lazy { &[] } else { translations },
-            added: OnceLock::new(),
-            parsed: [const { OnceLock::new() }; LANGUAGES.len()],
+            source,
+            parsed: OnceLock::new(),
         }
-    }
-
-    /// Supplies the translations that [`Catalog::new`] left out. Until then, all text is English.
-    pub fn add_translations(&self, translations: Translations) {
-        self.added.get_or_init(|| translations);
     }
 
     /// Returns a message that has no variables. Use [`t!`](crate::t) instead of calling this.
     pub fn text(&self, index: usize) -> &str {
-        let locale = self.current();
-        let cached = locale.texts.get(index);
-        cached.map_or("", |text| text.get_or_init(|| locale.format(index, None)))
+        let messages = self.messages();
+        let cached = messages.texts.get(index);
+        cached.map_or("", |text| text.get_or_init(|| messages.format(index, None)))
     }
 
     /// Formats a message. Use [`t!`](crate::t) instead of calling this.
@@ -61,24 +42,16 @@ impl Catalog {
                 _ => args.set(name, text),
             }
         }
-        self.current().format(index, Some(&args))
+        self.messages().format(index, Some(&args))
     }
 
-    fn current(&self) -> &ParsedLocale {
-        let language = language();
-        self.parsed[language as usize].get().unwrap_or_else(|| {
-            let mut translations = self.added.get().unwrap_or(&self.built_in).iter();
-            let (language, source) = match translations.find(|it| it.0 == language.code()) {
-                Some(&(_, source)) => (language, source),
-                None => (Language::English, self.english),
-            };
-            self.parsed[language as usize].get_or_init(|| ParsedLocale::new(language, source))
-        })
+    fn messages(&self) -> &ParsedMessages {
+        self.parsed.get_or_init(|| ParsedMessages::new(self.source))
     }
 }
 
-/// The messages of one language.
-struct ParsedLocale {
+/// The parsed form of a catalog.
+struct ParsedMessages {
     /// Supplies the plural rules. It needs no resource, because messages refer to no others.
     bundle: FluentBundle<FluentResource>,
     patterns: Vec<Pattern<&'static str>>,
@@ -86,8 +59,8 @@ struct ParsedLocale {
     texts: Vec<OnceLock<String>>,
 }
 
-impl ParsedLocale {
-    fn new(language: Language, source: &'static str) -> ParsedLocale {
+impl ParsedMessages {
+    fn new(source: &'static str) -> ParsedMessages {
         // The build script has already rejected syntax errors.
         let resource = fluent_syntax::parser::parse_runtime(source).unwrap_or_else(|(it, _)| it);
         let mut patterns = Vec::new();
@@ -96,11 +69,11 @@ impl ParsedLocale {
                 patterns.extend(message.value);
             }
         }
-        let locale = language.code().parse().unwrap_or_default();
+        let locale = "en".parse().unwrap_or_default();
         let mut bundle = FluentBundle::new_concurrent(vec![locale]);
         // Bidi isolation marks would end up in terminals, SVG files and search terms.
         bundle.set_use_isolating(false);
-        ParsedLocale {
+        ParsedMessages {
             bundle,
             texts: vec![OnceLock::new(); patterns.len()],
             patterns,
@@ -192,13 +165,12 @@ const fn compare(a: &str, b: &str) -> Ordering {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::i18n::with_language;
 
-    const ENGLISH: &str = "a = one\nb = seed { $seed }\nc = { $count ->\n [one] a rule\n *[other] { $count } rules\n}";
+    const SOURCE: &str = "a = one\nb = seed { $seed }\nc = { $count ->\n [one] a rule\n *[other] { $count } rules\n}";
 
     #[test]
     fn arguments_are_rendered_verbatim() {
-        let catalog = Catalog::new(ENGLISH, &[]);
+        let catalog = Catalog::new(SOURCE);
         let format = |seed: &dyn Display| catalog.format(1, &["seed"], &[seed]);
         assert_eq!(format(&u64::MAX), "seed 18446744073709551615");
         assert_eq!(format(&"007 { $x }"), "seed 007 { $x }");
@@ -206,22 +178,11 @@ mod tests {
 
     #[test]
     fn count_selects_the_plural_form() {
-        let catalog = Catalog::new(ENGLISH, &[]);
+        let catalog = Catalog::new(SOURCE);
         let format = |count: u64| catalog.format(2, &["count"], &[&count]);
         assert_eq!(format(1), "a rule");
         assert_eq!(format(12_000), "12000 rules");
         assert_eq!(format(u64::MAX), "18446744073709551615 rules");
-    }
-
-    #[test]
-    fn text_is_english_until_the_translations_are_added() {
-        let catalog = Catalog::new(ENGLISH, &[]);
-        with_language(Language::German, || {
-            assert_eq!(catalog.text(0), "one");
-            catalog.add_translations(&[("de", "a = eins")]);
-            assert_eq!(catalog.text(0), "eins");
-        });
-        assert_eq!(catalog.text(0), "one");
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Escapes untrusted text so that it is safe to display. There is one function for each output
 //! format, such as HTML, Markdown or terminal text.
 //!
-//! Scenarios, share links and traces may come from anyone. Their text must go through one
+//! Scenarios, share links and recordings may come from anyone. Their text must go through one
 //! of these functions before it becomes part of markup, a URL, a script or terminal output.
 //! Each output is tested against the strings in `view/tests/hostile.json`.
 

@@ -3,7 +3,7 @@
 //! - `emphasis`: bold terms in a scenario's text.
 //! - `escape`: escaping of untrusted text.
 //! - `svg`: a minimal SVG writer.
-//! - `number`: fixed-precision numbers, independent of the language.
+//! - `number`: fixed-precision numbers.
 //! - `term_colours`: the CSS class for each term.
 
 pub mod emphasis;

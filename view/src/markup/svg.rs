@@ -6,7 +6,7 @@
 use std::fmt::{Display, Write as _};
 
 use crate::markup::escape;
-use crate::markup::number::{Fixed, tenths};
+use crate::markup::number::tenths;
 
 /// A point, in CSS pixels.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -121,36 +121,26 @@ impl Drawing {
         self.end_shape(None);
     }
 
-    fn begin_rectangle(&mut self, class: &str, at: Point, (width, height): (f64, f64)) {
+    /// Adds a rounded rectangle with its top left corner at `at`.
+    pub fn rectangle(
+        &mut self,
+        class: &str,
+        at: Point,
+        (width, height): (f64, f64),
+        corner_radius: f64,
+    ) {
         self.begin("rect", class);
         let sizes = [
             ("x", at.x),
             ("y", at.y),
             ("width", width),
             ("height", height),
+            ("rx", corner_radius),
         ];
         for (name, value) in sizes {
             self.number(name, value);
         }
-    }
-
-    /// Adds a rounded rectangle with its top left corner at `at`.
-    pub fn rectangle(&mut self, class: &str, at: Point, size: (f64, f64), corner_radius: f64) {
-        self.begin_rectangle(class, at, size);
-        self.number("rx", corner_radius);
         self.end_shape(None);
-    }
-
-    /// Adds a rectangle with a fill opacity from 0 to 1.
-    pub fn translucent_rectangle(
-        &mut self,
-        class: &str,
-        at: Point,
-        size: (f64, f64),
-        opacity: f64,
-    ) {
-        self.begin_rectangle(class, at, size);
-        let _ = write!(self.0, " fill-opacity=\"{}\"/>", Fixed(opacity, 2));
     }
 
     /// Adds a path from SVG path data.

@@ -47,7 +47,7 @@ pub struct EntryReplicationView {
 fn compacted_term(run: &Run, index: Index) -> Option<Term> {
     let mut hosts = run.world().hosts().iter();
     hosts.find(|host| index < host.node().log().base().index)?;
-    let commits = run.event_index()?.metrics().commits();
+    let commits = run.event_index()?.commits();
     let commit = commits.get(commits.partition_point(|commit| commit.index < index))?;
     // Look just before the commit, because the same event can compact the entry.
     let past = run.world_at(commit.number);
@@ -55,21 +55,21 @@ fn compacted_term(run: &Run, index: Index) -> Option<Term> {
 }
 
 /// Returns the status on server `id` of the entry at `index` from `term`. Snapshots contain the
-/// entry from the term `compacted`.
+/// entry from the term `compacted`, if that is known.
 fn status(
     world: &World,
     id: ServerId,
     index: Index,
-    (term, compacted): (Term, Term),
+    (term, compacted): (Term, Option<Term>),
 ) -> EntryStatus {
     let Some(node) = world.host(id).map(raftworks_sim::Host::node) else {
         return EntryStatus::Absent;
     };
     if index < node.log().base().index {
-        return if compacted == term {
-            EntryStatus::Durable
-        } else {
-            EntryStatus::Conflicting(compacted)
+        return match compacted {
+            Some(compacted) if compacted == term => EntryStatus::Durable,
+            Some(compacted) => EntryStatus::Conflicting(compacted),
+            None => EntryStatus::Absent,
         };
     }
     match node.log().term_at(index) {
@@ -89,14 +89,19 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
     let index = Index(index);
     let entry = world.host(id)?.node().log().get(index)?;
     let term = entry.term;
-    let compacted = compacted_term(run, index).unwrap_or(term);
+    // A snapshot may contain another entry at this index, unless this one is known to be committed.
+    let compacted = if index <= world.host(id)?.committed() {
+        Some(term)
+    } else {
+        compacted_term(run, index)
+    };
     let ids: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
     let is_committed = |world: &World| {
         let hosts = world.hosts().iter();
         let mut committed = hosts.filter(|host| host.node().commit_index() >= index);
         committed.any(|host| {
             let log = host.node().log();
-            log.term_at(index).unwrap_or(compacted) == term
+            log.term_at(index).or(compacted) == Some(term)
         })
     };
     // Find when each of these became true: one condition per server that has persisted the entry,
@@ -174,7 +179,7 @@ mod tests {
                 .node()
                 .log()
                 .term_at(Index(index));
-            let terms = (term.unwrap(), term.unwrap());
+            let terms = (term.unwrap(), term);
             let holds = |world: &World, id| status(world, id, Index(index), terms);
             assert_eq!(view.replicas.len(), 5);
             for replica in &view.replicas {

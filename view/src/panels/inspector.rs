@@ -9,6 +9,7 @@ use raftworks_sim::{
     ServerId, Time, World,
 };
 
+use super::members::role_in_cluster;
 use super::upcoming::is_receiver_down;
 use crate::markup::shorten;
 use crate::markup::term_colours::term_class;
@@ -123,8 +124,7 @@ pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Op
     })
 }
 
-/// The server fields included in a summary. The paper's names are not translated, so they can be
-/// matched in any language.
+/// The server fields included in a summary, by their names in the paper.
 const SUMMARY_FIELDS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
 
 /// Returns the inspector's contents for `selection` at virtual time `now_us`.
@@ -132,7 +132,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
     match selection {
         Selection::Nothing => InspectorView::Nothing,
         Selection::Server(id) => match world.host(id) {
-            Some(host) => server(host, now_us),
+            Some(host) => server(world, host, now_us),
             None => InspectorView::Nothing,
         },
         Selection::Message(id) => match world.in_flight_message(id) {
@@ -187,7 +187,7 @@ fn state_fields(host: &Host) -> Vec<InspectorField> {
     fields.into_iter().flatten().collect()
 }
 
-fn server(host: &Host, now_us: u64) -> InspectorView {
+fn server(world: &World, host: &Host, now_us: u64) -> InspectorView {
     let node = host.node();
     let mut fields = state_fields(host);
     if let Some(snapshot) = node.snapshot() {
@@ -241,10 +241,10 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
         (false, _) => t!("inspector-down").to_owned(),
         (true, true) if !node.reports_status() => t!("drawing-paused").to_owned(),
         (true, false) if !node.reports_status() => t!("external-running").to_owned(),
-        (true, true) => t!("inspector-paused", role = describe::role_name(node.role())),
+        (true, true) => t!("inspector-paused", role = role_in_cluster(world, host)),
         (true, false) => t!(
             "inspector-in-term",
-            role = describe::role_name(node.role()),
+            role = role_in_cluster(world, host),
             term = node.term()
         ),
     };
@@ -401,16 +401,9 @@ fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> Inspector
 
 fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
     match body {
-        Body::RequestVote {
-            last,
-            priority,
-            transfer,
-        } => {
+        Body::RequestVote { last, transfer } => {
             fields.push(field("lastLogIndex", &last.index));
             fields.push(field("lastLogTerm", &last.term));
-            if *priority > 0 {
-                fields.push(field(t!("inspector-priority"), &priority));
-            }
             if *transfer {
                 fields.push(field(t!("inspector-transfer"), &t!("inspector-yes")));
             }
@@ -440,17 +433,10 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             fields.push(field("leaderCommit", &commit));
             fields.push(field(t!("inspector-round"), &round.0));
         }
-        Body::AppendEntriesAccepted {
-            match_index,
-            round,
-            lacks_commands,
-        } => {
+        Body::AppendEntriesAccepted { match_index, round } => {
             fields.push(field(t!("inspector-success"), &t!("inspector-yes")));
             fields.push(field("matchIndex", &match_index));
             fields.push(field(t!("inspector-round"), &round.0));
-            if *lacks_commands {
-                fields.push(field(t!("inspector-lacks-commands"), &t!("inspector-yes")));
-            }
         }
         Body::AppendEntriesRejected {
             probed,

@@ -268,7 +268,7 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
     Some(EntryView {
         term: entry.term,
         kind: match entry.payload {
-            Payload::Command(_) | Payload::Omitted => EntryKind::Command,
+            Payload::Command(_) => EntryKind::Command,
             Payload::Noop => EntryKind::Noop,
             Payload::Configuration(_) => EntryKind::Configuration,
         },
@@ -283,7 +283,6 @@ pub(crate) fn payload_label(payload: &Payload<Command>) -> String {
     let label = match payload {
         Payload::Noop => "no-op".to_owned(),
         Payload::Configuration(_) => "±".to_owned(),
-        Payload::Omitted => "n/a".to_owned(),
         Payload::Command(command) => match command.kind() {
             CommandKind::Set { value } => [command.key(), "=", value].concat(),
             CommandKind::CompareAndSet { value, .. } => [command.key(), "?=", value].concat(),

@@ -1,10 +1,10 @@
-//! Computes the contents of the membership panel, which shows whether each server is a voter, a
-//! witness or a learner. This module also parses the form in which the user changes the membership.
+//! Computes the contents of the membership panel, which shows whether each server is a voter or a
+//! learner. This module also parses the form in which the user changes the membership.
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
     Action, AdminRefusal, Configuration, Host, MemberChange, MemberSettings, Members, Mode,
-    Quorums, ServerId, SkipReason, World,
+    Quorums, Role, ServerId, SkipReason, World,
 };
 
 use crate::describe::servers;
@@ -15,8 +15,6 @@ use crate::{describe, t};
 pub enum MemberRole {
     /// Votes and stores the full log.
     Voter,
-    /// Votes, but stores entries without their commands.
-    Witness,
     /// Receives the log but does not vote.
     Learner,
     /// Is not in the configuration.
@@ -28,7 +26,6 @@ impl MemberRole {
     pub fn class(self) -> &'static str {
         match self {
             MemberRole::Voter => "voter",
-            MemberRole::Witness => "witness",
             MemberRole::Learner => "learner",
             MemberRole::NonMember => "outside",
         }
@@ -36,18 +33,15 @@ impl MemberRole {
 }
 
 /// All membership roles.
-pub const MEMBER_ROLES: [MemberRole; 4] = [
+pub const MEMBER_ROLES: [MemberRole; 3] = [
     MemberRole::Voter,
-    MemberRole::Witness,
     MemberRole::Learner,
     MemberRole::NonMember,
 ];
 
 /// Returns the role of server `id` in `configuration`.
 pub fn member_role(configuration: &Configuration, id: ServerId) -> MemberRole {
-    if configuration.is_witness(id) {
-        MemberRole::Witness
-    } else if configuration.is_voter(id) {
+    if configuration.is_voter(id) {
         MemberRole::Voter
     } else if configuration.contains(id) {
         MemberRole::Learner
@@ -67,6 +61,18 @@ pub fn effective_configuration(world: &World) -> Option<&Configuration> {
     };
     let host = leader.or_else(most_advanced)?;
     Some(host.node().configuration())
+}
+
+/// Returns the name of a server's role. The core calls a non-member a follower, although it follows
+/// no leader.
+pub fn role_in_cluster(world: &World, host: &Host) -> &'static str {
+    let role = host.node().role();
+    let is_outside = effective_configuration(world)
+        .is_some_and(|configuration| !configuration.contains(host.id()));
+    if role == Role::Follower && is_outside {
+        return t!("drawing-outside");
+    }
+    describe::role_name(role)
 }
 
 /// Returns whether the leader has stopped counting server `id` because it lost acknowledged
@@ -97,7 +103,6 @@ pub fn members(world: &World) -> MembersView {
     let configuration = effective_configuration(world);
     let members = configuration.and_then(Configuration::members);
     let role_of = |id: ServerId| match members {
-        Some(members) if members.witnesses().contains(&id) => MemberRole::Witness,
         Some(members) if members.voters().contains(&id) => MemberRole::Voter,
         Some(members) if members.learners().contains(&id) => MemberRole::Learner,
         _ => MemberRole::NonMember,
@@ -121,7 +126,7 @@ pub fn members(world: &World) -> MembersView {
 ///
 /// # Errors
 ///
-/// Returns a localized message if the sizes do not parse or the configuration is invalid.
+/// Returns a message if the sizes do not parse or the configuration is invalid.
 pub fn parse_members(
     roles: &[(ServerId, MemberRole)],
     (election, commit): (&str, &str),
@@ -143,9 +148,8 @@ pub fn parse_members(
         Err(error) => return Err(describe::parse_problem(&error)),
     };
     let members = MemberSettings {
-        voters: list(&[MemberRole::Voter, MemberRole::Witness]),
+        voters: list(&[MemberRole::Voter]),
         learners: list(&[MemberRole::Learner]),
-        witnesses: list(&[MemberRole::Witness]),
         quorums,
     };
     match members.build() {
@@ -179,7 +183,6 @@ pub fn summary(view: &MembersView) -> String {
 pub fn member_role_name(role: MemberRole) -> &'static str {
     match role {
         MemberRole::Voter => t!("cluster-voter"),
-        MemberRole::Witness => t!("cluster-witness"),
         MemberRole::Learner => t!("cluster-learner"),
         MemberRole::NonMember => t!("cluster-outside"),
     }
@@ -192,10 +195,10 @@ mod tests {
 
     #[test]
     fn membership_round_trips_through_the_form() {
-        let line = "1 2 3 learners 4 witnesses 3 quorums 2 2";
+        let line = "1 2 3 learners 4 quorums 2 2";
         let run = run_of(&format!("servers 5\nmembers {line}\n"), 0);
         let view = members(run.world());
-        assert_eq!(view.roles[2], (ServerId(3), MemberRole::Witness));
+        assert_eq!(view.roles[3], (ServerId(4), MemberRole::Learner));
         assert_eq!(view.roles[4], (ServerId(5), MemberRole::NonMember));
         let chosen = |quorums| parse_members(&view.roles, quorums);
         assert_eq!(chosen(("2", "2")).unwrap().to_string(), line);

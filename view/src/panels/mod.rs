@@ -2,11 +2,10 @@
 //! same names in `web/src/panels/`.
 //!
 //! - `logs`, `entry_replication`: the log table, and the replication status of one entry.
-//! - `events`: the event list, with its search and filter language.
+//! - `events`: the event list, with its filter.
 //! - `upcoming`: the events that can happen next.
 //! - `state`: the servers' state machines.
 //! - `operations`: the client history.
-//! - `metrics`: time-series charts.
 //! - `inspector`: the fields of the selected server, message or client.
 //! - `members`: the cluster's membership.
 //! - `properties`, `run_checks`: safety properties, and checks of the whole run.
@@ -17,7 +16,6 @@ pub mod events;
 pub mod inspector;
 pub mod logs;
 pub mod members;
-pub mod metrics;
 pub mod operations;
 pub mod properties;
 pub mod run_checks;

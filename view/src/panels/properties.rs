@@ -12,7 +12,7 @@ pub struct PropertyView {
     pub number: &'static str,
     /// The property's name.
     pub name: &'static str,
-    /// Localized explanation of the property.
+    /// Explanation of the property.
     pub meaning: &'static str,
     /// Additional search keywords.
     pub keywords: &'static str,

@@ -113,7 +113,7 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
     let mut row = match &upcoming.kind {
         UpcomingKind::Step(step) => {
             let mut row = empty_row(format!("step-{}", step.line), "plan");
-            row.text = describe::planned_step(step, |text| i18n::localize(run.world(), text));
+            row.text = describe::planned_step(step);
             row
         }
         UpcomingKind::Operator(action) => {

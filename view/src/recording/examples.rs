@@ -13,7 +13,7 @@ pub struct Example {
     pub key: &'static str,
     /// The library and its version.
     pub name: &'static str,
-    /// Returns a localized description of the bug.
+    /// Returns a description of the bug.
     pub summary: fn() -> &'static str,
 }
 

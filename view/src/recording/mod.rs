@@ -23,14 +23,12 @@ use properties::{Check, Verdict};
 use raftworks_sim::check::liveness::RecoveryMonitor;
 use raftworks_sim::external::{NodeErrorKind, Recording, RecordingError, ReportedFailure};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::trace::playback::TracePlayback;
-use raftworks_sim::{EventIndex, Run, Scenario, Time, Violation, World};
+use raftworks_sim::{Run, Scenario, Violation, World};
 
 use crate::explain::counterexample::{
     Counterexample, RecordedFailure, explain_recording, explain_reported, most_serious,
 };
 use crate::explain::status::observed_status;
-use crate::i18n::{self, LANGUAGES};
 use crate::timeline::Playhead;
 use crate::{describe, t};
 
@@ -101,13 +99,12 @@ impl Review {
         RecordedRun {
             unmet_expectation: expectations.find(|it| !it.holds),
             name: implementation.map_or("", |it| it.name()).to_owned(),
-            seed: Some(self.run.seed())
-                .filter(|_| TracePlayback::of(self.run.scenario()).is_none()),
+            seed: self.run.seed(),
             example: None,
             checks: properties::verdicts(world, &self.recovery, missed.as_ref()),
             failure: main_failure(world, missed).filter(is_at_opening),
             reported,
-            counterexamples: Default::default(),
+            counterexample: OnceCell::new(),
             run: self.run,
         }
     }
@@ -141,8 +138,8 @@ fn main_failure(world: &World, missed: Option<RecordedFailure>) -> Option<Record
 pub struct RecordedRun {
     /// The name of the implementation.
     pub name: String,
-    /// The seed, if the run was simulated.
-    pub seed: Option<u64>,
+    /// The seed of the run.
+    pub seed: u64,
     /// The key of the built-in example, if this is one.
     pub example: Option<&'static str>,
     /// The run, at its last event.
@@ -155,7 +152,7 @@ pub struct RecordedRun {
     pub reported: Option<ReportedFailure>,
     /// The first `expect` line of the scenario that the run does not meet.
     unmet_expectation: Option<ExpectationResult>,
-    counterexamples: [OnceCell<Counterexample>; LANGUAGES.len()],
+    counterexample: OnceCell<Counterexample>,
 }
 
 /// The text next to the cluster view of a recording.
@@ -183,22 +180,12 @@ impl RecordedRun {
     pub fn opening_moment(&self) -> u64 {
         let failed = self.failure.as_ref().map(|failure| failure.event() + 1);
         let failed = failed.or(self.reported.as_ref().map(ReportedFailure::events));
-        let trace = TracePlayback::of(self.run.scenario());
-        let violated = trace.and_then(|trace| trace.violations.first());
-        let failed = failed.or(violated.map(|&time| self.event_at(time) + 1));
         failed.unwrap_or(u64::MAX).min(self.run.frontier())
     }
 
-    /// Returns the number of the last event at or before `time`.
-    pub fn event_at(&self, time: Time) -> u64 {
-        let summaries = self.run.event_index().map(EventIndex::summaries);
-        let count = summaries.map_or(0, |all| all.partition_point(|it| it.time <= time));
-        count.saturating_sub(1) as u64
-    }
-
-    /// Returns the explanation of the failure in the current language.
+    /// Returns the explanation of the failure.
     pub fn counterexample(&self) -> Option<&Counterexample> {
-        let cached = &self.counterexamples[i18n::language() as usize];
+        let cached = &self.counterexample;
         Some(match (&self.failure, &self.reported) {
             (Some(failure), _) => cached.get_or_init(|| explain_recording(&self.run, failure)),
             (None, Some(failure)) => cached.get_or_init(|| explain_reported(&self.run, failure)),

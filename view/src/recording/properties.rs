@@ -176,7 +176,7 @@ impl super::RecordedRun {
 }
 
 impl Check {
-    /// Returns the name of the property, which is not translated.
+    /// Returns the name of the property.
     pub fn name(self) -> &'static str {
         match self {
             Check::Safety(property) => property.name(),

@@ -6,7 +6,6 @@ use raftworks_sim::{Run, Scenario, Time};
 
 /// The scenario. Its network is slow and its heartbeats are rare, so that each write can be followed.
 pub const TEXT: &str = "title \"Replicating writes\"
-in de \"Schreibzugriffe replizieren\"
 show commands
 servers 5
 seed 1

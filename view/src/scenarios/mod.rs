@@ -12,7 +12,7 @@ use raftworks_core::Rule as RaftRule;
 use raftworks_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_sim::Rule;
 
-use crate::{i18n, t};
+use crate::t;
 
 /// A built-in scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -68,7 +68,6 @@ scenarios! {
     Members:
         "grow-the-cluster",
         "replace-the-servers",
-        "witness",
         "flexible-quorums";
     Clients:
         "read-index",
@@ -175,17 +174,10 @@ impl ScenarioFile {
         folder.get(self.file).unwrap_or_default()
     }
 
-    /// Returns the title in the current language, without parsing the scenario.
+    /// Returns the title without parsing the scenario.
     pub fn title(&self) -> &'static str {
-        let translation = format!("in {} ", i18n::language().code());
-        let mut lines = self
-            .text()
-            .lines()
-            .skip_while(|it| !it.starts_with("title "));
-        let title = lines.next();
-        let mut translations = lines.take_while(|line| line.starts_with("in "));
-        let line = translations.find(|line| line.starts_with(&translation));
-        let quoted = line.or(title).and_then(|line| line.split('"').nth(1));
+        let title = self.text().lines().find(|line| line.starts_with("title "));
+        let quoted = title.and_then(|line| line.split('"').nth(1));
         quoted.unwrap_or(self.key)
     }
 }
@@ -224,24 +216,6 @@ mod tests {
             let scenario = Scenario::parse(file.text()).unwrap();
             assert_eq!(scenario.title, file.title());
             assert_eq!(find(file.key), Some(file));
-        }
-    }
-
-    #[test]
-    fn every_scenario_text_is_translated_into_every_language() {
-        for file in LIST {
-            let scenario = Scenario::parse(file.text()).unwrap();
-            for language in i18n::LANGUAGES.into_iter().skip(1) {
-                for text in scenario.texts() {
-                    let translation = scenario.translation(language.code(), text);
-                    let other = translation.is_some_and(|other| other != text);
-                    assert!(other, "{}: {text}", file.key);
-                }
-                i18n::set_language(language);
-                let translated = scenario.localize(language.code(), &scenario.title);
-                assert_eq!(translated, file.title());
-                i18n::set_language(i18n::Language::English);
-            }
         }
     }
 

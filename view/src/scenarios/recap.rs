@@ -11,7 +11,7 @@ pub struct RecapSection {
     pub lines: Vec<(&'static str, usize)>,
 }
 
-/// Returns the sections of the recap in the current language.
+/// Returns the sections of the recap.
 pub fn sections() -> [RecapSection; 6] {
     [
         RecapSection {

@@ -14,23 +14,15 @@ mod tests {
     use raftworks_sim::Scenario;
 
     use super::*;
-    use crate::i18n;
 
     #[test]
-    fn every_rule_has_a_fully_translated_example() {
+    fn every_rule_has_an_example() {
         assert_eq!(RULES.names().len(), Rule::all().len());
         for rule in Rule::all() {
             let scenario = Scenario::parse(example(rule)).unwrap();
             let off = &scenario.cluster.options.rules.disabled();
             assert_eq!(*off, [rule], "{}", rule.name());
             assert!(scenario.title.len() <= 56, "{}", scenario.title);
-            for language in i18n::LANGUAGES.into_iter().skip(1) {
-                for text in scenario.texts() {
-                    let translation = scenario.translation(language.code(), text);
-                    let other = translation.is_some_and(|other| other != text);
-                    assert!(other, "{}: {text}", rule.name());
-                }
-            }
         }
     }
 }

@@ -27,8 +27,7 @@ mod tests;
 
 pub use coordinates::{EventGeometry, Plot};
 use display_list::{DisplayList, Paint, ShapeStyle};
-use raftworks_sim::trace::playback::TracePlayback;
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, Run, Term};
+use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, Term};
 use viewport::ViewWindow;
 
 use crate::markup::term_colours;
@@ -139,14 +138,6 @@ pub struct InFlightArrow {
     pub has_entries: bool,
     /// The message's term, which determines its colour.
     pub term: u64,
-}
-
-/// Returns the number of client lanes. An imported trace has no clients.
-pub fn client_lanes(run: &Run) -> usize {
-    match TracePlayback::of(run.scenario()) {
-        Some(_) => 0,
-        None => run.world().clients().len(),
-    }
 }
 
 /// Renders the visible part of the run.

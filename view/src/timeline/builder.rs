@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use std::fmt::Write as _;
 
 use raftworks_sim::check::downtime::Outage;
-use raftworks_sim::trace::playback::TracePlayback;
 use raftworks_sim::{MarkKind, Role, Run, RunMark, ServerId, Term};
 
 use super::{
@@ -109,14 +108,6 @@ impl TimelineBuilder {
             self.last = Some(*mark);
         }
         let mut view = self.view(run, x_of(run.frontier_time().0));
-        if let Some(trace) = TracePlayback::of(run.scenario()) {
-            let mut ticks = Ticks::default();
-            trace
-                .violations
-                .iter()
-                .for_each(|time| ticks.add(x_of(time.0)));
-            view.violations = ticks.path;
-        }
         for outage in outages(run) {
             let from = x_of(outage.start.0);
             let to = outage.end.map_or(view.frontier, |end| x_of(end.0));

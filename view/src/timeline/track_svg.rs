@@ -20,7 +20,7 @@ const CHAR_WIDTH: f64 = 6.7;
 pub struct StepMarker {
     /// Time of the step, in microseconds.
     pub time_us: u64,
-    /// Whether a disabled rule would have prevented this step.
+    /// Whether this step breaks a disabled rule.
     pub breaks_rule: bool,
 }
 

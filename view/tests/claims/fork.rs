@@ -1,11 +1,9 @@
 //! Experiments on copies of a cluster in which the scenario has stopped.
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Host, Payload, Selector, ServerId, World};
+use raftworks_sim::{Action, Host, Selector, ServerId, World};
 
 /// The outcome of a write by the user's client.
 pub(crate) struct Probe {
-    pub(crate) is_committed: bool,
     pub(crate) is_answered: bool,
     /// The cluster when the client had its response, or gave up.
     pub(crate) world: World,
@@ -27,12 +25,6 @@ pub(crate) fn after(world: &World, actions: &[Action]) -> World {
     fork
 }
 
-/// Returns a copy of `world` just after the actions in `text`, one per line.
-pub(crate) fn after_text(world: &World, text: &str) -> World {
-    let parse = |line| parse_action(line).unwrap_or_else(|error| panic!("{line}: {error}"));
-    after(world, &text.lines().map(parse).collect::<Vec<_>>())
-}
-
 /// Returns whether `holds` is true at some point within this many election timeouts.
 pub(crate) fn eventually(world: &World, timeouts: u64, holds: impl Fn(&World) -> bool) -> bool {
     let mut fork = after(world, &[]);
@@ -47,16 +39,11 @@ pub(crate) fn eventually(world: &World, timeouts: u64, holds: impl Fn(&World) ->
 
 /// Writes to a copy of `world`, and waits for up to this many election timeouts.
 pub(crate) fn probe(world: &World, timeouts: u64) -> Probe {
-    probe_at(world, timeouts, None)
-}
-
-/// Like [`probe`], but sends the write to `first` before any other server.
-pub(crate) fn probe_at(world: &World, timeouts: u64, first: Option<ServerId>) -> Probe {
     let mut fork = after(world, &[]);
     while fork.clients()[0].current().is_some() {
         fork.act(world.now(), Action::Abandon);
     }
-    let to = first.or(fork.leader()).map(Selector::Server);
+    let to = fork.leader().map(Selector::Server);
     let (key, value) = ("p".to_owned(), "1".to_owned());
     fork.act(world.now(), Action::Write { key, value, to });
     let completed = fork.clients()[0].completed();
@@ -74,19 +61,9 @@ pub(crate) fn probe_at(world: &World, timeouts: u64, first: Option<ServerId>) ->
         }
     }
     Probe {
-        is_committed: is_answered(&fork) || fork.hosts().iter().any(has_committed_probe),
         is_answered: is_answered(&fork),
         world: fork,
     }
-}
-
-fn has_committed_probe(host: &Host) -> bool {
-    let node = host.node();
-    let mut entries = node
-        .log()
-        .range(node.last_applied().next(), node.commit_index());
-    host.store().values().any(|(key, _)| key == "p")
-        || entries.any(|it| matches!(&it.payload, Payload::Command(it) if it.key() == "p"))
 }
 
 /// Returns the running servers that consider themselves leaders.

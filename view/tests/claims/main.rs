@@ -1,7 +1,7 @@
 //! Fuzzes the statements that Raftworks makes about a run.
 //!
-//! At random moments of random runs, the test checks every claim of the status, its suggestions,
-//! the warning before a random action, the comparison of the replicas and the downtime. The oracles
+//! At random moments of random runs, the test checks every claim of the status, its button,
+//! the note beside a random action, the comparison of the replicas and the downtime. The oracles
 //! use only the simulator's public state and forks of the run, never its analysis.
 //!
 //! `CLAIM_SEEDS=A..B` selects the seeds. `cargo xtask campaign --only claims` runs 100,000.
@@ -10,23 +10,28 @@
 //! - `fork`: experiments on copies of a cluster.
 //! - `status`: the oracles for the status.
 //! - `news`: the oracles for significant events.
+//! - `why`: the oracles for the causes of an event.
+//! - `violations`: the oracles for the steps of a violation.
+//! - `health_check`: the oracles for the note beside an action.
 //! - `reports`: the oracles for everything else.
 
 mod fork;
+mod health_check;
 mod news;
 mod reports;
 mod runs;
 mod status;
+mod violations;
+mod why;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::analysis::diagnosis::{Diagnoser, Problem, ServerFault};
-use raftworks_sim::check::availability::{Availability, QuorumAnalysis};
+use raftworks_sim::analysis::faults::{ActiveFault, ServerFault};
 use raftworks_sim::{Action, Host, Run, Scenario, Selector, Time, World};
-use raftworks_view::explain::status::{Claim, ClusterStatus, Promise, Suggestion, cluster_status};
+use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_status};
 
 /// Number of moments to check in each run.
 const MOMENTS: usize = 2;
@@ -42,9 +47,6 @@ const REGRESSION_SEEDS: &[u64] = &[
 struct Tally {
     /// Number of checks of each kind of statement.
     checked: BTreeMap<String, u64>,
-    /// Number of moments at which a write did not complete, and the seeds of those without a cause.
-    stalls: u64,
-    unexplained: Vec<u64>,
     failures: Vec<String>,
 }
 
@@ -82,44 +84,28 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)
         let mut news = news::Reports::default();
         let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
         times.sort_unstable();
-        let (mut diagnoser, mut commits) = (Diagnoser::default(), reports::Commits::default());
+        let mut commits = reports::Commits::default();
         for time in times {
-            // Diagnose a little earlier too, as a view that follows the run would have.
-            let earlier = time.saturating_sub(rng.between(0, fork::timeout_us(run.world())));
-            for time in [earlier, time] {
-                while run.next_event_by(Time(time)).is_some() {
-                    commits.observe(run.world());
-                    news.observe(run.world());
-                }
-                diagnoser.diagnose(run.world());
+            while run.next_event_by(Time(time)).is_some() {
+                commits.observe(run.world());
+                news.observe(run.world());
             }
             let world = run.world();
             if world.abort_reason().is_some() {
                 break;
             }
-            let diagnosis = diagnoser.diagnose(world);
-            let mut status = cluster_status(world, diagnosis);
+            let mut status = cluster_status(world);
             tamper(world, &mut status);
             let known = tally.failures.len();
-            let probe = fork::probe(world, 10);
-            status::check(world, &status, diagnosis, &probe, &commits, &mut tally);
-            reports::check(
-                &run,
-                &probe,
-                &commits,
-                &runs::action(rng, world),
-                &mut tally,
-            );
+            status::check(world, &status, &commits, &mut tally);
+            reports::check(world, &commits, &mut tally);
+            health_check::check(world, &runs::action(rng, world), &mut tally);
             news.check(&run, &mut runs::Rng(time), &mut tally);
-            if !probe.is_answered {
-                tally.stalls += 1;
-                tally
-                    .unexplained
-                    .extend(diagnosis.causes.is_empty().then_some(seed));
-            }
+            why::check(&run, &mut runs::Rng(time), &mut tally);
+            violations::check(&run, &mut tally);
             for failure in &mut tally.failures[known..] {
-                let (at, problems) = (world.now().0, &diagnosis.problems);
-                let _ = write!(failure, "\n  seed {seed} at {at}us: {problems:?}");
+                let at = world.now().0;
+                let _ = write!(failure, "\n  seed {seed} at {at}us:");
                 *failure = failure.replace("ServerId", "");
                 let _ = write!(failure, "\n  {} {}", status.headline, status.details);
             }
@@ -140,35 +126,33 @@ fn seeds(default: Range<u64>) -> Range<u64> {
 fn every_statement_about_a_random_run_is_true() {
     let seeds = seeds(0..200);
     let tally = fuzz(seeds.clone(), |_, _| {});
-    let (stalls, unexplained) = (tally.stalls, tally.unexplained.len() as u64);
     let statements: u64 = tally.checked.values().sum();
     println!(
         "seeds {seeds:?}: {statements} statements: {:?}",
         tally.checked
-    );
-    println!("{unexplained} of {stalls} stalls are unexplained");
-    println!(
-        "first seeds: {:?}",
-        &tally.unexplained[..tally.unexplained.len().min(20)]
     );
     if seeds.end - seeds.start == 1 {
         println!("{}", generate(seeds.start, &mut runs::Rng(seeds.start)).0);
         return assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
     }
     assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
-    assert!(20 * unexplained < stalls, "over 5% are unexplained");
     for kind in [
-        "Healthy",
-        "CannotElect",
-        "Causes",
-        "RestoresWrites",
-        "WritesStop",
+        "Available",
+        "Running",
+        "LeadsWithoutQuorum",
+        "NoLeaderFor",
+        "NothingCommittedFor",
+        "Undoes",
+        "LeavesNo",
         "Elected",
         "SteppedDown",
         "Overwritten",
         "SnapshotSent",
         "Dropped",
         "Joining",
+        "Trigger",
+        "TimerReset",
+        "WhyStep",
     ] {
         assert!(tally.checked.contains_key(kind), "{kind} was never checked");
     }
@@ -190,10 +174,16 @@ fn assert_detects(kind: &str, tamper: fn(&World, &mut ClusterStatus)) {
 }
 
 #[test]
-fn detects_reassurance_that_rests_on_the_links_alone() {
-    assert_detects("WritesContinue", |world, status| {
-        if let Availability::Available(leader) = QuorumAnalysis::new(world).availability() {
-            status.claims = vec![Claim::WritesContinue(leader)];
+fn detects_a_count_that_ignores_the_links() {
+    assert_detects("Available", |world, status| {
+        for claim in &mut status.claims {
+            if let Claim::Available { available, .. } = claim {
+                *available = world
+                    .hosts()
+                    .iter()
+                    .filter(|host| host.is_running())
+                    .count();
+            }
         }
     });
 }
@@ -211,13 +201,13 @@ fn detects_a_cut_link_that_is_called_isolation() {
 }
 
 #[test]
-fn detects_advice_to_restart_servers_that_must_stay_down() {
+fn detects_a_button_that_restarts_servers_that_must_stay_down() {
     assert_detects("Harmless", |world, status| {
         let down = world.resolve(&Selector::Down);
-        status.suggestions = vec![Suggestion {
+        status.repair = Some(Repair {
             label: String::new(),
+            fault: ActiveFault::Servers(ServerFault::Down, down),
             actions: vec![Action::Restart(Selector::Down)],
-            promise: Promise::Repairs(vec![Problem::Servers(ServerFault::Down, down)]),
-        }];
+        });
     });
 }

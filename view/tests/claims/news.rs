@@ -1,11 +1,13 @@
 //! The oracles for significant events. They compare the cluster before and after the event that was
 //! reported, and ignore the servers' own notes, from which the reports are made.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use raftworks_sim::check::history::{OperationRecord, OperationStatus};
 use raftworks_sim::{
-    Action, Address, ClientId, Command, EventKind, Index, JoinStage, MessageId, Packet,
-    ResponseBody, Role, Run, ServerId, SignificantEvent, SimNode, StepDownReason, World,
+    Action, Address, Body, ClientId, Command, DataLoss, EventKind, Host, InFlightMessage, Index,
+    Invocation, JoinStage, MessageId, MessageKind, Packet, Position, ResponseBody, Role, Run,
+    ServerId, SignificantEvent, SimNode, StepDownReason, World,
 };
 
 use crate::Tally;
@@ -22,7 +24,9 @@ pub(crate) struct Reports {
     unchecked: Vec<(u64, SignificantEvent)>,
     current: Vec<SignificantEvent>,
     /// The sequence numbers of the user's requests that leaders have had at the end of their logs.
-    requests: BTreeMap<(ServerId, Index), Vec<u64>>,
+    requests: BTreeMap<(ServerId, Position), Vec<u64>>,
+    /// The servers that have been in some configuration.
+    members: BTreeSet<ServerId>,
 }
 
 impl Reports {
@@ -34,8 +38,15 @@ impl Reports {
                 .extend(new.map(|it| (world.events() - 1, it.clone())));
             self.current = all;
         }
+        for host in world.hosts() {
+            let id = host.id();
+            let is_member = |other: &Host| other.node().configuration().contains(id);
+            if !self.members.contains(&id) && world.hosts().iter().any(is_member) {
+                self.members.insert(id);
+            }
+        }
         for host in world.hosts().iter().filter(|host| host.is_leader()) {
-            let at = (host.id(), host.node().log().last().index);
+            let at = (host.id(), host.node().log().last());
             if let Some(sequence) = user_request(world, at) {
                 let known = self.requests.entry(at).or_default();
                 known.extend(Some(sequence).filter(|it| known.last() != Some(it)));
@@ -86,7 +97,6 @@ impl Reports {
                         is_from(from) && new(leader).term() > old(leader).term()
                     }
                     StepDownReason::NoQuorum => old(leader).config().check_quorum,
-                    StepDownReason::DiskStalled => old(leader).config().check_disk,
                     _ => true,
                 };
                 old(leader).is_leader() && !new(leader).is_leader() && has_reason
@@ -111,7 +121,7 @@ impl Reports {
                     // With a rule disabled, a follower may replace entries with equal ones.
                     let differs = old.term_at(first) != new.term_at(first)
                         || !after.ever_disabled_rules().is_empty();
-                    old.last().index == last && new.last().index >= first && differs
+                    old.last() == last && new.last().index >= first && differs
                 };
                 is_from(leader) && servers.iter().any(is_overwritten)
             }
@@ -121,13 +131,17 @@ impl Reports {
                 last,
                 is_installed,
             } => {
-                let covered = |node: &SimNode| node.snapshot().map(|it| it.last.index);
+                let covered = |node: &SimNode| node.snapshot().map(|snapshot| snapshot.last);
                 if is_installed {
                     is_from(leader) && covered(new(follower)) >= Some(last)
                 } else {
-                    let progress = new(leader).follower(follower);
-                    progress.is_some_and(|it| it.snapshot.is_some())
-                        && covered(new(leader)) >= Some(last)
+                    // The leader may send the first chunks and step down in the same event.
+                    let is_chunk = |message: &InFlightMessage| {
+                        message.id.kind == MessageKind::InstallSnapshot
+                            && message.id.servers() == Some((leader, follower))
+                            && before.in_flight_message(message.id).is_none()
+                    };
+                    after.in_flight_messages().any(is_chunk) && covered(new(leader)) >= Some(last)
                 }
             }
             SignificantEvent::Dropped {
@@ -139,7 +153,8 @@ impl Reports {
                 if is_retried {
                     is_retry(message, entry, before, after)
                 } else {
-                    is_gone && before.in_flight_message(message).is_some()
+                    let dropped = before.in_flight_message(message);
+                    is_gone && dropped.is_some_and(|dropped| first_entry(dropped) == entry)
                 }
             }
             SignificantEvent::AppendedAgain { earlier, later } => {
@@ -159,23 +174,124 @@ impl Reports {
             SignificantEvent::Joining(server, ref stage) => {
                 has_reached(server, stage, before, after)
             }
+            SignificantEvent::Removed(ref servers) => servers.iter().all(|&id| {
+                self.members.contains(&id) && has_committed_configuration_without(after, id)
+            }),
+            _ => is_outcome_true(report, before, after),
         }
     }
 }
 
-fn is_retry(dropped: MessageId, entry: Option<Index>, before: &World, after: &World) -> bool {
+/// Checks a report on the outcome of a request or an action.
+fn is_outcome_true(report: &SignificantEvent, before: &World, after: &World) -> bool {
+    match report {
+        SignificantEvent::AbandonedWriteApplied { write } => {
+            let record = record(after, write);
+            matches!(record.status, OperationStatus::Abandoned { .. }) && record.effect.is_some()
+        }
+        SignificantEvent::AbandonedWriteOverwritten { write, entry } => {
+            let record = record(after, write);
+            let has_entry = |world: &World| {
+                let mut servers = world.hosts().iter().map(Host::id);
+                servers.any(|id| user_request(world, (id, *entry)) == Some(write.sequence()))
+            };
+            let is_in_a_log = after.hosts().iter().any(|host| {
+                let log = host.node().log();
+                let mut entries = log.range(log.base().index.next(), log.last().index);
+                entries.any(|entry| {
+                    user_request(after, (host.id(), entry.position())) == Some(write.sequence())
+                })
+            });
+            let is_unanswered = record.returned().is_none() && record.effect.is_none();
+            is_unanswered && has_entry(before) && !is_in_a_log
+        }
+        SignificantEvent::StaleRead {
+            read,
+            server,
+            missed,
+        } => is_stale(read, *server, missed, (before, after)),
+        SignificantEvent::TransferTimedOut { leader, target } => {
+            node(before, *leader).transfer_target() == Some(*target)
+                && node(after, *leader).transfer_target() != Some(*target)
+                && !node(after, *target).is_leader()
+        }
+        SignificantEvent::DataErased(servers, loss) => servers.iter().all(|&id| {
+            let host = after.host(id).unwrap();
+            let is_empty = host.disk().entries().count() == 0 && host.disk().snapshot().is_none();
+            !host.is_up() && (is_empty || *loss != DataLoss::Wiped)
+        }),
+        other => panic!("no oracle for {other:?}"),
+    }
+}
+
+fn is_stale(
+    read: &Invocation,
+    server: ServerId,
+    missed: &Invocation,
+    (before, after): (&World, &World),
+) -> bool {
+    let response = delivered(after).and_then(|id| before.in_flight_message(id));
+    let Some(InFlightMessage {
+        id,
+        packet: Packet::Response(response),
+        ..
+    }) = response
+    else {
+        return false;
+    };
+    let ResponseBody::Value { applied, .. } = response.body else {
+        return false;
+    };
+    let write = record(after, missed);
+    id.from == Address::Server(server)
+        && missed.key() == read.key()
+        && write
+            .returned()
+            .is_some_and(|at| at < record(after, read).invoked)
+        && matches!(write.status, OperationStatus::Completed { index, .. } if index > applied)
+}
+
+fn record<'a>(world: &'a World, invocation: &Invocation) -> &'a OperationRecord {
+    let client = match invocation {
+        Invocation::Command(command) => command.client(),
+        Invocation::Read { .. } => ClientId::USER,
+    };
+    let history = world.history();
+    history
+        .get_by_sequence(client, invocation.sequence())
+        .unwrap()
+}
+
+fn has_committed_configuration_without(world: &World, server: ServerId) -> bool {
+    world.hosts().iter().map(Host::node).any(|node| {
+        node.configuration().members().is_some()
+            && !node.configuration().contains(server)
+            && node.configuration_index() <= node.commit_index()
+    })
+}
+
+fn first_entry(message: &InFlightMessage) -> Option<Position> {
+    let Packet::Raft(message) = &message.packet else {
+        return None;
+    };
+    let Body::AppendEntries { entries, .. } = &message.body else {
+        return None;
+    };
+    Some(entries.first()?.position())
+}
+
+fn is_retry(dropped: MessageId, entry: Option<Position>, before: &World, after: &World) -> bool {
     let (Address::Server(_), Address::Server(to)) = (dropped.from, dropped.to) else {
         let mut sent = after.last_event().unwrap().sent.iter();
         return sent.any(|it| [dropped.from, dropped.to].contains(&it.from));
     };
     let route = |id: MessageId| (id.kind, id.from, id.to);
-    let has_entry = |world, index| node(world, to).log().last().index >= index;
     let is_new = |index| {
         let term = |world| node(world, to).log().term_at(index);
         term(before) != term(after) || !after.ever_disabled_rules().is_empty()
     };
     delivered(after).map(route) == Some(route(dropped))
-        && entry.is_none_or(|index| has_entry(after, index) && is_new(index))
+        && entry.is_none_or(|entry| node(after, to).log().contains(entry) && is_new(entry.index))
 }
 
 fn has_reached(server: ServerId, stage: &JoinStage, before: &World, after: &World) -> bool {
@@ -210,9 +326,10 @@ fn delivered(world: &World) -> Option<MessageId> {
     }
 }
 
-/// Returns the sequence number of the user's request at this place in a server's log.
-fn user_request(world: &World, (server, index): (ServerId, Index)) -> Option<u64> {
-    let command = node(world, server).log().get(index)?.command();
+/// Returns the sequence number of the user's request in this entry of a server's log.
+fn user_request(world: &World, (server, position): (ServerId, Position)) -> Option<u64> {
+    let entry = node(world, server).log().get(position.index)?;
+    let command = entry.command().filter(|_| entry.term == position.term);
     let command = command.filter(|it| it.client() == ClientId::USER);
     command.map(Command::sequence)
 }

@@ -1,13 +1,11 @@
-//! The oracles for downtime, for the comparison of the replicas and for the warning before an action.
+//! The oracles for downtime and for the comparison of the replicas.
 
 use raftworks_sim::analysis::replicas::ReplicaComparison;
 use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{Action, CommitReason, Host, Index, Note, Run, Time, World};
-use raftworks_view::explain::confirmation::{Hazard, preflight};
+use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Time, World};
 
 use crate::Tally;
-use crate::fork::{Probe, after, probe, timeout_us};
-use crate::status::current_configurations;
+use crate::fork::{Probe, probe, timeout_us};
 
 /// The commits and leaders of a run.
 #[derive(Default)]
@@ -16,6 +14,8 @@ pub(crate) struct Commits {
     advances: Vec<(Time, Index)>,
     /// The leaders after each event, as a bit set of server IDs.
     leaders: Vec<u128>,
+    /// The times of the events.
+    times: Vec<Time>,
 }
 
 impl Commits {
@@ -23,6 +23,7 @@ impl Commits {
         let leaders = world.hosts().iter().filter(|host| host.is_leader());
         self.leaders
             .push(leaders.map(|host| 1 << host.id().0).sum());
+        self.times.push(world.now());
         for (_, note) in &world.last_event().unwrap().notes {
             if let Note::CommitAdvanced {
                 index,
@@ -38,22 +39,47 @@ impl Commits {
         self.advances.last().map_or(Time(0), |(time, _)| *time)
     }
 
+    /// Returns the time of the event that ended the last leadership, unless there is a leader.
+    pub(crate) fn leaderless_since(&self) -> Option<Time> {
+        match self.leaders.iter().rposition(|&leaders| leaders != 0) {
+            Some(last_led) => self.times.get(last_led + 1).copied(),
+            None => Some(Time(0)),
+        }
+    }
+
     fn index_at(&self, time: Time) -> Index {
         let mut earlier = self.advances.iter().rev().skip_while(|(at, _)| *at > time);
         earlier.next().map_or(Index(0), |(_, index)| *index)
     }
 }
 
-pub(crate) fn check(
-    run: &Run,
-    probe: &Probe,
-    commits: &Commits,
-    actions: &[Action],
-    tally: &mut Tally,
-) {
-    check_downtime(run.world(), probe, commits, tally);
-    check_replicas(run.world(), commits, tally);
-    check_preflight(run, actions, tally);
+pub(crate) fn check(world: &World, commits: &Commits, tally: &mut Tally) {
+    check_downtime(world, &probe(world, 10), commits, tally);
+    check_steady_commits(world, commits, tally);
+    check_replicas(world, commits, tally);
+}
+
+/// Checks that a long series of commits, a heartbeat interval apart at most, is not all downtime.
+fn check_steady_commits(world: &World, commits: &Commits, tally: &mut Tally) {
+    // With a rule disabled, a leader may commit entries that no client is waiting for.
+    if !world.ever_disabled_rules().is_empty() {
+        return;
+    }
+    let configs = world.hosts().iter().map(|host| host.node().config());
+    let heartbeat_us = configs.map(|config| config.heartbeat_interval_us).min();
+    let heartbeat_us = heartbeat_us.unwrap();
+    let is_steady =
+        |one: &(Time, Index), next: &(Time, Index)| next.0 <= one.0.after_us(heartbeat_us);
+    for series in commits.advances.chunk_by(is_steady) {
+        let (from, to) = (series[0].0, series[series.len() - 1].0);
+        let length_us = to.0 - from.0;
+        if length_us > timeout_us(world).max(4 * heartbeat_us) {
+            tally.check(
+                &format_args!("Unavailable despite commits from {from:?} to {to:?}"),
+                world.downtime().unwrap().between(from, to) < length_us,
+            );
+        }
+    }
 }
 
 /// Compares the outages with the clients' history.
@@ -85,17 +111,16 @@ fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut T
         write.is_none(),
     );
 
-    // A long period in which a write is waiting and nothing is applied is downtime.
-    let applied = |world: &World| -> Vec<Index> {
-        world
-            .hosts()
-            .iter()
-            .map(|it| it.node().last_applied())
+    // A long period in which a write is waiting and nothing is committed or applied is downtime.
+    let progress = |world: &World| -> Vec<(Index, Index)> {
+        let nodes = world.hosts().iter().map(Host::node);
+        nodes
+            .map(|node| (node.commit_index(), node.last_applied()))
             .collect()
     };
     // A write that waits in the queue of a slow server is late, although the leader makes progress.
     let is_queued = world.hosts().iter().any(|host| host.slow_us() > 0);
-    if !probe.is_answered && applied(later) == applied(world) && !is_queued {
+    if !probe.is_answered && progress(later) == progress(world) && !is_queued {
         let (from, to) = (world.now(), later.now());
         let uptime_us = to.0 - from.0 - downtime.between(from, to);
         let latency_us = 4 * world.settings().link.latency.max_us;
@@ -134,10 +159,8 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
             &comparison.unapplied,
         ];
         let differs = |other: &&Host| {
-            let are_comparable = other.is_running()
-                && other.node().last_applied() == host.node().last_applied()
-                && other.node().has_commands()
-                && host.node().has_commands();
+            let are_comparable =
+                other.is_running() && other.node().last_applied() == host.node().last_applied();
             are_comparable && !other.store().values().eq(host.store().values())
         };
         let is_behind = host.node().log().last().index < committed;
@@ -166,7 +189,7 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
         && (is_current || members.is_empty());
     tally.check(&comparison, is_true);
     if comparison.all_agree() {
-        let has_values = |it: &&&Host| it.is_running() && it.node().has_commands();
+        let has_values = |it: &&&Host| it.is_running();
         let stores: Vec<_> = members
             .iter()
             .filter(has_values)
@@ -196,42 +219,13 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     }
 }
 
-fn check_preflight(run: &Run, actions: &[Action], tally: &mut Tally) {
-    let world = run.world();
-    let Some(warning) = preflight(run, actions) else {
-        return;
+/// Returns the configurations of the leaders and of the servers with the most up-to-date log.
+fn current_configurations(world: &World) -> Vec<&Configuration> {
+    let nodes = || {
+        let nodes = world.hosts().iter().map(Host::node);
+        nodes.filter(|node| node.configuration().members().is_some())
     };
-    let changed = after(world, actions);
-    let is_true = match warning.hazard {
-        Hazard::WritesStop => !probe(&changed, 10).is_committed,
-        // The stall depends on chance, but the warning must name a problem or predict a stall.
-        Hazard::WritesMayStall => !warning.details.is_empty() || !probe(&changed, 3).is_answered,
-        Hazard::MayLoseWrites => {
-            let text = raftworks_view::i18n::join(actions, " ");
-            ["force", "wipe", "rule", "forge"]
-                .iter()
-                .any(|it| text.contains(it))
-                || !world.ever_disabled_rules().is_empty()
-                || has_broken_assumptions(run)
-        }
-    };
-    tally.check(
-        &format_args!("{:?} after {actions:?}", warning.hazard),
-        is_true,
-    );
-    if let Some((_, precaution)) = &warning.precaution {
-        let is_true = probe(&after(&after(world, precaution), actions), 30).is_answered;
-        tally.check(
-            &format_args!("Precaution {precaution:?} for {actions:?}"),
-            is_true,
-        );
-    }
-}
-
-/// Returns whether the scenario does anything that can lose committed entries.
-fn has_broken_assumptions(run: &Run) -> bool {
-    let text = run.scenario().to_string();
-    ["force", "wipe", "lying", "forge"]
-        .iter()
-        .any(|it| text.contains(it))
+    let newest = nodes().map(|node| node.log().last()).max();
+    let current = nodes().filter(|node| node.is_leader() || Some(node.log().last()) == newest);
+    current.map(SimNode::configuration).collect()
 }

@@ -35,15 +35,15 @@ const SETTINGS: &[&str] = &[
     ";client pause 50ms; client every 20ms reads 30% cas 10%; client reads 50% lease",
     ";option pre-vote on",
     ";option check-quorum on",
-    ";;;option check-disk on; option stickiness on; option lease drift 1%",
+    ";;;option stickiness on; option lease drift 1%",
     ";;;option snapshots 5; option limit log-entries 20; option limit uncommitted-entries 2",
-    ";;;;;option backoff exponential; option backoff candidates 23ms..46ms; option priority 1 5",
+    ";;;;;option backoff exponential; option backoff candidates 23ms..46ms",
     ";;;;;;option apply 30ms; option protection encryption; server 1 campaign off",
 ];
 
 const MEMBERS: &str = "servers 1; servers 2; servers 3; servers 3; servers 4; servers 5; servers 5; \
     servers 7; servers 4\nmembers 1 2 3 learners 4; servers 5\nmembers 1 2 3; \
-    servers 3\nmembers 1 2 3 witnesses 3; servers 5\nmembers 1 2 3 4 5 quorums 4 2";
+    servers 5\nmembers 1 2 3 4 5 quorums 4 2";
 
 /// Actions, in which `A` and `B` stand for servers and `S` for a selector. `+` joins simultaneous
 /// actions.

@@ -5,7 +5,7 @@
 //! is kept. The player owns the run of the current branch; the tree stores all the others. Runs
 //! share their storage, so a stored branch is cheap.
 
-pub mod comparison;
+pub mod list;
 mod persistence;
 
 use raftworks_sim::{Run, RunAction};

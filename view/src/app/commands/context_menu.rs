@@ -180,7 +180,7 @@ fn membership_commands(world: &World, id: ServerId) -> Vec<CommandItem> {
     };
     let remove = item(command_name!("command-remove"), MemberChange::Remove);
     match effective_configuration(world).map(|it| member_role(it, id)) {
-        Some(MemberRole::Voter | MemberRole::Witness) => vec![remove],
+        Some(MemberRole::Voter) => vec![remove],
         Some(MemberRole::Learner) => {
             vec![
                 remove,

@@ -162,11 +162,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::SetMainView(MainView::Sequence),
         ),
         ui_item(
-            &command_name!("command-compare"),
-            "",
-            UiChange::SetMainView(MainView::Compare),
-        ),
-        ui_item(
             &command_name!("command-logs"),
             "",
             UiChange::ShowPanel(Panel::Logs),
@@ -190,11 +185,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             &command_name!("command-pending"),
             "",
             UiChange::ShowPanel(Panel::Next),
-        ),
-        ui_item(
-            &command_name!("command-metrics"),
-            "",
-            UiChange::ShowPanel(Panel::Metrics),
         ),
         ui_item(
             &command_name!("command-properties"),
@@ -236,11 +226,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             "",
             UiCommand::CloseRecording,
         ),
-        ui_item(
-            &command_name!("command-traces"),
-            "",
-            UiChange::OpenDialog(Dialog::Traces),
-        ),
         view_item(
             &command_name!("command-save-svg"),
             "",
@@ -262,11 +247,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Png),
         ),
         view_item(&command_name!("command-theme"), "", UiCommand::CycleTheme),
-        view_item(
-            &command_name!("command-language"),
-            "",
-            UiCommand::CycleLanguage,
-        ),
         view_item(&command_name!("command-docs"), "", UiCommand::OpenDocs),
         ui_item(
             &command_name!("command-help"),

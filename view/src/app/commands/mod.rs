@@ -18,18 +18,16 @@ pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
 use raftworks_sim::{Action, CommandKind, Invocation, Rule, World};
 
-use crate::app::state::{Dialog, MainView, Panel, RECORDING_PANELS, Tab, UiChange};
+use crate::app::state::{Dialog, Panel, RECORDING_PANELS, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
 use crate::describe::CommandName;
+use crate::explain::health_check::health_note;
 
 /// An operation that the user can trigger.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum UiCommand {
-    /// Applies the actions to the cluster now, asking for confirmation if they would make it
-    /// unavailable.
+    /// Applies the actions to the cluster now. A paused simulation stays paused.
     Act(Vec<Action>),
-    /// Applies the actions without asking for confirmation.
-    ForceAct(Vec<Action>),
     /// Controls playback.
     Playback(PlaybackCommand),
     /// Changes the state of the user interface.
@@ -52,8 +50,6 @@ pub enum UiCommand {
     SwitchBranch(u32),
     /// Cycles through the light, dark and system themes.
     CycleTheme,
-    /// Switches to the next language.
-    CycleLanguage,
     /// Opens the book.
     OpenDocs,
     /// Saves a view as an image file.
@@ -67,6 +63,14 @@ pub enum UiCommand {
 }
 
 impl UiCommand {
+    /// Returns the health check's note to show beside the command, such as "Leaves no majority".
+    pub fn health_note(&self, world: &World) -> Option<String> {
+        match self {
+            UiCommand::Act(actions) => health_note(world, actions),
+            _ => None,
+        }
+    }
+
     /// Returns whether `tab` offers the command. *Build* shows a finished run, without panels or a
     /// sequence diagram.
     pub fn is_available_in(&self, tab: Tab) -> bool {
@@ -90,7 +94,6 @@ impl UiCommand {
                 !is_recording || RECORDING_PANELS.contains(panel)
             }
             UiCommand::Act(_)
-            | UiCommand::ForceAct(_)
             | UiCommand::OpenInExplore
             | UiCommand::Restart { .. }
             | UiCommand::SwitchBranch(_)
@@ -100,7 +103,6 @@ impl UiCommand {
                 UiChange::StartPartition
                 | UiChange::ShowControls(_)
                 | UiChange::TogglePresentation
-                | UiChange::SetMainView(MainView::Compare)
                 | UiChange::OpenDialog(Dialog::Edit),
             ) => !is_recording,
             _ => true,
@@ -116,18 +118,15 @@ impl UiCommand {
         };
         match self {
             _ if !world.is_live_external() => true,
-            UiCommand::Act(actions) | UiCommand::ForceAct(actions) => {
-                actions.iter().all(|action| world.supports(action))
-            }
+            UiCommand::Act(actions) => actions.iter().all(|action| world.supports(action)),
             UiCommand::OpenWriteForm
             | UiCommand::Ui(UiChange::ShowPanel(Panel::Values | Panel::Requests)) => has_writes(),
             UiCommand::NewCluster(_)
             | UiCommand::OpenInExplore
             | UiCommand::DisableRule(_)
             | UiCommand::Ui(
-                UiChange::ShowPanel(Panel::Metrics | Panel::Members | Panel::Options)
+                UiChange::ShowPanel(Panel::Members | Panel::Options)
                 | UiChange::TogglePresentation
-                | UiChange::SetMainView(MainView::Compare)
                 | UiChange::OpenDialog(Dialog::Edit),
             ) => false,
             _ => true,
@@ -212,13 +211,10 @@ pub enum CommandCategory {
 /// A [`UiCommand`] with the metadata needed to list it in a menu or in the command palette.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CommandItem {
-    /// Label in the current language.
+    /// The label.
     pub name: String,
     /// Additional search keywords.
     pub keywords: &'static str,
-    /// English label and keywords, so that English terms match in every language. Empty if the
-    /// current language is English.
-    pub english_keywords: String,
     /// Keyboard shortcut, or empty if there is none.
     pub shortcut: &'static str,
     /// Category, used to sort search results.
@@ -237,7 +233,6 @@ impl CommandItem {
         CommandItem {
             name: label.name.to_owned(),
             keywords: label.keywords,
-            english_keywords: String::new(),
             shortcut,
             category,
             command,

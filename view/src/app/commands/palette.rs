@@ -1,6 +1,5 @@
 //! The command palette (`/`): collects all available commands and filters them by a search query.
 
-use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{Action, Rule, Run, Selector, ServerId, Setting, World};
 
@@ -10,29 +9,12 @@ use crate::controls::{ControlEffect, ControlInput, LinkScope, controls};
 use crate::explain::why;
 use crate::scenarios::{ScenarioCategory, ScenarioFile};
 use crate::selection::Selection;
-use crate::{describe, i18n, scenarios, t};
+use crate::{describe, scenarios, t};
 
 /// Returns every command that the palette can offer for the current state of `run` and `selection`.
 ///
 /// `labs` supplies the commands of the labs, which are defined outside this crate.
 pub fn all_commands(
-    run: &Run,
-    selection: Selection,
-    labs: fn() -> Vec<CommandItem>,
-) -> Vec<CommandItem> {
-    let mut items = localized_commands(run, selection, labs);
-    if i18n::language() != i18n::Language::English {
-        let english = i18n::with_language(i18n::Language::English, || {
-            localized_commands(run, selection, labs)
-        });
-        for (item, english) in items.iter_mut().zip(english) {
-            item.english_keywords = [&english.name, " ", english.keywords].concat();
-        }
-    }
-    items
-}
-
-fn localized_commands(
     run: &Run,
     selection: Selection,
     labs: fn() -> Vec<CommandItem>,
@@ -67,18 +49,12 @@ fn localized_commands(
             .into_iter()
             .map(|rule| rule_command(world, rule)),
     );
-    let questions = why::questions(run, selection).into_iter();
-    items.extend(questions.map(|question| CommandItem {
-        name: t!("why-asked", question = why::question_text(question)),
-        keywords: if question == CausalQuery::NoProgress {
-            t!("why-no-progress")
-        } else {
-            ""
-        },
-        english_keywords: String::new(),
+    items.extend(why::selected_event(run).map(|event| CommandItem {
+        name: why::question(event),
+        keywords: "",
         shortcut: "",
         category: CommandCategory::View,
-        command: UiCommand::Ui(UiChange::AskWhy(Some(question))),
+        command: UiCommand::Ui(UiChange::AskWhy(Some(event))),
     }));
     // Chapters and scenarios inherit the keywords of their rule, so that a search for a symptom
     // finds them.
@@ -87,7 +63,6 @@ fn localized_commands(
     items.extend(scenarios::LIST.iter().map(|file| CommandItem {
         name: file.title().to_owned(),
         keywords: rule_of(file.key).map_or("", |rule| describe::rule_text(rule).keywords),
-        english_keywords: String::new(),
         shortcut: "",
         category: file.command_category(),
         command: UiCommand::OpenScenario(file.key),
@@ -105,7 +80,6 @@ fn cluster_commands(run: &Run) -> Vec<CommandItem> {
         ControlInput::Button(ControlEffect::Act(actions)) if control.enabled => Some(CommandItem {
             name: control.label,
             keywords: control.keywords,
-            english_keywords: String::new(),
             shortcut: "",
             category: CommandCategory::Action,
             command: UiCommand::Act(actions),
@@ -124,7 +98,6 @@ fn rule_command(world: &World, rule: Rule) -> CommandItem {
     CommandItem {
         name: text.sentence.to_owned(),
         keywords: text.keywords,
-        english_keywords: String::new(),
         shortcut: "",
         category: CommandCategory::Rule,
         command: if is_enabled {
@@ -143,9 +116,9 @@ const MAX_RESULTS: usize = 60;
 /// If `query` parses as an action of the scenario language, that action is the first result, or
 /// the last if it refers to a server by name.
 pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
-    let needle = i18n::fold_case(query.trim());
+    let needle = query.trim().to_ascii_lowercase();
     let is_match = |item: &CommandItem| {
-        let haystacks = [&*item.name, item.keywords, &*item.english_keywords].map(i18n::fold_case);
+        let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
         let mut parts = needle.split_whitespace();
         parts.all(|word| haystacks.iter().any(|text| text.contains(word)))
     };
@@ -156,13 +129,13 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     // If the query looks like a symptom, rank explanations above actions, so that pressing Enter
     // does not inject the fault into the user's cluster.
     let is_named = |item: &CommandItem| {
-        item.category == CommandCategory::Action && i18n::fold_case(&item.name).contains(&needle)
+        item.category == CommandCategory::Action && item.name.to_ascii_lowercase().contains(&needle)
     };
     let is_scenario = |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
     let is_symptom = results.iter().any(is_scenario) && !results.iter().any(is_named);
     // Within each category, labels that start with the query come first.
     results.sort_by_key(|item| {
-        let is_prefix = i18n::fold_case(&item.name).starts_with(&needle);
+        let is_prefix = item.name.to_ascii_lowercase().starts_with(&needle);
         (
             is_symptom && item.category == CommandCategory::Action,
             item.category,
@@ -176,7 +149,6 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
         let item = CommandItem {
             name: query.trim().to_owned(),
             keywords: "",
-            english_keywords: String::new(),
             shortcut: "",
             category: CommandCategory::Action,
             command: UiCommand::Act(vec![action]),

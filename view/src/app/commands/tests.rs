@@ -3,7 +3,7 @@
 use raftworks_sim::ServerId;
 
 use super::*;
-use crate::{command_name, i18n, run_of, selection, t};
+use crate::{command_name, run_of, selection, t};
 
 fn palette_items(text: &str) -> Vec<CommandItem> {
     all_commands(
@@ -72,7 +72,7 @@ fn search_matches_common_terms_and_symptoms() {
             .iter()
             .any(is_partition)
     );
-    assert_eq!(first("stuck").as_deref(), Some("Why is nothing happening?"));
+    assert!(first("why did").unwrap().starts_with("Why did event "));
     for query in [
         "kill",
         "crash",
@@ -95,17 +95,15 @@ fn search_matches_common_terms_and_symptoms() {
 }
 
 #[test]
-fn english_terms_match_in_every_language() {
-    i18n::set_language(i18n::Language::German);
+fn rules_are_found_by_symptom_or_wording() {
     let all = palette_items("servers 3\n");
-    for query in ["stale read", "veraltete Antwort", "one candidate per term"] {
+    for query in ["stale read", "one candidate per term"] {
         let is_rule = |item: &CommandItem| item.category == CommandCategory::Rule;
         assert!(
             matching_commands(&all, query).iter().any(is_rule),
             "{query}"
         );
     }
-    i18n::set_language(i18n::Language::English);
 }
 
 #[test]

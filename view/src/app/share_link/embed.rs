@@ -288,7 +288,7 @@ mod tests {
             (300_000, Some(700_000))
         );
         assert_eq!(clip("loop=1").end_us, Some(2_000_000));
-        assert_eq!(clip("lang=fr"), Clip::default());
+        assert_eq!(clip("unknown=1"), Clip::default());
     }
 
     #[test]

@@ -27,12 +27,10 @@ use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
 use crate::app::state::Tab;
-use crate::{i18n, scenarios};
+use crate::scenarios;
 
 /// The format version that [`encode`] writes.
 pub const VERSION: &str = "2";
-/// Name of the query parameter that selects the language, as in `?lang=de`.
-pub const LANGUAGE_PARAMETER: &str = "lang";
 /// Name of the parameter that stands for a recording, as in `#recording=noraft-0.4.0`.
 pub const RECORDING_PARAMETER: &str = "recording";
 /// The value of [`RECORDING_PARAMETER`] for a recording that is not a built-in example. A link
@@ -303,11 +301,6 @@ pub fn tab(fragment: &str, labs: &[Tab]) -> Option<Tab> {
 /// Returns the recording that the fragment names, if any.
 pub fn recording(fragment: &str) -> Option<String> {
     value(&pairs(fragment).ok()?, RECORDING_PARAMETER).map(shorten)
-}
-
-/// Returns the language that a URL's query string requests, if any.
-pub fn language(query: &str) -> Option<i18n::Language> {
-    i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE_PARAMETER)?)
 }
 
 /// Returns whether the fragment requests that playback start immediately.

@@ -20,7 +20,7 @@ use super::{
     CaptionTopic, DrawOptions, ElectionTimers, Motion, SvgPart, Viewport, message_opacity,
     topic_class,
 };
-use crate::i18n::localize;
+use crate::markup::emphasis;
 use crate::markup::escape;
 use crate::markup::svg::{Anchor, Drawing, Point, split_in_half};
 use crate::t;
@@ -141,7 +141,7 @@ fn max_small_lines(run: &Run, options: &RecordOptions) -> usize {
     loop {
         let world = ahead.world();
         if let Some(caption) = world.caption() {
-            let text = localize(world, &caption.text);
+            let text = emphasis::plain(&caption.text);
             max_lines = max_lines.max(
                 wrap_small_print(
                     split_headline(options.shown_text(&text), options.viewport).1,
@@ -210,11 +210,11 @@ impl Recorder {
         }
     }
 
-    /// Records the current caption and returns its localized text.
+    /// Records the current caption and returns its text.
     fn record_caption(&mut self, world: &World) -> String {
         let text = world
             .caption()
-            .map(|caption| localize(world, &caption.text));
+            .map(|caption| emphasis::plain(&caption.text));
         let text = text.unwrap_or_default();
         let text = self.options.shown_text(&text).to_owned();
         self.captions.push(text.clone());

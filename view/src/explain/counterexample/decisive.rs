@@ -1,35 +1,43 @@
-//! Finds the point of no return, or *decisive event*, in a run that fails because a Raft rule is
-//! disabled. Re-enabling the rule just before this event prevents the failure. Re-enabling it any
+//! Finds the *decisive event* in the handwritten example of a disabled rule: the event that breaks
+//! the rule. Enabling the rule just before this event prevents the failure, and enabling it any
 //! later does not.
+//!
+//! Only the examples are searched, because a test checks the result for each of them. In any other
+//! run, no step is blamed on a rule.
 //!
 //! The search bisects over the run. Each probe replays it from one event with the rule enabled and
 //! with the same actions. Random choices are keyed by their cause, so the rule is the only
 //! difference between the replay and the original.
 
-use raftworks_sim::{Action, Rule, Run, Setting, Violation, World};
+use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Violation, World};
+
+use crate::scenarios::rule_examples::example;
 
 /// How long past the original violation a replay must keep the property. Enabling a rule can merely
 /// delay the violation, for example when a vote has to wait for a disk write.
 const GRACE_PERIOD_US: u64 = 500_000;
 
-/// Returns the disabled rule that allowed `violation`, and the event whose outcome that rule would
-/// have changed. Returns `None` if no rule was disabled or no single rule prevents the violation.
-pub(super) fn find_decisive_event(run: &Run, violation: &Violation) -> Option<(Rule, u64)> {
-    let disabled = run.latest().ever_disabled_rules().into_iter();
-    let mut disabled = disabled.filter(|&rule| prevents(run, &[rule], 0, violation));
-    let rule = disabled.next()?;
-    let event = bisect(violation.event + 1, |moment| {
-        prevents(run, &[rule], moment, violation)
-    });
-    Some((rule, event))
+/// Returns the disabled rule whose example `run` plays, if there is one.
+pub(super) fn demonstrated_rule(run: &Run) -> Option<Rule> {
+    let is_example = |rule: &Rule| {
+        let example = Scenario::parse(example(*rule));
+        example.is_ok_and(|example| example.title == run.scenario().title)
+    };
+    let disabled = run.latest().ever_disabled_rules();
+    disabled.into_iter().find(is_example)
 }
 
-/// Returns whether other rules than `rule` were disabled, but the property is also violated with
-/// all of those enabled.
-pub(super) fn other_rules_are_irrelevant(run: &Run, rule: Rule, violation: &Violation) -> bool {
-    let mut others = run.latest().ever_disabled_rules();
-    others.retain(|other| *other != rule);
-    !others.is_empty() && !prevents(run, &others, 0, violation)
+/// Returns the rule whose example `run` plays, and the event that breaks it. Returns `None` for any
+/// other run, and if `violation` also occurs with the rule enabled.
+pub(super) fn find_decisive_event(run: &Run, violation: &Violation) -> Option<(Rule, u64)> {
+    let rule = demonstrated_rule(run)?;
+    if !prevents(run, rule, 0, violation) {
+        return None;
+    }
+    let event = bisect(violation.event + 1, |moment| {
+        prevents(run, rule, moment, violation)
+    });
+    Some((rule, event))
 }
 
 /// Returns the last event index before `end` for which `is_early_enough` holds. The predicate must
@@ -47,9 +55,9 @@ pub(super) fn bisect(end: u64, is_early_enough: impl Fn(u64) -> bool) -> u64 {
     early_enough
 }
 
-/// Returns whether the violated property holds if `rules` are enabled from event index `moment`
+/// Returns whether the violated property holds if `rule` is enabled from event index `moment`
 /// onwards.
-fn prevents(run: &Run, rules: &[Rule], moment: u64, violation: &Violation) -> bool {
+fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
     let mut world = run.world_at(moment);
     let until = violation.time.after_us(GRACE_PERIOD_US);
     let mut actions = run
@@ -62,10 +70,8 @@ fn prevents(run: &Run, rules: &[Rule], moment: u64, violation: &Violation) -> bo
         all.any(|other| other.property == violation.property)
     };
     loop {
-        for &rule in rules {
-            if !world.settings().options.rules.is_enabled(rule) {
-                world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
-            }
+        if !world.settings().options.rules.is_enabled(rule) {
+            world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
         }
         if is_violated(&world) {
             return false;

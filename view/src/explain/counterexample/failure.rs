@@ -3,11 +3,8 @@
 //! voting twice, may have done no harm yet.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
-use raftworks_sim::{Property, Rule, Run, Scenario, Time, Violation, World};
-
-use crate::scenarios::rule_examples::example;
+use raftworks_sim::{Property, Run, Time, Violation, World};
 
 /// How far to simulate past the first violation in search of a harmful one, in virtual
 /// microseconds.
@@ -111,14 +108,4 @@ pub(super) fn failing_violation(run: &Run) -> Option<Violation> {
     known
         .find(|violation| impact(violation.property) >= min_impact)
         .cloned()
-}
-
-/// Returns the property that fails in the example scenario of `rule`, or `None` if the rule only
-/// ensures liveness.
-pub fn property_violated_without(rule: Rule) -> Option<Property> {
-    let scenario = Arc::new(Scenario::parse(example(rule)).ok()?);
-    let (seed, until) = (scenario.seed, scenario.until);
-    let mut run = Run::new(scenario, seed);
-    run.seek_time(until);
-    failing_violation(&run).map(|violation| violation.property)
 }

@@ -1,10 +1,12 @@
 //! Explains a failed run as a counterexample: a short list of the events that led to the failure,
-//! with servers and messages to highlight. If a Raft rule was disabled, the last event at which
-//! that rule could have prevented the failure is marked as *decisive*.
+//! with servers and messages to highlight. Any assumption of Raft that the run has broken, for
+//! example by wiping a disk, is named before the events. In the handwritten example of a disabled
+//! rule, the event that breaks the rule is marked as *decisive*.
 //!
 //! The first violated property is often only a precursor. For example, a server votes twice before
 //! a term has two leaders. The counterexample explains the harmful violation, not the precursor.
 
+mod assumptions;
 mod decisive;
 mod demonstration;
 mod failure;
@@ -13,18 +15,21 @@ mod stall;
 mod steps;
 mod text;
 
+pub use assumptions::BrokenAssumption;
+use assumptions::broken_assumptions;
 pub use demonstration::{demonstration, fails};
 pub(crate) use failure::most_serious;
-pub use failure::{property_violated_without, worst_violation};
+pub use failure::worst_violation;
 use raftworks_sim::{
     Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
 };
 pub(crate) use recorded::explain_reported;
 pub use recorded::{RecordedFailure, explain_recording};
-use steps::{KeyEvent, Repair, ViolationFocus};
-use text::{failure_text, prevention_text, property_objection, rule_objection, to_sentence};
+use steps::{KeyEvent, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair, ViolationFocus};
+use text::{disabled_rule_text, property_objection, rule_objection, to_sentence};
 
-use crate::i18n::{duration, localize};
+use crate::i18n::duration;
+use crate::markup::emphasis;
 use crate::{describe, t};
 
 /// An explanation of a failed run, ready for display.
@@ -32,11 +37,13 @@ use crate::{describe, t};
 pub struct Counterexample {
     /// One-sentence description of the failure.
     pub headline: String,
-    /// The consequence of the failure, followed by the rule that prevents it or the meaning of the
-    /// violated property.
+    /// The observed violation, followed by the disabled rule or the meaning of the violated
+    /// property.
     pub details: String,
     /// Text that names the violated property, or reports that the cluster makes no progress.
     pub property: String,
+    /// The assumptions of Raft that the run broke before it failed. They precede the steps.
+    pub assumptions: Vec<BrokenAssumption>,
     /// The events that led to the failure, in order. The failure itself is last.
     pub steps: Vec<CounterexampleStep>,
     /// Marks for the cluster view, each with the number of the event after which it is drawn.
@@ -83,7 +90,8 @@ pub struct CounterexampleStep {
     pub time_us: u64,
     /// Description of the event.
     pub sentence: String,
-    /// Explanation of which rule forbids this step. Set only on the decisive step.
+    /// The rule that forbids this step, or the property that first fails in it. Set only on the
+    /// decisive step.
     pub objection: Option<String>,
 }
 
@@ -140,20 +148,32 @@ pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
 }
 
 fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
-    let disabled_rule = decisive::find_decisive_event(run, violation);
+    let assumptions = broken_assumptions(run, violation.event);
+    // With two kinds of broken assumption, either may be to blame, so no step is called wrong.
+    let disabled_rule = match assumptions[..] {
+        [BrokenAssumption::DisabledRules(_)] => decisive::find_decisive_event(run, violation),
+        _ => None,
+    };
+    let lie = match assumptions[..] {
+        [BrokenAssumption::Attack] => steps::last_lie(run, violation.event),
+        _ => None,
+    };
     let first = run.latest().violations().first().unwrap_or(violation);
-    let lie = disabled_rule
-        .is_none()
-        .then(|| steps::last_lie(run, violation.event))
-        .flatten();
     let decisive_event = disabled_rule.map_or(lie.unwrap_or(first.event), |(_, event)| event);
+    let max_steps = if disabled_rule.is_some() || lie.is_some() {
+        MAX_STEPS_WITH_CULPRIT
+    } else {
+        MAX_STEPS
+    };
     let events = steps::key_events(
         run,
         &ViolationFocus::new(&violation.detail),
         decisive_event,
         violation.event,
+        max_steps,
     );
-    let (headline, consequence) = failure_text(&violation.detail);
+    let headline = text::headline(&violation.detail);
+    let observation = to_sentence(&describe::detail(&violation.detail));
     let mut culprit = None;
     let lie_event = events
         .iter()
@@ -163,15 +183,11 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         (Some((rule, _)), _) => {
             let (server, fault, label) = fault(&events, decisive_event, rule);
             culprit = Some((server, label));
-            let mut explanation = prevention_text(rule);
-            if decisive::other_rules_are_irrelevant(run, rule, violation) {
-                explanation = [&explanation, " ", t!("counterexample-only-cause")].concat();
-            }
-            (explanation, fault, rule_objection(rule))
+            (disabled_rule_text(rule), fault, rule_objection(rule))
         }
         (None, Some(lie_event)) => (
             meaning.to_owned(),
-            describe::event_sentence(&lie_event.event).text,
+            lie_event.sentence.clone(),
             match run.world().proofs().first() {
                 Some(proof) => t!("counterexample-proven", culprit = proof.culprit),
                 None => t!("counterexample-believed").to_owned(),
@@ -187,15 +203,20 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     if let Some(last) = events.last() {
         describe_failure(&mut steps, &last.event, &violation.detail);
     }
+    // Only some violations have a short headline of their own.
+    let details = if headline == observation {
+        explanation
+    } else {
+        format!("{observation} {explanation}")
+    };
     Counterexample {
         headline,
-        details: format!("{consequence} {explanation}")
-            .trim_start()
-            .to_owned(),
+        details,
         property: t!(
             "counterexample-is-violated",
             property = violation.property.name()
         ),
+        assumptions,
         steps,
         highlights: highlights(
             &events,
@@ -214,6 +235,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         &ViolationFocus::default(),
         decisive_event,
         last_scenario_event(run)?,
+        MAX_STEPS_WITH_CULPRIT,
     );
     let (server, fault, label) = fault(&events, decisive_event, rule);
     let mut steps = steps(&events, decisive_event, &fault, &rule_objection(rule));
@@ -221,11 +243,12 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         t!("counterexample-stall-persists").clone_into(&mut last.sentence);
     }
     let scenario = run.scenario();
-    let description = localize(run.world(), &scenario.description);
+    let description = emphasis::plain(&scenario.description);
     Some(Counterexample {
-        headline: format!("{}.", localize(run.world(), &scenario.title)),
-        details: format!("{description} {}", prevention_text(rule)),
+        headline: format!("{}.", emphasis::plain(&scenario.title)),
+        details: format!("{description} {}", disabled_rule_text(rule)),
         property: t!("counterexample-no-progress").to_owned(),
+        assumptions: broken_assumptions(run, last_scenario_event(run)?),
         steps,
         highlights: highlights(&events, decisive_event, Some(&(server, label)), &[]),
     })
@@ -250,7 +273,7 @@ fn steps(
         let mut sentence = if is_decisive {
             fault.to_owned()
         } else {
-            describe::event_sentence(&key_event.event).text
+            key_event.sentence.clone()
         };
         // Later steps make no sense if a crash or a partition seems to persist.
         for &(repair, _, time) in &key_event.repairs {
@@ -278,10 +301,10 @@ fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: 
         ViolationDetail::TwoLeaders { second, term, .. } => {
             t!("counterexample-second-leader", server = second, term)
         }
-        ViolationDetail::AppliedDifferently { server, index }
-        | ViolationDetail::StatesDiffer { server, index } => {
+        ViolationDetail::AppliedDifferently { server, index } => {
             t!("counterexample-applies-other", server, index)
         }
+        ViolationDetail::StatesDiffer { .. } => to_sentence(&describe::detail(detail)),
         ViolationDetail::AppliedTwice { index, .. } => t!("counterexample-applies-again", index),
         _ => return,
     };
@@ -316,8 +339,7 @@ fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
         ViolationDetail::LeaderLacks { leader, index, .. } => {
             vec![(leader, t!("counterexample-lacks", index))]
         }
-        ViolationDetail::AppliedDifferently { server, index }
-        | ViolationDetail::StatesDiffer { server, index } => {
+        ViolationDetail::AppliedDifferently { server, index } => {
             vec![(server, t!("counterexample-other-entry", index))]
         }
         _ => Vec::new(),
@@ -343,7 +365,7 @@ fn highlights(
         let servers = violators.iter().chain(culprit.filter(still_applies));
         let highlights = Highlights {
             servers: servers.cloned().collect(),
-            arrows: arrows(events, decisive_event, shown),
+            arrows: arrows(events, culprit.map(|_| decisive_event), shown),
         };
         (shown.event.number, highlights)
     };
@@ -354,9 +376,9 @@ fn highlights(
         .collect()
 }
 
-/// Returns arrows for the votes granted in `events` and for the message delivered in the decisive
-/// event, as far as they describe the state after the event `shown`.
-fn arrows(events: &[KeyEvent], decisive_event: u64, shown: &KeyEvent) -> Vec<Arrow> {
+/// Returns arrows for the votes granted in `events` and for the message delivered in the event
+/// that broke a rule, as far as they describe the state after the event `shown`.
+fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> Vec<Arrow> {
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
     let mut arrows: Vec<Arrow> = Vec::new();
     for key_event in events
@@ -364,7 +386,7 @@ fn arrows(events: &[KeyEvent], decisive_event: u64, shown: &KeyEvent) -> Vec<Arr
         .filter(|it| it.event.number <= shown.event.number)
     {
         let is_unchanged = |id| key_event.server_state(id) == shown.server_state(id);
-        let is_decisive = key_event.event.number == decisive_event;
+        let is_faulty = Some(key_event.event.number) == faulty_event;
         let mut notes = key_event.event.notes.iter();
         let vote = notes.find_map(|(voter, note)| match *note {
             Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
@@ -382,9 +404,9 @@ fn arrows(events: &[KeyEvent], decisive_event: u64, shown: &KeyEvent) -> Vec<Arr
                 .server_state(candidate)
                 .is_some_and(|(now, _)| now == term)
             {
-                arrows.push((voter, candidate, label.to_owned(), is_decisive || again));
+                arrows.push((voter, candidate, label.to_owned(), is_faulty || again));
             }
-        } else if is_decisive
+        } else if is_faulty
             && let EventKind::Delivered { message, .. } = &key_event.event.kind
             && let Some((from, to)) = message.servers()
             && is_unchanged(from)

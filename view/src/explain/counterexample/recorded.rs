@@ -7,8 +7,8 @@ use raftworks_sim::check::liveness::{self, LivenessFailure};
 use raftworks_sim::external::ReportedFailure;
 use raftworks_sim::{Event, EventKind, Note, Run, ServerId, Violation, ViolationDetail};
 
-use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, ViolationFocus};
-use super::text::{failure_text, to_sentence};
+use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
+use super::text::{headline, to_sentence};
 use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
 use crate::{describe, t};
 
@@ -77,7 +77,13 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
     let last = failure.event();
     let mut earlier = run.latest().violations().iter().map(|it| it.event);
     let first = earlier.find(|event| event + MAX_LOOK_BACK_EVENTS >= last);
-    let events = steps::key_events(run, &focus, first.unwrap_or(last).min(last), last);
+    let events = steps::key_events(
+        run,
+        &focus,
+        first.unwrap_or(last).min(last),
+        last,
+        MAX_STEPS,
+    );
     let mut steps = super::steps(&events, u64::MAX, "", "");
     for (step, key_event) in steps.iter_mut().zip(&events) {
         mark_violations(step, &key_event.event, run.latest().violations());
@@ -90,6 +96,7 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         headline,
         details,
         property: t!("counterexample-is-violated", property = failure.property()),
+        assumptions: Vec::new(),
         steps,
         highlights: vec![(last, Highlights { servers, arrows })],
     }
@@ -99,7 +106,8 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
 /// `run` must have been simulated up to it.
 pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Counterexample {
     let last = failure.events().checked_sub(1);
-    let events = last.map(|last| steps::key_events(run, &ViolationFocus::default(), last, last));
+    let events =
+        last.map(|last| steps::key_events(run, &ViolationFocus::default(), last, last, MAX_STEPS));
     let mut steps = super::steps(&events.unwrap_or_default(), u64::MAX, "", "");
     if let Some(step) = steps.last_mut() {
         step.objection = Some(t!("recording-reported-step").to_owned());
@@ -108,6 +116,7 @@ pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Countere
         headline: failure.headline().to_owned(),
         details: failure.details().to_owned(),
         property: t!("recording-reported").to_owned(),
+        assumptions: Vec::new(),
         steps,
         highlights: Vec::new(),
     }
@@ -115,7 +124,7 @@ pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Countere
 
 /// Returns the headline and the details for a violation.
 fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
-    let (headline, _) = failure_text(&violation.detail);
+    let headline = headline(&violation.detail);
     let observation = to_sentence(&describe::detail(&violation.detail));
     match (violation.detail, run.latest().node_error()) {
         (ViolationDetail::Aborted(_), Some(error)) => {

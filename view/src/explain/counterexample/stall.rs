@@ -8,10 +8,9 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Action, Rule, Run, Scenario, Setting, World};
+use raftworks_sim::{Action, Rule, Run, Setting, World};
 
-use super::decisive::bisect;
-use crate::scenarios::rule_examples::example;
+use super::decisive::{bisect, demonstrated_rule};
 
 /// Returns the disabled rule that stalls the run, and the last event at which re-enabling it would
 /// have helped.
@@ -25,15 +24,7 @@ pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
     if !is_over || !run.latest().violations().is_empty() {
         return None;
     }
-    let is_example = |rule: &Rule| {
-        let example = Scenario::parse(example(*rule));
-        example.is_ok_and(|example| example.title == scenario.title)
-    };
-    let rule = run
-        .latest()
-        .ever_disabled_rules()
-        .into_iter()
-        .find(is_example)?;
+    let rule = demonstrated_rule(run)?;
     let end = run.event_index()?.moment_at(scenario.until);
     if makes_progress(run, rule, end) || !makes_progress(run, rule, 0) {
         return None;

@@ -6,10 +6,13 @@ use raftworks_sim::{
     Term, Time, ViolationDetail, World,
 };
 
+use crate::describe;
 use crate::selection::lane_of;
 
 /// Maximum number of selected events, including the decisive event and the failure.
-const MAX_STEPS: usize = 6;
+pub(super) const MAX_STEPS: usize = 8;
+/// Like [`MAX_STEPS`], for a run in which the faulty step is known, so less context is needed.
+pub(super) const MAX_STEPS_WITH_CULPRIT: usize = 6;
 /// Like [`MAX_STEPS`], for an external implementation. Its bug is unknown, so more context is needed.
 const MAX_EXTERNAL_STEPS: usize = 14;
 /// How many events before the failure are considered.
@@ -19,6 +22,8 @@ pub(super) const MAX_LOOK_BACK_EVENTS: u64 = 20_000;
 #[derive(Clone, Debug)]
 pub(super) struct KeyEvent {
     pub event: Event,
+    /// Description of the event.
+    pub sentence: String,
     /// The term and role of each server after the event.
     servers: Vec<(Term, Role)>,
     /// Faults that the event injected and that have not been repaired.
@@ -57,6 +62,7 @@ impl KeyEvent {
         let nodes = world.hosts().iter().map(raftworks_sim::Host::node);
         KeyEvent {
             event: event.clone(),
+            sentence: String::new(),
             servers: nodes.map(|node| (node.term(), node.role())).collect(),
             faults,
             repairs: Vec::new(),
@@ -99,12 +105,13 @@ impl KeyEvent {
 }
 
 /// Returns the most relevant events, in order. The decisive event and the failure are always
-/// included.
+/// included. `max_steps` limits their number unless the run is of an external implementation.
 pub(super) fn key_events(
     run: &Run,
     focus: &ViolationFocus,
     decisive_event: u64,
     failure: u64,
+    max_steps: usize,
 ) -> Vec<KeyEvent> {
     let from = decisive_event.min(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
     let mut cursor = run.cursor_at(from);
@@ -129,7 +136,7 @@ pub(super) fn key_events(
         let max_steps = if event.is_external {
             MAX_EXTERNAL_STEPS
         } else {
-            MAX_STEPS
+            max_steps
         };
         if chosen.len() > max_steps {
             drop_least_relevant(&mut chosen);
@@ -142,8 +149,20 @@ pub(super) fn key_events(
         key_event
             .repairs
             .retain(|(_, number, _)| !numbers.contains(number));
+        key_event.sentence = sentence(run, &key_event.event);
     }
     chosen.into_iter().map(|(_, key_event)| key_event).collect()
+}
+
+/// Describes `event`, which is replayed to find the terms of its entries.
+fn sentence(run: &Run, event: &Event) -> String {
+    if event.is_external {
+        return describe::event_sentence(event).text;
+    }
+    let mut cursor = run.cursor_at(event.number);
+    let before = cursor.world().clone();
+    cursor.step(run);
+    describe::event_with_terms(&before, cursor.world())
 }
 
 /// Returns the last event, up to and including `failure`, in which an attacker sent a false
@@ -300,6 +319,8 @@ impl ViolationFocus {
 
 fn action_weight(action: &Action) -> u8 {
     match action {
+        Action::Wipe(_) | Action::ForceMembers { .. } => 7,
+        Action::Fault(fault) if fault.is_outside_fault_model() => 7,
         Action::Crash(_) => 5,
         Action::Restart(_)
         | Action::Partition(_)

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use raftworks_sim::{Action, Scenario, Setting, Time};
 
 use super::*;
-use crate::i18n::{self, LANGUAGES, Language};
 use crate::run_of;
 use crate::scenarios::rule_examples::example;
 
@@ -21,7 +20,7 @@ fn run_example(rule: Rule) -> Run {
 /// The CLI and the JSON reports print the simulator's `Display` text, and the playground prints
 /// the catalog's.
 #[test]
-fn english_violations_match_the_simulator() {
+fn described_violations_match_the_simulator() {
     for rule in Rule::all() {
         for violation in run_example(rule).world().violations() {
             assert_eq!(crate::describe::violation(violation), violation.to_string());
@@ -30,44 +29,40 @@ fn english_violations_match_the_simulator() {
 }
 
 #[test]
-fn every_rule_example_has_a_counterexample_in_every_language() {
+fn every_rule_example_has_a_counterexample() {
     for rule in Rule::all() {
         let run = run_example(rule);
         let name = rule.name();
-        for language in LANGUAGES {
-            i18n::set_language(language);
-            let counterexample =
-                find_counterexample(&run).unwrap_or_else(|| panic!("{name}: no counterexample"));
-            let count = counterexample.steps.len();
-            assert!((2..=7).contains(&count), "{name}: {count} steps");
-            assert!(
-                counterexample.steps.is_sorted_by_key(|step| step.event),
-                "{name}"
-            );
-            let decisive_step = counterexample
-                .steps
-                .iter()
-                .filter(|step| step.objection.is_some());
-            assert_eq!(decisive_step.count(), 1, "{name}");
-            assert_eq!(
-                counterexample.steps.last().map(|step| step.event),
-                failure_event(&run)
-            );
-            let decisive = counterexample
-                .steps
-                .iter()
-                .find(|it| it.objection.is_some());
-            let marks = counterexample.highlights_at(decisive.unwrap().event + 1);
-            assert!(
-                !marks.unwrap().servers.is_empty(),
-                "{name}: no server is marked"
-            );
-            let sentences = counterexample.steps.iter().map(|step| &step.sentence);
-            for text in sentences.chain([&counterexample.headline, &counterexample.details]) {
-                assert!(text.ends_with('.') && !text.contains(['{', '}']), "{text}");
-            }
+        let counterexample =
+            find_counterexample(&run).unwrap_or_else(|| panic!("{name}: no counterexample"));
+        let count = counterexample.steps.len();
+        assert!((2..=7).contains(&count), "{name}: {count} steps");
+        assert!(
+            counterexample.steps.is_sorted_by_key(|step| step.event),
+            "{name}"
+        );
+        let decisive_step = counterexample
+            .steps
+            .iter()
+            .filter(|step| step.objection.is_some());
+        assert_eq!(decisive_step.count(), 1, "{name}");
+        assert_eq!(
+            counterexample.steps.last().map(|step| step.event),
+            failure_event(&run)
+        );
+        let decisive = counterexample
+            .steps
+            .iter()
+            .find(|it| it.objection.is_some());
+        let marks = counterexample.highlights_at(decisive.unwrap().event + 1);
+        assert!(
+            !marks.unwrap().servers.is_empty(),
+            "{name}: no server is marked"
+        );
+        let sentences = counterexample.steps.iter().map(|step| &step.sentence);
+        for text in sentences.chain([&counterexample.headline, &counterexample.details]) {
+            assert!(text.ends_with('.') && !text.contains(['{', '}']), "{text}");
         }
-        i18n::set_language(Language::English);
     }
 }
 
@@ -139,7 +134,10 @@ fn violation_with_all_rules_enabled_has_a_counterexample() {
     // Initial logs that no correct Raft execution can produce.
     let run = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
     let counterexample = find_counterexample(&run).unwrap();
-    assert_eq!(counterexample.headline, "Two servers disagree on entry 1.");
+    assert_eq!(
+        counterexample.headline,
+        "Two servers disagree on the entry at index 1."
+    );
     let first = &counterexample.steps[0];
     assert!(
         first.sentence.contains("earlier entries differ"),
@@ -243,11 +241,11 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
         let details = find_counterexample(&run)
             .unwrap_or_else(|| panic!("{pair:?}"))
             .details;
-        // A rule that is said to prevent the failure does so, although the other one stays off.
+        // Enabling the rule that is blamed prevents the failure, although the other one stays off.
         let property = failure::failing_violation(&run).map(|it| it.property);
         for &rule in pair
             .iter()
-            .filter(|it| details.contains(&prevention_text(**it)))
+            .filter(|it| details.contains(&disabled_rule_text(**it)))
         {
             let mut repaired = Scenario::clone(&scenario);
             repaired.cluster.set(Setting::Rule(rule, true));
@@ -263,15 +261,71 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
 }
 
 #[test]
-fn a_second_rule_that_plays_no_part_is_ruled_out() {
-    let rules = ["commit-own-term", "one-vote"].map(|name| Rule::find(name).unwrap());
-    let details = |rules: &[Rule]| {
-        let scenario = Arc::new(demonstration(rules).unwrap());
-        let mut run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
-        run.seek_time(scenario.until);
-        find_counterexample(&run).unwrap().details
+fn outside_its_example_a_disabled_rule_is_named_but_no_step_is_blamed_on_it() {
+    let mut scenario = Scenario::parse(example(Rule::find("one-vote").unwrap())).unwrap();
+    "My own scenario".clone_into(&mut scenario.title);
+    let counterexample =
+        find_counterexample(&run_of(&scenario.to_string(), scenario.until.0)).unwrap();
+    let named = counterexample
+        .assumptions
+        .iter()
+        .map(BrokenAssumption::text);
+    assert_eq!(named.collect::<Vec<_>>(), ["Disabled rule: one-vote."]);
+    let steps = counterexample.steps.into_iter();
+    let objections: Vec<String> = steps.filter_map(|step| step.objection).collect();
+    assert!(
+        matches!(&objections[..], [text] if text.contains("no longer holds")),
+        "{objections:?}"
+    );
+}
+
+/// Returns the counterexample of a run of three seconds. `lines` are separated by `;`.
+fn counterexample_of(lines: &str) -> Counterexample {
+    find_counterexample(&run_of(&lines.replace("; ", "\n"), 3_000_000)).unwrap()
+}
+
+#[test]
+fn lost_data_is_named_and_the_election_is_not_called_wrong() {
+    let wiped = "at 500ms write x=1; at 1s wipe 2 3; at 1100ms crash 1; at 1200ms restart 2 3";
+    let lying = "at 400ms disk 1 2 lying; at 400ms crash 3; at 500ms write x=1; at 1s crash 1 2; \
+                 at 1100ms restart down";
+    for (faults, expected) in [
+        (wiped, "The disks of servers 2 and 3 were wiped."),
+        (lying, "The disks of servers 1 and 2 ignored fsync."),
+    ] {
+        let counterexample = counterexample_of(&format!("servers 3; at 10ms timeout 1; {faults}"));
+        let texts = counterexample.assumptions.iter();
+        let texts: Vec<String> = texts.map(BrokenAssumption::text).collect();
+        assert_eq!(texts, [format!("Broken assumption: {expected}")]);
+        for step in &counterexample.steps {
+            let objection = step.objection.as_deref();
+            let is_neutral = objection.is_none_or(|text| text.contains("no longer holds"));
+            assert!(is_neutral, "{step:?}");
+        }
+        let highlights = counterexample.highlights.iter();
+        let mut arrows = highlights.flat_map(|(_, marks)| &marks.arrows);
+        assert!(arrows.all(|(.., is_faulty)| !is_faulty), "{expected}");
+    }
+}
+
+#[test]
+fn every_kind_of_broken_assumption_is_named() {
+    let text = "servers 3\noption lease drift 1%\nat 10ms timeout 1\nat 400ms clock 2 rate 50%\n\
+                at 500ms forge append from 1 to 2 in term 9\nat 600ms force members 3 on 3\n\
+                at 700ms switch rule one-vote off\n";
+    let texts = |text: &str| -> Vec<String> {
+        let run = run_of(text, 800_000);
+        let assumptions = broken_assumptions(&run, run.moment() - 1);
+        assumptions.iter().map(BrokenAssumption::text).collect()
     };
-    let note = t!("counterexample-only-cause");
-    assert!(details(&rules).ends_with(&format!("{} {note}", prevention_text(rules[1]))));
-    assert!(!details(&rules[1..]).contains(note));
+    let expected = [
+        "Broken assumption: The clock of server 2 exceeded the drift bound of lease reads.",
+        "Broken assumption: An attacker tampered with messages.",
+        "Broken assumption: A configuration was forced on server 3.",
+        "Disabled rule: one-vote.",
+    ];
+    assert_eq!(texts(text), expected);
+    // Without leases, Raft assumes nothing about clocks.
+    let without_leases = text.replace("option lease drift 1%\n", "");
+    assert_eq!(texts(&without_leases), expected[1..]);
 }

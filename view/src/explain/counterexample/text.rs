@@ -1,72 +1,45 @@
 //! Text that explains a counterexample: a run that fails because one of Raft's rules was disabled.
-//! The text says what went wrong, such as two leaders in one term, and how the rule would have
-//! prevented it.
+//! The text says what went wrong, such as two leaders in one term, and which step broke the rule.
 
 use raftworks_sim::{Property, Rule, ViolationDetail};
 
 use crate::describe::{detail, rule_text};
 use crate::t;
 
-/// Returns the headline for a violation and a sentence about its consequence, which may be empty.
-pub(super) fn failure_text(violation: &ViolationDetail) -> (String, &'static str) {
+/// Returns the headline for a violation.
+pub(super) fn headline(violation: &ViolationDetail) -> String {
     match violation {
-        ViolationDetail::TwoLeaders { term, .. } => (
-            t!("counterexample-two-leaders", term),
-            t!("counterexample-two-leaders.consequence"),
-        ),
-        ViolationDetail::LeaderLacks { index, .. } => (
-            t!("counterexample-leader-lacks", index),
-            t!("counterexample-leader-lacks.consequence"),
-        ),
+        ViolationDetail::TwoLeaders { term, .. } => t!("counterexample-two-leaders", term),
+        ViolationDetail::LeaderLacks { index, .. } => t!("counterexample-leader-lacks", index),
         ViolationDetail::AppliedDifferently { index, .. }
-        | ViolationDetail::StatesDiffer { index, .. }
-        | ViolationDetail::CommittedTwice { index, .. } => (
-            t!("counterexample-disagree", index),
-            t!("counterexample-disagree.consequence"),
-        ),
+        | ViolationDetail::CommittedTwice { index, .. } => t!("counterexample-disagree", index),
         ViolationDetail::CommittedRemoved { index, .. }
-        | ViolationDetail::LostByForcedReconfiguration { first: index, .. } => (
-            t!("counterexample-committed-removed", index),
-            t!("counterexample-committed-removed.consequence"),
-        ),
-        ViolationDetail::CommitUnjustified { server, .. } => (
-            t!("counterexample-committed-early", server),
-            t!("counterexample-committed-early.consequence"),
-        ),
-        ViolationDetail::LogsDiffer { index, .. } => (
-            t!("counterexample-logs-differ", index),
-            t!("counterexample-logs-differ.consequence"),
-        ),
-        ViolationDetail::LeaderRemoved { leader, .. } => (
-            t!("counterexample-leader-removed", leader),
-            t!("counterexample-leader-removed.consequence"),
-        ),
-        ViolationDetail::FalseAck { server, .. } => (
-            t!("counterexample-copy-missing", follower = server),
-            t!("counterexample-copy-missing.consequence"),
-        ),
-        ViolationDetail::MatchUnacknowledged { follower, .. } => (
-            t!("counterexample-copy-missing", follower),
-            t!("counterexample-copy-missing.consequence"),
-        ),
+        | ViolationDetail::LostByForcedReconfiguration { first: index, .. } => {
+            t!("counterexample-committed-removed", index)
+        }
+        ViolationDetail::CommitUnjustified { server, .. } => {
+            t!("counterexample-committed-early", server)
+        }
+        ViolationDetail::LogsDiffer { index, .. } => t!("counterexample-logs-differ", index),
+        ViolationDetail::LeaderRemoved { leader, .. } => {
+            t!("counterexample-leader-removed", leader)
+        }
+        ViolationDetail::FalseAck { server, .. } => {
+            t!("counterexample-copy-missing", follower = server)
+        }
+        ViolationDetail::MatchUnacknowledged { follower, .. } => {
+            t!("counterexample-copy-missing", follower)
+        }
         ViolationDetail::MatchDecreased { follower, .. }
-        | ViolationDetail::NextOutOfRange { follower, .. } => (
-            t!("counterexample-loses-track", follower),
-            t!("counterexample-loses-track.consequence"),
-        ),
-        ViolationDetail::StaleRead { .. } => (
-            t!("counterexample-stale-read").to_owned(),
-            t!("counterexample-stale-read.consequence"),
-        ),
-        ViolationDetail::WrongResponse { .. } | ViolationDetail::NotLinearizable { .. } => (
-            t!("counterexample-impossible").to_owned(),
-            t!("counterexample-impossible.consequence"),
-        ),
-        ViolationDetail::AppliedTwice { .. } => (
-            t!("counterexample-twice").to_owned(),
-            t!("counterexample-twice.consequence"),
-        ),
-        other => (to_sentence(&detail(other)), ""),
+        | ViolationDetail::NextOutOfRange { follower, .. } => {
+            t!("counterexample-loses-track", follower)
+        }
+        ViolationDetail::StaleRead { .. } => t!("counterexample-stale-read").to_owned(),
+        ViolationDetail::WrongResponse { .. } | ViolationDetail::NotLinearizable { .. } => {
+            t!("counterexample-impossible").to_owned()
+        }
+        ViolationDetail::AppliedTwice { .. } => t!("counterexample-twice").to_owned(),
+        other => to_sentence(&detail(other)),
     }
 }
 
@@ -77,14 +50,13 @@ pub(super) fn to_sentence(phrase: &str) -> String {
     first.chain(chars).chain(['.']).collect()
 }
 
-/// Returns the sentence stating that `rule` prevents the failure.
-pub(super) fn prevention_text(rule: Rule) -> String {
-    let rule = rule_text(rule).sentence;
-    let mut lowercase_rule = rule.to_owned();
+/// Returns the sentence that states the disabled `rule`.
+pub(super) fn disabled_rule_text(rule: Rule) -> String {
+    let mut lowercase_rule = rule_text(rule).sentence.to_owned();
     if let Some(first) = lowercase_rule.get_mut(..1) {
         first.make_ascii_lowercase();
     }
-    t!("counterexample-prevents", rule, lowercase_rule)
+    t!("counterexample-disabled-rule", lowercase_rule)
 }
 
 /// Returns the note that `rule` forbids the decisive step, citing the rule's section.
@@ -95,7 +67,12 @@ pub(super) fn rule_objection(rule: Rule) -> String {
     )
 }
 
-/// Returns the note that Raft forbids the decisive step, citing the source of `property`.
+/// Returns the note that `property` no longer holds after the decisive step. The step itself may be
+/// legal, such as an election among servers whose disks were wiped.
 pub(super) fn property_objection(property: Property) -> String {
-    t!("counterexample-raft-forbids", property = property.source())
+    t!(
+        "counterexample-no-longer-holds",
+        property = property.name(),
+        source = property.source()
+    )
 }

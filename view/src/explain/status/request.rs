@@ -1,69 +1,53 @@
-//! Explains why a client's request has not received a response.
+//! Describes the user's pending request.
 
-use raftworks_sim::analysis::causes::{RequestLocation, locate_request};
-use raftworks_sim::analysis::diagnosis::{Diagnosis, Problem};
+use raftworks_sim::analysis::pending_request::{RequestLocation, locate_request};
 use raftworks_sim::{
-    Action, Client, ClientId, Command, CommandKind, Host, Invocation, ReadMode, ServerId, World,
+    Client, ClientId, Command, CommandKind, Host, Invocation, Position, ReadMode, World,
 };
 
-use super::summary::Summary;
-use super::{Claim, Promise, RequestState, Suggestion};
+use super::{Claim, RequestState};
 use crate::{describe, t};
 
 /// Maximum number of characters of a key or value to quote.
 const MAX_QUOTED_CHARS: usize = 10;
 
-/// Describes the first request that is stalled even though `leader` completes writes. If it is the
-/// user's, also suggests sending it to the leader.
-pub(super) fn stalled_request(
-    world: &World,
-    diagnosis: &Diagnosis,
-    leader: ServerId,
-) -> Option<(Summary, Option<Suggestion>)> {
-    let has_faults = diagnosis.problems.iter().any(Problem::is_fault);
-    let (client, request, state) = world.clients().iter().find_map(|client| {
-        let request = client.current()?;
-        let waited_us = world.now().0 - request.first_sent_at?.0;
-        let timeout_us = client.settings().timeout_us;
-        // Workload clients retry on their own, and faults are more important to report.
-        if client.id() != ClientId::USER && (has_faults || waited_us <= 2 * timeout_us) {
-            return None;
-        }
-        let state = request_state(world, client, leader)?;
-        let is_misdirected = matches!(
-            state,
-            RequestState::AtFormerLeader(_) | RequestState::AtStoppedServer(_)
-        );
-        (is_misdirected || waited_us > timeout_us).then_some((client, request, state))
-    })?;
-    let is_user = client.id() == ClientId::USER;
-    let mut details = vec![Claim::Request(client.id(), state)];
-    details.extend(client.wakes_at().filter(|_| is_user).map(Claim::RetriesAt));
-    let can_resend = is_user
-        && matches!(request.invocation, Invocation::Command(_))
-        && request.target != leader
-        && !matches!(state, RequestState::Uncommitted(..));
-    let resend = can_resend.then(|| Suggestion {
-        label: t!("remedy-send-to-leader").to_owned(),
-        actions: vec![Action::SendAgain {
-            to: Some(leader.into()),
-        }],
-        promise: Promise::CompletesRequest,
-    });
-    let headline = vec![waiting_claim(client)?];
-    Some((Summary { headline, details }, resend))
+/// A request of the user that is unanswered although there is no outage.
+pub(super) struct OverdueRequest {
+    pub(super) waiting: Claim,
+    pub(super) state: Option<RequestState>,
 }
 
-/// States that `client` is waiting, if it is.
-pub(super) fn waiting_claim(client: &Client) -> Option<Claim> {
-    let request = client.current()?;
-    let (invocation, since) = (request.invocation.clone(), request.first_sent_at?);
-    Some(Claim::Waiting(client.id(), invocation, since))
+/// Describes the user's request if it is older than the client's timeout, or is held by a server
+/// other than `leader`.
+pub(super) fn overdue_request(world: &World, leader: &Host) -> Option<OverdueRequest> {
+    let client = user(world)?;
+    let waited_us = world.now().0 - client.current()?.first_sent_at?.0;
+    let state = request_state(world, client, leader);
+    let is_misdirected = match state {
+        Some(RequestState::Uncommitted(server, _)) => server != leader.id(),
+        Some(RequestState::AtStoppedServer(_)) => true,
+        _ => false,
+    };
+    if !is_misdirected && waited_us <= client.settings().timeout_us {
+        return None;
+    }
+    let waiting = waiting_claim(world)?;
+    Some(OverdueRequest { waiting, state })
 }
 
-fn request_state(world: &World, client: &Client, leader: ServerId) -> Option<RequestState> {
+/// States that the user is waiting for a response, if they are.
+pub(super) fn waiting_claim(world: &World) -> Option<Claim> {
+    let request = user(world)?.current()?;
+    let since = request.first_sent_at?;
+    Some(Claim::Waiting(request.invocation.clone(), since))
+}
+
+fn user(world: &World) -> Option<&Client> {
+    world.clients().get(ClientId::USER.0 as usize)
+}
+
+fn request_state(world: &World, client: &Client, leader: &Host) -> Option<RequestState> {
     let request = client.current()?;
-    let target = request.target;
     let needs_lease = matches!(
         request.invocation,
         Invocation::Read {
@@ -71,27 +55,29 @@ fn request_state(world: &World, client: &Client, leader: ServerId) -> Option<Req
             ..
         }
     );
-    if needs_lease && !world.host(leader)?.node().config().lease_reads {
+    if needs_lease && !leader.node().config().lease_reads {
         return Some(RequestState::LeasesDisabled);
     }
-    Some(match locate_request(world, client)? {
-        RequestLocation::InLog { server, .. } if server != leader => {
-            RequestState::AtFormerLeader(server)
-        }
+    match locate_request(world, client)? {
         RequestLocation::InLog { server, index } => {
-            if index <= world.host(server)?.committed() {
-                RequestState::Unapplied(server, index)
+            // Only this server's commit index counts. Another server may have committed a
+            // different entry at the same index.
+            let node = world.host(server)?.node();
+            let term = node.log().get(index)?.term;
+            let entry = Position { term, index };
+            if index <= node.commit_index() {
+                Some(RequestState::Unapplied(server, entry))
             } else {
-                RequestState::Uncommitted(server, index)
+                Some(RequestState::Uncommitted(server, entry))
             }
         }
-        RequestLocation::Read { server, .. } => RequestState::ReadHeld(server),
-        _ if !world.host(target).is_some_and(Host::is_running) => {
-            RequestState::AtStoppedServer(target)
+        RequestLocation::Read { server, .. } => Some(RequestState::ReadHeld(server)),
+        _ if !world.host(request.target).is_some_and(Host::is_running) => {
+            Some(RequestState::AtStoppedServer(request.target))
         }
-        RequestLocation::InFlight => RequestState::InFlight,
-        RequestLocation::Lost => RequestState::NoResult,
-    })
+        RequestLocation::InFlight => Some(RequestState::InFlight),
+        RequestLocation::Lost => None,
+    }
 }
 
 /// Describes a request as a noun phrase that can follow "your". Long keys and values are shortened.

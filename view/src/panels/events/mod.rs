@@ -1,19 +1,18 @@
-//! View model of the event list, which shows either all events or the matches of a search.
+//! View model of the event list, which shows either all events or those that match a filter.
 //!
 //! The list is virtualized. Only the visible rows are built, and only their events are replayed to
 //! obtain captions.
 
-pub mod query;
+pub mod filter;
 pub mod search;
 
 use std::collections::BTreeMap;
 
-use query::class_of;
 use raftworks_sim::Run;
 
 use super::virtual_list::VirtualList;
 use crate::describe;
-use crate::i18n::{self, Language};
+use crate::i18n;
 use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
 
@@ -23,7 +22,7 @@ const MAX_CACHED_CAPTIONS: usize = 400;
 /// Cache of the captions of recently displayed events, by event number.
 #[derive(Clone, Debug, Default)]
 pub struct CaptionCache {
-    generation: (u64, Language),
+    generation: u64,
     by_event: BTreeMap<u64, String>,
 }
 
@@ -36,8 +35,6 @@ pub struct EventRow {
     pub number: u64,
     /// The formatted virtual time.
     pub time: String,
-    /// The name of the event's class, such as `commit`.
-    pub class: &'static str,
     /// The name of the server or client on which the event happened.
     pub lane: String,
     /// The event's caption.
@@ -68,7 +65,6 @@ pub struct EventsView {
 impl CaptionCache {
     /// Replays the run to cache any missing captions. `numbers` must be in ascending order.
     fn fill(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
-        let generation = (generation, i18n::language());
         if self.generation != generation || self.by_event.len() > MAX_CACHED_CAPTIONS {
             self.by_event.clear();
             self.generation = generation;
@@ -134,7 +130,6 @@ pub fn events(
             row,
             number,
             time: i18n::time(summary.time.0),
-            class: class_of(summary),
             lane: lane.unwrap_or_default(),
             text: captions.by_event.get(&number).cloned().unwrap_or_default(),
             is_future: number >= run.moment(),
@@ -155,7 +150,7 @@ pub fn events(
 
 #[cfg(test)]
 mod tests {
-    use super::query::parse_query;
+    use super::filter::{EventCategory, EventFilter};
     use super::search::EventSearch;
     use super::*;
     use crate::run_of;
@@ -190,7 +185,10 @@ mod tests {
     #[test]
     fn lists_only_matches_and_new_generation_clears_the_cache() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
-        let mut search = EventSearch::new(parse_query("kind:commit").unwrap());
+        let mut search = EventSearch::new(EventFilter {
+            category: Some(EventCategory::Commits),
+            ..EventFilter::default()
+        });
         while !search.advance(&run, u64::MAX) {}
         let mut captions = CaptionCache::default();
         let list = |run: &Run, captions: &mut CaptionCache, generation| {
@@ -207,11 +205,7 @@ mod tests {
         let numbers: Vec<u64> = view.rows.iter().map(|row| row.number).collect();
         let expected: Vec<u64> = search.matches()[3..8].iter().map(|&it| it.into()).collect();
         assert_eq!(numbers, expected);
-        assert!(
-            view.rows
-                .iter()
-                .all(|row| row.class == "commit" && row.text.contains("ommit"))
-        );
+        assert!(view.rows.iter().all(|row| row.text.contains("ommit")));
         // With another seed, the same numbers refer to different events.
         run = Run::new(std::sync::Arc::clone(run.scenario()), 99).with_event_index();
         run.seek(3_000);

@@ -1,12 +1,11 @@
-//! Finds the events of a simulation run that match the user's search query.
+//! Finds the events of a run that match an [`EventFilter`].
 //!
-//! Most events can be accepted or rejected from their summary in the event index. The rest are
-//! replayed to recover the full event. The search runs in slices with a work budget, so that it
-//! does not block the UI.
+//! A filter with a text has to replay events to obtain their captions. The search therefore runs in
+//! slices with a work budget, so that it does not block the UI.
 
 use raftworks_sim::{Run, RunCursor};
 
-use super::query::Query;
+use super::filter::EventFilter;
 use crate::{describe, t};
 
 /// Cost of replaying one event, relative to checking one summary.
@@ -15,7 +14,9 @@ const REPLAY_COST: u64 = 60;
 /// A search in progress, with the matches found so far.
 #[derive(Clone, Debug)]
 pub struct EventSearch {
-    query: Query,
+    filter: EventFilter,
+    /// The filter's text, trimmed and in lower case.
+    needle: String,
     cursor: Option<RunCursor>,
     /// Index of the next event to check.
     next_event: u64,
@@ -24,18 +25,14 @@ pub struct EventSearch {
 
 impl EventSearch {
     /// Creates a search that starts at the first event.
-    pub fn new(query: Query) -> EventSearch {
+    pub fn new(filter: EventFilter) -> EventSearch {
         EventSearch {
-            query,
+            needle: filter.text.trim().to_ascii_lowercase(),
+            filter,
             cursor: None,
             next_event: 0,
             matches: Vec::new(),
         }
-    }
-
-    /// Returns the query.
-    pub fn query(&self) -> &Query {
-        &self.query
     }
 
     /// Returns the indexes of the matching events found so far, in ascending order.
@@ -50,7 +47,7 @@ impl EventSearch {
 
     /// Discards all progress. Call this when the run's history changes.
     pub fn restart(&mut self) {
-        *self = EventSearch::new(std::mem::take(&mut self.query));
+        *self = EventSearch::new(std::mem::take(&mut self.filter));
     }
 
     /// Continues the search until `budget` is spent, and returns whether all simulated events have
@@ -63,26 +60,16 @@ impl EventSearch {
             return true;
         };
         let servers = run.server_lanes();
-        while self.next_event < run.frontier() {
+        while let Some(summary) = index.summaries().get(self.next_event as usize) {
             if budget == 0 {
                 return false;
             }
             budget -= 1;
-            let Some(summary) = index.summaries().get(self.next_event as usize) else {
-                break;
-            };
-            let mut is_match = self.query.may_match(summary, servers);
-            if is_match && self.query.needs_events() {
-                let cursor = self.cursor.get_or_insert_with(|| run.cursor_at(0));
-                cursor.skip_to_checkpoint(run, self.next_event);
-                let before = cursor.moment();
-                while cursor.moment() < self.next_event && cursor.step(run).is_some() {}
-                let event = cursor.step(run).and_then(|world| world.last_event());
-                is_match = event.is_some_and(|event| {
-                    let sentence = || describe::event_sentence(event).text;
-                    self.query.matches(event, summary, sentence)
-                });
-                budget = budget.saturating_sub((self.next_event + 1 - before) * REPLAY_COST);
+            let mut is_match = self.filter.matches_summary(summary, servers);
+            if is_match && !self.needle.is_empty() {
+                let (caption, replayed) = self.replay_next(run);
+                is_match = caption.to_ascii_lowercase().contains(&self.needle);
+                budget = budget.saturating_sub(replayed * REPLAY_COST);
             }
             if is_match {
                 self.matches.push(self.next_event as u32);
@@ -92,41 +79,16 @@ impl EventSearch {
         true
     }
 
-    /// Returns the last match found so far that precedes event `number`.
-    pub fn previous_match(&self, number: u64) -> Option<u64> {
-        let index = self.matches.partition_point(|&it| u64::from(it) < number);
-        let found = self.matches.get(index.checked_sub(1)?);
-        found.map(|&number| number.into())
+    /// Replays the next event to check. Returns its caption and the number of events replayed.
+    fn replay_next(&mut self, run: &Run) -> (String, u64) {
+        let cursor = self.cursor.get_or_insert_with(|| run.cursor_at(0));
+        cursor.skip_to_checkpoint(run, self.next_event);
+        let replayed = self.next_event + 1 - cursor.moment();
+        while cursor.moment() < self.next_event && cursor.step(run).is_some() {}
+        let event = cursor.step(run).and_then(|world| world.last_event());
+        let caption = event.map(|event| describe::event_sentence(event).text);
+        (caption.unwrap_or_default(), replayed)
     }
-
-    /// Returns the first match found so far at or after event `number`.
-    pub fn next_match(&self, number: u64) -> Option<u64> {
-        let index = self.matches.partition_point(|&it| u64::from(it) < number);
-        self.matches.get(index).map(|&number| number.into())
-    }
-}
-
-/// Returns the suggested searches, each as a query and its description.
-pub fn suggested_searches() -> [(&'static str, &'static str); 8] {
-    [
-        (
-            "kind:vote-refused refusal:log-behind",
-            t!("panel-example-longer-log"),
-        ),
-        ("kind:leader", t!("panel-example-elected")),
-        ("kind:commit", t!("panel-example-committed")),
-        ("kind:removed", t!("panel-example-removed")),
-        (
-            "kind:append-refused refusal:too-short",
-            t!("panel-example-too-short"),
-        ),
-        ("reason:cut-off", t!("panel-example-link-cut")),
-        (
-            "kind:stepped-down reason:higher-term",
-            t!("panel-example-higher-term"),
-        ),
-        ("kind:fault", t!("panel-example-interventions")),
-    ]
 }
 
 /// Returns the number of matches as text, with the search's progress if `percent` is below 100.
@@ -141,19 +103,121 @@ pub fn match_count_text(count: usize, percent: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_sim::{Event, EventKind, Note, ServerId};
+
     use super::*;
-    use crate::panels::events::query::parse_query;
+    use crate::panels::events::filter::EventCategory;
     use crate::run_of;
+
+    const SCENARIO: &str = "servers 3\nclient pause 20ms\nloss 3%\nat 600ms crash 1 2\n\
+                            at 700ms restart 1\nat 800ms restart 2\n";
+
+    fn with_text(text: &str) -> EventFilter {
+        EventFilter {
+            text: text.to_owned(),
+            ..EventFilter::default()
+        }
+    }
+
+    fn of_kind(category: EventCategory) -> EventFilter {
+        EventFilter {
+            category: Some(category),
+            ..EventFilter::default()
+        }
+    }
+
+    fn find(run: &Run, filter: EventFilter) -> Vec<u32> {
+        let mut search = EventSearch::new(filter);
+        while !search.advance(run, 10_000) {}
+        search.matches().to_vec()
+    }
+
+    /// Returns the numbers of the events that satisfy `is_wanted`, of which there must be some.
+    fn replay_and_find(run: &Run, is_wanted: impl Fn(&Event) -> bool) -> Vec<u32> {
+        let mut cursor = run.cursor_at(0);
+        let mut numbers = Vec::new();
+        while cursor.moment() < run.frontier() {
+            let event = cursor.step(run).unwrap().last_event().unwrap();
+            if is_wanted(event) {
+                numbers.push(event.number as u32);
+            }
+        }
+        assert!(!numbers.is_empty());
+        numbers
+    }
+
+    #[test]
+    fn text_matches_the_caption_in_any_case() {
+        let run = run_of(SCENARIO, 2_000_000);
+        let expected = replay_and_find(&run, |event| {
+            let caption = describe::event_sentence(event).text;
+            caption.contains("becomes leader")
+        });
+        assert_eq!(find(&run, with_text(" Becomes LEADER ")), expected);
+        assert!(find(&run, with_text("nothing says this")).is_empty());
+        assert!(with_text("  ").is_empty());
+    }
+
+    #[test]
+    fn kinds_match_their_events() {
+        let run = run_of(SCENARIO, 2_000_000);
+        let lost = replay_and_find(&run, |event| matches!(event.kind, EventKind::Lost { .. }));
+        assert_eq!(find(&run, of_kind(EventCategory::Losses)), lost);
+        let written = replay_and_find(&run, |event| {
+            matches!(event.kind, EventKind::Written { .. })
+        });
+        assert_eq!(find(&run, of_kind(EventCategory::Disk)), written);
+        let elected = replay_and_find(&run, |event| {
+            let mut notes = event.notes.iter();
+            notes.any(|(_, note)| matches!(note, Note::LeaderElected { .. }))
+        });
+        let elections = find(&run, of_kind(EventCategory::Elections));
+        assert!(elected.iter().all(|number| elections.contains(number)));
+        let replication = find(&run, of_kind(EventCategory::Replication));
+        let heartbeats = find(&run, of_kind(EventCategory::Heartbeats));
+        assert!(!replication.is_empty() && !heartbeats.is_empty());
+        assert!(
+            heartbeats
+                .iter()
+                .all(|number| !replication.contains(number))
+        );
+        assert!(find(&run, of_kind(EventCategory::Violations)).is_empty());
+    }
+
+    #[test]
+    fn server_kind_and_text_must_all_match() {
+        let run = run_of(SCENARIO, 2_000_000);
+        let count_actions = |id, text: &str| {
+            let filter = EventFilter {
+                text: text.to_owned(),
+                server: Some(ServerId(id)),
+                category: Some(EventCategory::Actions),
+            };
+            find(&run, filter).len()
+        };
+        // The crash targets two servers, and each restart targets one.
+        assert_eq!([1, 2, 3].map(|id| count_actions(id, "")), [2, 2, 0]);
+        assert_eq!(count_actions(1, "nothing says this"), 0);
+    }
+
+    #[test]
+    fn a_server_that_the_run_lacks_does_not_match_a_client() {
+        let run = run_of(SCENARIO, 2_000_000);
+        let filter = EventFilter {
+            server: Some(ServerId(5)),
+            ..EventFilter::default()
+        };
+        assert!(find(&run, filter).is_empty());
+    }
 
     #[test]
     fn search_is_incremental_and_follows_the_run() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 0);
         // Long enough to span several checkpoints.
         run.seek(6_000);
-        let query = || parse_query("kind:commit-advanced reason:majority index:>10").unwrap();
-        let mut whole = EventSearch::new(query());
-        while !whole.advance(&run, u64::MAX) {}
-        let mut sliced = EventSearch::new(query());
+        let mut whole = EventSearch::new(with_text("commit"));
+        assert!(whole.advance(&run, u64::MAX));
+        let mut sliced = EventSearch::new(with_text("commit"));
         let mut slices = 0;
         while !sliced.advance(&run, 20_000) {
             slices += 1;
@@ -162,12 +226,6 @@ mod tests {
         assert!(slices > 5, "{slices}");
         assert_eq!(sliced.matches(), whole.matches());
         assert!(sliced.matches().len() > 50);
-        // Matches can be navigated in both directions.
-        let first = u64::from(sliced.matches()[0]);
-        assert_eq!(sliced.next_match(0), Some(first));
-        assert_eq!(sliced.previous_match(first), None);
-        assert_eq!(sliced.previous_match(first + 1), Some(first));
-        assert_eq!(sliced.next_match(run.frontier()), None);
         // The search continues as the run grows.
         let before = sliced.matches().len();
         run.seek(run.frontier() + 500);
@@ -181,12 +239,10 @@ mod tests {
     }
 
     #[test]
-    fn events_rejected_by_summary_are_not_replayed() {
-        let run = run_of("servers 3\nclient pause 1ms\nclient pause 1ms\n", 5_000_000);
-        let mut search = EventSearch::new(parse_query("kind:vote-refused").unwrap());
-        assert!(
-            search.advance(&run, run.frontier() + 2_000 * REPLAY_COST),
-            "one glance each"
-        );
+    fn a_filter_without_text_replays_nothing() {
+        let run = run_of("servers 3\nclient pause 1ms\n", 5_000_000);
+        let mut search = EventSearch::new(of_kind(EventCategory::Commits));
+        assert!(search.advance(&run, run.frontier()));
+        assert!(search.cursor.is_none() && !search.matches().is_empty());
     }
 }

@@ -1,7 +1,7 @@
 //! The status of a cluster that runs an external implementation.
 //!
-//! A diagnosis assumes the core's rules and runs experiments on forks, which a recording cannot do.
-//! This status therefore states only who leads and who has stopped.
+//! The status of our own core relies on its rules and its internal state. This one states only who
+//! leads and who has stopped.
 
 use raftworks_sim::{Host, ServerId, World};
 

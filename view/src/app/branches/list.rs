@@ -1,0 +1,50 @@
+//! View model of the branch menu.
+
+use raftworks_sim::Run;
+
+use super::{Branch, BranchTree, SavedRun};
+use crate::t;
+
+/// An entry in the list of branches.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct BranchView {
+    /// Unique ID of the branch.
+    pub id: u32,
+    /// Display name.
+    pub name: String,
+    /// Number of ancestors in the branch tree.
+    pub depth: usize,
+    /// Name of the parent branch and time of the fork, in microseconds.
+    pub forked_from: Option<(String, u64)>,
+    /// Whether this is the current branch.
+    pub current: bool,
+}
+
+/// Lists all branches, oldest first. `run` is the run of the current branch.
+pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
+    let branches = tree.branches().iter();
+    let view = branches.map(|branch| {
+        let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
+        let forked_from = branch.fork.and_then(|fork| {
+            let summary = run.event_index()?.summaries().get(fork.moment as usize)?;
+            Some((branch_name(tree.get(fork.parent)?), summary.time.0))
+        });
+        BranchView {
+            id: branch.id,
+            name: branch_name(branch),
+            depth: tree.depth(branch.id),
+            forked_from,
+            current: branch.id == tree.current(),
+        }
+    });
+    view.collect()
+}
+
+/// Returns a branch's display name, or "original" if it is unnamed.
+fn branch_name<R>(branch: &Branch<R>) -> String {
+    if branch.name.is_empty() {
+        t!("branch-original").to_owned()
+    } else {
+        branch.name.clone()
+    }
+}

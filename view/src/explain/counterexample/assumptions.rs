@@ -1,0 +1,164 @@
+//! Finds the assumptions of Raft that a run has broken, such as that disks keep their data.
+//!
+//! Without them, a property can be violated although every server acts correctly. They are listed as
+//! things that happened. Whether one of them caused the violation is not examined.
+
+use raftworks_sim::{
+    Action, ClockFault, DataLoss, DiskFault, EventKind, Fault, Host, MarkKind, Rule, Run, ServerId,
+    World,
+};
+
+use crate::explain::news::describe_data_loss;
+use crate::{about_servers, describe, i18n, t};
+
+/// Something that happened in a run although Raft assumes that it cannot.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum BrokenAssumption {
+    /// Persistent state of these servers was erased.
+    DataErased(Vec<ServerId>, DataLoss),
+    /// The disks of these servers were made to ignore fsync.
+    LyingDisks(Vec<ServerId>),
+    /// A configuration was forced on these servers.
+    ForcedConfiguration(Vec<ServerId>),
+    /// The clocks of these servers drifted or jumped by more than lease reads allow for.
+    ClockBeyondBound(Vec<ServerId>),
+    /// An attacker replayed, redirected, altered or forged a message.
+    Attack,
+    /// These rules were disabled.
+    DisabledRules(Vec<Rule>),
+}
+
+impl BrokenAssumption {
+    /// Returns the sentence that reports it.
+    pub fn text(&self) -> String {
+        let happened = match self {
+            BrokenAssumption::DataErased(servers, loss) => describe_data_loss(servers, *loss),
+            BrokenAssumption::LyingDisks(servers) => about_servers!(servers, "assumption-lying"),
+            BrokenAssumption::ForcedConfiguration(servers) => {
+                t!("assumption-forced", servers = describe::servers(servers))
+            }
+            BrokenAssumption::ClockBeyondBound(servers) => {
+                about_servers!(servers, "assumption-clock")
+            }
+            BrokenAssumption::Attack => t!("assumption-attack").to_owned(),
+            BrokenAssumption::DisabledRules(rules) => {
+                let names = i18n::join(rules.iter().map(|rule| rule.name()), ", ");
+                return t!("assumption-rules", count = rules.len(), names);
+            }
+        };
+        t!("assumption-broken", happened)
+    }
+
+    /// Adds the servers of `other` if it is of the same kind. Returns whether it is.
+    fn absorb(&mut self, other: &BrokenAssumption) -> bool {
+        use BrokenAssumption::{
+            Attack, ClockBeyondBound, DataErased, ForcedConfiguration, LyingDisks,
+        };
+        let (servers, more) = match (self, other) {
+            (Attack, Attack) => return true,
+            (DataErased(servers, ours), DataErased(more, theirs)) if ours == theirs => {
+                (servers, more)
+            }
+            (LyingDisks(servers), LyingDisks(more))
+            | (ForcedConfiguration(servers), ForcedConfiguration(more))
+            | (ClockBeyondBound(servers), ClockBeyondBound(more)) => (servers, more),
+            _ => return false,
+        };
+        for &server in more {
+            if let Err(position) = servers.binary_search(&server) {
+                servers.insert(position, server);
+            }
+        }
+        true
+    }
+}
+
+/// Returns the assumptions that `run` has broken up to and including event `failure`, in the order
+/// in which each kind first occurred. Disabled rules come last.
+pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumption> {
+    let mut all: Vec<BrokenAssumption> = Vec::new();
+    let mut cursor = run.cursor_at(0);
+    // Only actions break an assumption, so the replay skips the stretches without any.
+    let actions = run.marks().filter(|mark| {
+        matches!(
+            mark.kind,
+            MarkKind::Crash | MarkKind::Restart | MarkKind::Other
+        )
+    });
+    let actions = actions.map(|mark| mark.number);
+    for number in actions
+        .take_while(|&number| number < failure)
+        .chain([failure])
+    {
+        cursor.skip_to_checkpoint(run, number);
+        while cursor.moment() <= number && cursor.step(run).is_some() {}
+        let mut found = broken_by_last_event(cursor.world());
+        found.extend(drifting_clocks(cursor.world()));
+        for broken in found {
+            if !all.iter_mut().any(|known| known.absorb(&broken)) {
+                all.push(broken);
+            }
+        }
+    }
+    let rules = cursor.world().ever_disabled_rules();
+    if !rules.is_empty() {
+        all.push(BrokenAssumption::DisabledRules(rules));
+    }
+    all
+}
+
+/// Returns the assumptions that the latest event of `world` breaks.
+fn broken_by_last_event(world: &World) -> Vec<BrokenAssumption> {
+    let Some(EventKind::Acted {
+        action,
+        groups,
+        skipped: None,
+        ..
+    }) = world.last_event().map(|event| &event.kind)
+    else {
+        return Vec::new();
+    };
+    let targets = groups.first().cloned().unwrap_or_default();
+    let mut broken = Vec::new();
+    if let Some((servers, loss)) = DataLoss::in_last_event(world) {
+        broken.push(BrokenAssumption::DataErased(servers, loss));
+    }
+    match action {
+        Action::Fault(Fault::Disk {
+            fault: DiskFault::Lying,
+            ..
+        }) => broken.push(BrokenAssumption::LyingDisks(targets)),
+        Action::ForceMembers { .. } => broken.push(BrokenAssumption::ForcedConfiguration(targets)),
+        Action::Attack(attack) if attack.is_tampering() => broken.push(BrokenAssumption::Attack),
+        Action::Fault(Fault::Clock {
+            fault: ClockFault::Ahead(jump_us) | ClockFault::Back(jump_us),
+            ..
+        }) if exceeds_drift_bound(world, *jump_us, world.settings().election_timeout.min_us) => {
+            broken.push(BrokenAssumption::ClockBeyondBound(targets));
+        }
+        _ => {}
+    }
+    broken
+}
+
+/// Returns the clocks that run at a wrong rate, if two rates differ by more than the bound.
+fn drifting_clocks(world: &World) -> Option<BrokenAssumption> {
+    let hosts = world.hosts().iter();
+    let rates = hosts.clone().map(|host| host.clock().rate_permille());
+    let (slowest, fastest) = (rates.clone().min()?, rates.max()?);
+    if !exceeds_drift_bound(world, (fastest - slowest).into(), slowest.into()) {
+        return None;
+    }
+    let wrong = hosts.filter(|host| host.clock().rate_permille() != 1_000);
+    let servers = wrong.map(Host::id).collect();
+    Some(BrokenAssumption::ClockBeyondBound(servers))
+}
+
+/// Returns whether two clocks that differ by `error` after `period` exceed the drift bound. Only
+/// lease reads assume a bound (dissertation §6.4.1).
+fn exceeds_drift_bound(world: &World, error: u64, period: u64) -> bool {
+    let Some(bound_ppm) = world.settings().options.lease_drift_ppm else {
+        return false;
+    };
+    u128::from(error) * 1_000_000 > u128::from(period) * u128::from(bound_ppm)
+}

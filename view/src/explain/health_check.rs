@@ -1,0 +1,34 @@
+//! Words the [health check](raftworks_sim::analysis::health_check) as a short note, which menus
+//! show beside an action.
+
+use raftworks_sim::analysis::health_check::{HealthNote, QuorumKind, health_check};
+use raftworks_sim::{Action, World};
+
+use crate::t;
+
+/// Returns the note about performing `actions` now, if there is one.
+///
+/// ```
+/// use std::sync::Arc;
+///
+/// use raftworks_sim::scenario::parse_action;
+/// use raftworks_sim::{Scenario, World};
+/// use raftworks_view::explain::health_check::health_note;
+///
+/// let world = World::new(Arc::new(Scenario::parse("servers 2\n").unwrap()), 1);
+/// let note = health_note(&world, &[parse_action("crash 2").unwrap()]);
+/// assert_eq!(note.unwrap(), "Leaves no majority");
+/// ```
+pub fn health_note(world: &World, actions: &[Action]) -> Option<String> {
+    let text = match health_check(world, actions)? {
+        HealthNote::LeavesNo(QuorumKind::Majority) => t!("health-no-majority"),
+        HealthNote::LeavesNo(QuorumKind::JointMajority) => t!("health-no-joint-majority"),
+        HealthNote::LeavesNo(QuorumKind::Commit) => t!("health-no-commit-quorum"),
+        HealthNote::LeavesNo(QuorumKind::Election) => t!("health-no-election-quorum"),
+        HealthNote::OthersKeepQuorum => t!("health-others-keep-quorum"),
+        HealthNote::Behind { server, entries } => {
+            return Some(t!("health-behind", server, count = entries));
+        }
+    };
+    Some(text.to_owned())
+}

@@ -1,0 +1,188 @@
+//! States a cluster's faults as precisely as a sentence allows, and labels the buttons that undo
+//! them.
+
+use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
+use raftworks_sim::check::availability::QuorumAnalysis;
+use raftworks_sim::{ServerId, World};
+
+use super::Claim;
+use crate::describe::{number_word, servers_or_count};
+use crate::sort::sort_short;
+use crate::{about_servers, t};
+
+type DirectedLink = (ServerId, ServerId);
+
+/// A short description of a set of directed links between members.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Route {
+    /// All links from the first servers to the second ones.
+    From(Vec<ServerId>, Vec<ServerId>),
+    /// All links between one server and these others, in both directions.
+    Between(ServerId, Vec<ServerId>),
+    /// All links.
+    All,
+    /// The links of this many pairs of servers, in one direction or both.
+    Pairs(usize),
+}
+
+/// Returns the claim that states `fault`.
+pub(super) fn fault_claim(world: &World, fault: &ActiveFault) -> Claim {
+    match fault {
+        ActiveFault::Servers(fault, ids) => Claim::Servers(*fault, ids.clone()),
+        ActiveFault::Links(fault, links) => {
+            let members = QuorumAnalysis::new(world).members();
+            if *fault == LinkFault::Cut
+                && let Some(partition) = partition(&members, links)
+            {
+                return partition;
+            }
+            Claim::Links(*fault, route(&members, links))
+        }
+        ActiveFault::Attack => Claim::Attacked,
+        ActiveFault::RulesDisabled(rules) => Claim::RulesDisabled(rules.clone()),
+    }
+}
+
+/// Describes `cut` as a partition, if it separates the members into fully connected groups.
+fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
+    let mut groups: Vec<Vec<ServerId>> = Vec::new();
+    for &id in members {
+        match groups
+            .iter_mut()
+            .find(|group| cut.binary_search(&(group[0], id)).is_err())
+        {
+            Some(group) => group.push(id),
+            None => groups.push(vec![id]),
+        }
+    }
+    let group_of = |id| groups.iter().position(|group| group.contains(&id));
+    let across = groups
+        .iter()
+        .map(|group| group.len() * (members.len() - group.len()));
+    let is_partition = cut.len() == across.sum::<usize>()
+        && cut.iter().all(|&(from, to)| group_of(from) != group_of(to));
+    if !is_partition || members.len() <= 2 {
+        return None;
+    }
+    sort_short(&mut groups, Vec::len);
+    let singles = groups.iter().take_while(|group| group.len() == 1).count();
+    Some(if singles + 1 >= groups.len() {
+        Claim::Isolated(groups[..singles].concat())
+    } else {
+        Claim::Partitioned(groups)
+    })
+}
+
+fn route(members: &[ServerId], links: &[DirectedLink]) -> Route {
+    let has = |link| links.binary_search(&link).is_ok();
+    let select = |keep: &dyn Fn(ServerId) -> bool| -> Vec<ServerId> {
+        members.iter().copied().filter(|&id| keep(id)).collect()
+    };
+    let senders = select(&|id| links.iter().any(|link| link.0 == id));
+    let receivers = select(&|id| links.iter().any(|link| link.1 == id));
+    if links.len() == senders.len() * receivers.len() {
+        return Route::From(senders, receivers);
+    }
+    let star = |&hub: &ServerId| {
+        let others = select(&|id| has((hub, id)) && has((id, hub)));
+        (2 * others.len() == links.len()).then_some(Route::Between(hub, others))
+    };
+    if let Some(route) = members.iter().find_map(star) {
+        route
+    } else if links.len() == members.len() * (members.len() - 1) {
+        Route::All
+    } else {
+        let is_first = |&&(from, to): &&DirectedLink| from < to || !has((to, from));
+        Route::Pairs(links.iter().filter(is_first).count())
+    }
+}
+
+pub(super) fn link_fault_text(fault: LinkFault, route: &Route) -> String {
+    let list = servers_or_count;
+    let route = match (fault, route) {
+        (LinkFault::Cut, Route::From(from, to)) => {
+            return t!(
+                "status-cannot-reach",
+                count = from.len(),
+                from = list(from),
+                to = list(to)
+            );
+        }
+        (LinkFault::Cut, Route::Between(one, others)) if others.len() == 1 => {
+            return t!(
+                "status-cannot-reach-each-other",
+                servers = list(&[*one, others[0]])
+            );
+        }
+        (_, Route::From(from, to)) => t!("status-route-from", from = list(from), to = list(to)),
+        (_, Route::Between(server, others)) => {
+            t!("status-route-between", server, others = list(others))
+        }
+        (_, Route::All) => t!("status-route-all").to_owned(),
+        (_, Route::Pairs(pairs)) => t!("status-route-pairs", pairs = number_word(*pairs)),
+    };
+    match fault {
+        LinkFault::Cut => t!("status-links-cut", route),
+        LinkFault::Clogged => t!("status-links-clogged", route),
+        LinkFault::Dropping => t!("status-links-dropping", route),
+        LinkFault::Flapping => t!("status-links-flapping", route),
+        LinkFault::Lossy => t!("status-links-lossy", route),
+        LinkFault::Slow => t!("status-links-slow", route),
+        LinkFault::Throttled => t!("status-links-throttled", route),
+    }
+}
+
+pub(super) fn server_fault_text(fault: ServerFault, ids: &[ServerId]) -> String {
+    match fault {
+        ServerFault::Down => about_servers!(ids, "status-down"),
+        ServerFault::Paused => about_servers!(ids, "status-paused"),
+        ServerFault::DiskStuck => about_servers!(ids, "status-disk-stuck"),
+        ServerFault::DiskFull => about_servers!(ids, "status-disk-full"),
+        ServerFault::DiskFailed => about_servers!(ids, "status-disk-failed"),
+        ServerFault::DiskSlow => about_servers!(ids, "status-disk-slow"),
+        ServerFault::DiskLying => about_servers!(ids, "status-disk-lying"),
+        ServerFault::LogFull => about_servers!(ids, "status-log-full"),
+        ServerFault::Regressed => about_servers!(ids, "status-regressed"),
+        ServerFault::Slow => about_servers!(ids, "status-slow"),
+        ServerFault::Clock => about_servers!(ids, "status-clock"),
+        ServerFault::Removed => about_servers!(ids, "status-removed"),
+    }
+}
+
+/// Returns the label of the button that undoes `fault`, if there is such a button.
+pub(super) fn repair_label(fault: &ActiveFault) -> Option<String> {
+    match fault {
+        ActiveFault::Servers(fault, ids) => server_repair_label(*fault, ids),
+        ActiveFault::Links(fault, _) => {
+            let label = match fault {
+                LinkFault::Cut | LinkFault::Flapping => t!("repair-heal"),
+                LinkFault::Clogged => t!("repair-unclog"),
+                LinkFault::Dropping | LinkFault::Lossy => t!("repair-stop-loss"),
+                LinkFault::Slow => t!("repair-latency"),
+                LinkFault::Throttled => t!("repair-throttling"),
+            };
+            Some(label.to_owned())
+        }
+        ActiveFault::RulesDisabled(rules) => Some(t!("repair-enable-rules", count = rules.len())),
+        ActiveFault::Attack => None,
+    }
+}
+
+fn server_repair_label(fault: ServerFault, ids: &[ServerId]) -> Option<String> {
+    let count = ids.len();
+    let servers = servers_or_count(ids);
+    Some(match fault {
+        ServerFault::Down => t!("repair-restart", servers),
+        ServerFault::Paused => t!("repair-resume", servers),
+        ServerFault::DiskStuck
+        | ServerFault::DiskFull
+        | ServerFault::DiskFailed
+        | ServerFault::DiskSlow => t!("repair-disk", count, servers),
+        ServerFault::Slow => t!("repair-speed-up", servers),
+        ServerFault::Clock => t!("repair-clock", count, servers),
+        ServerFault::DiskLying
+        | ServerFault::LogFull
+        | ServerFault::Regressed
+        | ServerFault::Removed => return None,
+    })
+}

@@ -1,0 +1,148 @@
+//! The filter of the event list: a text, a server and a kind of event.
+//!
+//! The server and the kind are checked against an event's summary, which is cheap. The text is
+//! checked against its caption, for which the event has to be replayed.
+
+use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, ServerId};
+
+use crate::t;
+
+/// The conditions that an event must meet to be listed. The default has none.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct EventFilter {
+    /// Text that the caption must contain, ignoring ASCII case and surrounding spaces.
+    pub text: String,
+    /// The server at which the event happened, or one of those that an action targeted.
+    pub server: Option<ServerId>,
+    /// The kind of event.
+    pub category: Option<EventCategory>,
+}
+
+impl EventFilter {
+    /// Returns whether the filter has no conditions, and therefore matches every event.
+    pub fn is_empty(&self) -> bool {
+        self.text.trim().is_empty() && self.server.is_none() && self.category.is_none()
+    }
+
+    /// Returns whether an event has the wanted server and kind. `servers` is the number of lanes
+    /// that belong to servers.
+    pub(super) fn matches_summary(&self, summary: &EventSummary, servers: usize) -> bool {
+        if let Some(category) = self.category
+            && !category.contains(summary)
+        {
+            return false;
+        }
+        let Some(server) = self.server else {
+            return true;
+        };
+        // The filter can outlast its run. In a smaller cluster, the server's lane is a client's.
+        if !(1..=servers as u64).contains(&server.0) {
+            return false;
+        }
+        let lane = server.0 as usize - 1;
+        let is_target = lane < 32 && summary.target_mask() & (1 << lane) != 0;
+        summary.lane() == Some(lane) || is_target
+    }
+}
+
+/// A kind of event, as offered in the filter's menu. An event can be of several kinds.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EventCategory {
+    /// An election starts or is won, a server steps down, or a message is about votes.
+    Elections,
+    /// An `AppendEntries` request with entries, or any `AppendEntries` response.
+    Replication,
+    /// An `AppendEntries` request without entries.
+    Heartbeats,
+    /// A leader commits entries.
+    Commits,
+    /// An `InstallSnapshot` request or response.
+    Snapshots,
+    /// A client sends a request, or a message is a client's request or the response to one.
+    Clients,
+    /// A message is lost, or arrives while its receiver is down.
+    Losses,
+    /// A disk write completes or fails.
+    Disk,
+    /// The user or the scenario performs an action, such as a crash.
+    Actions,
+    /// A property is violated.
+    Violations,
+}
+
+impl EventCategory {
+    /// All kinds, in the order of the menu.
+    pub const ALL: [EventCategory; 10] = [
+        EventCategory::Elections,
+        EventCategory::Replication,
+        EventCategory::Heartbeats,
+        EventCategory::Commits,
+        EventCategory::Snapshots,
+        EventCategory::Clients,
+        EventCategory::Losses,
+        EventCategory::Disk,
+        EventCategory::Actions,
+        EventCategory::Violations,
+    ];
+
+    /// Returns the name in the menu.
+    pub fn label(self) -> &'static str {
+        match self {
+            EventCategory::Elections => t!("panel-kind-elections"),
+            EventCategory::Replication => t!("panel-kind-replication"),
+            EventCategory::Heartbeats => t!("panel-kind-heartbeats"),
+            EventCategory::Commits => t!("panel-kind-commits"),
+            EventCategory::Snapshots => t!("panel-kind-snapshots"),
+            EventCategory::Clients => t!("panel-kind-clients"),
+            EventCategory::Losses => t!("panel-kind-losses"),
+            EventCategory::Disk => t!("panel-kind-disk"),
+            EventCategory::Actions => t!("panel-kind-actions"),
+            EventCategory::Violations => t!("panel-kind-violations"),
+        }
+    }
+
+    fn contains(self, summary: &EventSummary) -> bool {
+        if EventCategory::of_message(summary) == Some(self) {
+            return true;
+        }
+        let has = |flags| summary.flags.intersects(flags);
+        match self {
+            EventCategory::Elections => {
+                has(EventFlags::ELECTION | EventFlags::LEADER | EventFlags::STEP_DOWN)
+            }
+            EventCategory::Commits => has(EventFlags::COMMIT),
+            EventCategory::Clients => summary.tag == EventTag::Client,
+            EventCategory::Losses => matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown),
+            EventCategory::Disk => summary.tag == EventTag::Written,
+            EventCategory::Actions => has(EventFlags::ACTION),
+            EventCategory::Violations => has(EventFlags::VIOLATION),
+            EventCategory::Replication | EventCategory::Heartbeats | EventCategory::Snapshots => {
+                false
+            }
+        }
+    }
+
+    /// Returns the kind of the message that the event delivered or lost.
+    fn of_message(summary: &EventSummary) -> Option<EventCategory> {
+        match summary.message()? {
+            MessageKind::RequestVote
+            | MessageKind::RequestVoteReply
+            | MessageKind::RequestPreVote
+            | MessageKind::RequestPreVoteReply
+            | MessageKind::TimeoutNow => Some(EventCategory::Elections),
+            MessageKind::AppendEntries if summary.count() == 0 => Some(EventCategory::Heartbeats),
+            MessageKind::AppendEntries | MessageKind::AppendEntriesReply => {
+                Some(EventCategory::Replication)
+            }
+            MessageKind::InstallSnapshot | MessageKind::InstallSnapshotReply => {
+                Some(EventCategory::Snapshots)
+            }
+            MessageKind::Request | MessageKind::Response => Some(EventCategory::Clients),
+            MessageKind::ReadIndex
+            | MessageKind::ReadIndexReply
+            | MessageKind::KeyRequest
+            | MessageKind::KeyReply
+            | MessageKind::Other => None,
+        }
+    }
+}
