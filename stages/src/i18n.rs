@@ -1,4 +1,4 @@
-//! The translated UI text of this crate, and the `t!` macro that looks it up. The text comes from
+//! The UI text of this crate, and the `t!` macro that looks it up. The text comes from
 //! the Fluent files in `locales/`, and `raftworks_view::i18n` explains how lookup works.
 
 use raftworks_view::i18n::{Catalog, Signature};

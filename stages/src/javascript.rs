@@ -58,7 +58,7 @@ pub enum LoadError {
         line: u32,
         /// The column in characters, starting at 1.
         column: u32,
-        /// The parser's message, in English.
+        /// The parser's message.
         message: String,
     },
     /// The file declares an `async` function.

@@ -75,7 +75,7 @@ pub struct Timing {
     pub heartbeat: u64,
 }
 
-/// A failure of the engine or process that runs the code, described in English.
+/// A failure of the engine or process that runs the code, with its description.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ProgramError(pub String);
 

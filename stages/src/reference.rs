@@ -11,7 +11,7 @@ pub struct ApiItem {
     pub signature: &'static str,
     /// The kind.
     pub kind: ApiKind,
-    /// The description, as plain text in the current language.
+    /// The description, as plain text.
     pub documentation: &'static str,
 }
 

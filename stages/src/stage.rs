@@ -29,13 +29,13 @@ pub enum Stage {
 macro_rules! files {
     ($($stage:literal)+) => {
         [$((
-            include_str!(concat!("../js/", $stage, "-start.js")),
-            include_str!(concat!("../js/", $stage, "-solution.js")),
+            include_str!(concat!(env!("OUT_DIR"), "/", $stage, "-start.js")),
+            include_str!(concat!(env!("OUT_DIR"), "/", $stage, "-solution.js")),
         )),+]
     };
 }
 
-/// The starting file and the solution of each stage.
+/// The starting file and the solution of each stage, generated from `js/solution.js`.
 const FILES: [(&str, &str); 8] = files!(1 2 3 4 5 6 7 8);
 
 impl Stage {

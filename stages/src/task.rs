@@ -3,13 +3,12 @@
 //! A learner keeps one file and may never see a later starting file. So the rules state everything
 //! that the checks demand, and name only functions that such a file has.
 
-use raftworks_view::i18n::{Language, with_language};
 use raftworks_view::scenarios::{self, ScenarioFile};
 
 use crate::stage::Stage;
 use crate::t;
 
-/// The task of a stage, as plain text in the current language.
+/// The task of a stage, as plain text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Task {
     /// The stage's name, such as "Leader election".
@@ -69,7 +68,7 @@ macro_rules! task {
                 section: $section,
             }),+],
             chapter: scenarios::find($chapter).expect("the course has this chapter"),
-            book_url: book_url($stage, with_language(Language::English, || t!($id))),
+            book_url: book_url($stage, t!($id)),
         }
     };
 }
@@ -133,7 +132,7 @@ impl Task {
     }
 }
 
-/// Returns the URL of the tutorial's heading for `stage`. The book is in English.
+/// Returns the URL of the tutorial's heading for `stage`.
 fn book_url(stage: Stage, title: &str) -> String {
     let anchor = title.to_lowercase().replace(' ', "-");
     format!("book/write-your-own-raft.html#stage-{stage}-{anchor}")

@@ -8,6 +8,7 @@ mod javascript;
 mod play;
 mod scenarios;
 mod session;
+mod stage_files;
 mod stages;
 mod strength;
 mod tasks;

@@ -4,7 +4,6 @@ use raftworks_stages::Stage;
 use raftworks_stages::reference::api_items;
 use raftworks_stages::task::{HANDLERS, Task};
 use raftworks_stages::trial::SCENARIOS;
-use raftworks_view::i18n::{Language, with_language};
 
 const TUTORIAL: &str = include_str!("../../docs/write-your-own-raft.md");
 const REFERENCE: &str = include_str!("../../docs/build-api.md");
@@ -23,7 +22,7 @@ fn the_tutorial_has_each_task_under_the_heading_that_it_links_to() {
             assert!(section.contains(&row), "{row}");
         }
         let anchor = heading.to_lowercase().replace(':', "").replace(' ', "-");
-        let url = with_language(Language::German, || Task::of(stage).book_url);
+        let url = task.book_url;
         assert_eq!(url, format!("book/write-your-own-raft.html#{anchor}"));
     }
 }

@@ -15,7 +15,6 @@ use raftworks_stages::explain::{
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial, Verdict};
-use raftworks_view::i18n::{Language, with_language};
 
 use crate::common::{failure, test};
 use crate::variants::{bugs, named, slips};
@@ -340,31 +339,14 @@ fn steps_are_in_order_and_end_at_the_marked_handler() {
 }
 
 #[test]
-fn german_has_the_same_numbers_and_code() {
-    let facts = |text: &Text| {
-        let code = text
-            .spans()
-            .iter()
-            .filter(|it| !matches!(it, Span::Plain(_)));
-        let mut facts: Vec<_> = code.map(|it| it.as_str().to_owned()).collect();
-        facts.extend(pattern(&text.to_string()).1.iter().map(u64::to_string));
-        facts.sort();
-        facts.dedup();
-        facts
+fn every_text_is_a_whole_sentence() {
+    let is_whole = |text: &str| {
+        text.ends_with(['.', '?']) && !text.contains(['$', '\n']) && !text.contains("  ")
     };
     check_all(|case| {
-        let (english, german) = (
-            case.explain(),
-            with_language(Language::German, || case.explain()),
-        );
-        let is_whole = |text: &Text| {
-            let text = text.to_string();
-            text.ends_with(['.', '?']) && !text.contains(['$', '\n']) && !text.contains("  ")
-        };
-        let pairs = texts(&english).into_iter().zip(texts(&german));
-        let wrong =
-            pairs.filter(|(a, b)| a == b || facts(a) != facts(b) || !is_whole(a) || !is_whole(b));
-        wrong.map(|(a, b)| format!("{a} / {b}")).collect()
+        let explanation = case.explain();
+        let sentences = texts(&explanation).into_iter().map(ToString::to_string);
+        sentences.filter(|text| !is_whole(text)).collect()
     });
 }
 

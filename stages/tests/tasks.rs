@@ -6,7 +6,6 @@ use raftworks_stages::api::Trigger;
 use raftworks_stages::reference::{ApiKind, api_items};
 use raftworks_stages::task::{HANDLERS, Task, with_missing_stubs};
 use raftworks_stages::{Report, Stage, Trial};
-use raftworks_view::i18n::{LANGUAGES, Language, with_language};
 
 use crate::common::{outcomes, test};
 use crate::variants::designs;
@@ -28,24 +27,6 @@ fn every_rule_names_a_function_in_the_file_that_a_learner_keeps() {
         for rule in Task::of(stage).rules {
             let declaration = format!("function {}(", rule.function);
             assert!(kept.contains(&declaration), "{rule:?}");
-        }
-    }
-}
-
-#[test]
-fn the_tasks_name_the_same_identifiers_in_every_language() {
-    let identifiers = |stage, language| -> BTreeSet<String> {
-        let text = with_language(language, || text(stage));
-        let is_camel_case = |word: &&str| word.chars().skip(1).any(char::is_uppercase);
-        words(&text)
-            .filter(is_camel_case)
-            .map(str::to_owned)
-            .collect()
-    };
-    for stage in Stage::ALL {
-        let english = identifiers(stage, Language::English);
-        for language in LANGUAGES {
-            assert_eq!(identifiers(stage, language), english, "stage {stage}");
         }
     }
 }

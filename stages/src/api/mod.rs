@@ -284,7 +284,7 @@ impl Call {
         })
     }
 
-    /// Returns the message with which the call's `error` aborts a run, in English.
+    /// Returns the message with which the call's `error` aborts a run.
     pub(crate) fn error_message(&self, error: &CallError) -> String {
         let line = error.line().map(|line| format!(" on line {line}"));
         let (handler, line) = (self.trigger.handler(), line.unwrap_or_default());
@@ -412,7 +412,7 @@ impl CallError {
     }
 }
 
-/// Formats the error briefly in English, for recordings.
+/// Formats the error briefly, for recordings.
 impl fmt::Display for CallError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

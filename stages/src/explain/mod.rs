@@ -41,7 +41,7 @@ use crate::check::Problem;
 /// The number of steps that are shown at first.
 pub const MAX_VISIBLE_STEPS: usize = 5;
 
-/// The explanation of a failed run, in the current language.
+/// The explanation of a failed run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explanation {
     /// One sentence on what went wrong.

@@ -78,7 +78,7 @@ pub enum StreamError {
     Load(LoadError),
     /// The engine or its worker cannot be loaded.
     Unavailable,
-    /// The engine or its worker failed, with this message in English if there is one.
+    /// The engine or its worker failed, with this message if there is one.
     Engine(Option<String>),
     /// The worker did not respond in time.
     Unresponsive,

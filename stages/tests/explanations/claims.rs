@@ -1,4 +1,4 @@
-//! Checks the English sentences of an explanation against the calls and the simulator's state.
+//! Checks the sentences of an explanation against the calls and the simulator's state.
 //!
 //! This shares no code with the explanations. It reads each sentence as a learner would, and a
 //! sentence that it does not know is an error.
