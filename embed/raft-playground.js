@@ -14,17 +14,16 @@ const STRING_ATTRIBUTES = [
   ...["player", "seed", "start", "end", "speed", "views", "controls", "theme", "loading", "width", "height"],
 ];
 const BOOLEAN_ATTRIBUTES = ["autoplay", "loop", "together"];
-const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "lang", "title"];
+const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "title"];
 /** Valid values of the enumerated attributes. Any other value falls back to the default. */
 const KEYWORDS = {
   controls: ["full", "basic", "none"],
-  lang: ["en", "de"],
   loading: ["lazy", "eager", "click"],
   theme: ["auto", "light", "dark"],
 };
 /** Global HTML attributes, and names such as `data-x` that frameworks add. */
 const GLOBAL_ATTRIBUTE =
-  /^(on.*|.*[^a-z].*|accesskey|autofocus|class|dir|draggable|exportparts|hidden|id|inert|is|item[a-z]+|nonce|part|popover|role|slot|spellcheck|style|tabindex|translate)$/;
+  /^(on.*|.*[^a-z].*|accesskey|autofocus|class|dir|draggable|exportparts|hidden|id|inert|is|item[a-z]+|lang|nonce|part|popover|role|slot|spellcheck|style|tabindex|translate)$/;
 const PLAYER_EVENTS = ["ready", "play", "pause", "ended", "timeupdate", "leaderchange", "commit", "caption", "violation"];
 
 /** Time that a loaded frame has to answer the first message. */
@@ -431,8 +430,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   /** Returns the value of an enumerated attribute, or "" if it is missing or invalid. */
   #keyword(name) {
     const value = this.getAttribute(name)?.toLowerCase() ?? "";
-    const keyword = name === "lang" ? value.split("-")[0] : value;
-    if (!keyword || KEYWORDS[name].includes(keyword)) return keyword;
+    if (!value || KEYWORDS[name].includes(value)) return value;
     this.#warn(`Ignoring ${name}="${value}". Valid values are ${KEYWORDS[name].join(", ")}.`);
     return "";
   }
@@ -446,8 +444,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #settings() {
     const { player, scenario, src, link, recording, seed, start, end, speed, views } = this;
     const text = SOURCE_ATTRIBUTES.some((name) => this[name]) ? this.text : this.#inlineText.replace(/^\n/, "");
-    const [controls, lang] = [this.#keyword("controls"), this.#keyword("lang")];
-    const query = { scenario, seed, start, end, speed, views, controls, lang, loop: this.loop ? "1" : "" };
+    const controls = this.#keyword("controls");
+    const query = { scenario, seed, start, end, speed, views, controls, loop: this.loop ? "1" : "" };
     return { player, src, text, link, recording, query };
   }
 
@@ -495,9 +493,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #updateTitle({ text, query }) {
     const name = query.scenario.replaceAll("-", " ").replace(/^./, (letter) => letter.toUpperCase());
     const title = this.title || /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1] || name || "Raft playground";
-    const isGerman = (query.lang || navigator.language).startsWith("de");
     this.#button.lastChild.textContent = title;
-    this.#button.setAttribute("aria-label", `${isGerman ? "Abspielen" : "Play"}: ${title}`);
+    this.#button.setAttribute("aria-label", `Play: ${title}`);
     this.#session.title = title;
     if (this.#session.frame) this.#session.frame.title = title;
   }

@@ -1,22 +1,10 @@
 // Downloads and starts the WebAssembly module, and reports failures. It is a separate file
 // because the Content Security Policy forbids inline scripts.
 
-// The language that the module will choose: from the URL, or else the browser's preference.
-const asked = new URLSearchParams(document.documentElement.dataset.query ?? location.search);
-const codes = [asked.get("lang"), ...(navigator.languages ?? [])];
-const known = codes.map((code) => code?.split("-")[0].toLowerCase()).filter((code) => code === "en" || code === "de");
-const german = known[0] === "de";
-
-const say = (english, inGerman) => {
-  const place = document.getElementById("boot");
-  if (place) place.textContent = german ? inGerman : english;
+const say = (text) => {
+  const status = document.getElementById("boot");
+  if (status) status.textContent = text;
 };
-
-if (german) {
-  document.documentElement.lang = "de";
-  for (const element of document.querySelectorAll("[data-de]")) element.textContent = element.dataset.de;
-  for (const element of document.querySelectorAll("[data-de-label]")) element.setAttribute("aria-label", element.dataset.deLabel);
-}
 
 const isPage = document.getElementById("app")?.dataset.mode === "page";
 
@@ -49,20 +37,14 @@ async function download(name, onRetry = () => {}) {
     if (bytes) return bytes;
     onRetry();
     document.getElementById("boot")?.classList.add("retrying");
-    say(
-      "The simulator could not be loaded. Check your connection. Retrying…",
-      "Der Simulator ließ sich nicht laden. Bitte die Verbindung prüfen. Neuer Versuch läuft …",
-    );
+    say("The simulator could not be loaded. Check your connection. Retrying…");
     await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
 }
 
 async function boot() {
   if (typeof WebAssembly !== "object") {
-    say(
-      "The playground requires WebAssembly, which this browser does not support.",
-      "Der Playground benötigt WebAssembly, das dieser Browser nicht unterstützt.",
-    );
+    say("The playground requires WebAssembly, which this browser does not support.");
     return;
   }
   try {
@@ -79,10 +61,7 @@ async function boot() {
     }
     // The guard reports panics.
     if (!window.raftworksGuard?.isDown()) {
-      say(
-        "The simulator could not be loaded. Check the connection and reload the page.",
-        "Der Simulator ließ sich nicht laden. Verbindung prüfen und die Seite neu laden.",
-      );
+      say("The simulator could not be loaded. Check the connection and reload the page.");
     }
     throw error;
   }

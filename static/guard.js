@@ -7,15 +7,6 @@
   if (location.hash.length > 1) document.documentElement.dataset.opens = "elsewhere";
 
   let lastGoodLink = "";
-  // Dialog text. The app replaces it with the current locale's strings by calling `teach`.
-  let strings = [
-    "Raftworks crashed",
-    "This is a bug in Raftworks, not a problem with your cluster. Your work has not been lost.",
-    "This link restores the last good state. Please include it in your bug report:",
-    "Link to the last good state",
-    "Resume from the last good state",
-    "Start over",
-  ];
   // A file that could not be saved: its name, a label and the contents, separated by line breaks.
   let unsaved = "";
   let hasCrashed = false;
@@ -53,16 +44,16 @@
     const link = lastGoodLink || window.location.href;
     const start = new URL(window.location.href);
     start.hash = "";
-    const [title, explanation, linkHint, linkLabel, resumeLabel, restartLabel] = strings;
+    const title = "Raftworks crashed";
     const dialog = element("div", { className: "guard" },
       element("h1", { textContent: title }),
-      element("p", { textContent: explanation }),
+      element("p", { textContent: "This is a bug in Raftworks, not a problem with your cluster. Your work has not been lost." }),
       element("pre", { textContent: message }),
-      element("p", { textContent: linkHint }),
-      element("input", { type: "text", readOnly: true, value: link, ariaLabel: linkLabel }),
+      element("p", { textContent: "This link restores the last good state. Please include it in your bug report:" }),
+      element("input", { type: "text", readOnly: true, value: link, ariaLabel: "Link to the last good state" }),
       element("div", { className: "actions" },
-        element("button", { className: "button", id: "go-on", type: "button", textContent: resumeLabel, onclick: () => reloadAt(link) }),
-        element("button", { className: "button", id: "start-over", type: "button", textContent: restartLabel, onclick: () => reloadAt(start.href) })));
+        element("button", { className: "button", id: "go-on", type: "button", textContent: "Resume from the last good state", onclick: () => reloadAt(link) }),
+        element("button", { className: "button", id: "start-over", type: "button", textContent: "Start over", onclick: () => reloadAt(start.href) })));
     if (unsaved) {
       const [download, textContent, ...lines] = unsaved.split("\n");
       const href = URL.createObjectURL(new Blob([lines.join("\n")]));
@@ -83,7 +74,6 @@
       window.dispatchEvent(new Event("raftworks:change"));
     },
     offer: (text) => { unsaved = text; },
-    teach: (text) => { strings = text.split("\n"); },
     panicked: (message) => showCrashDialog(message),
     isDown: () => hasCrashed,
   };

@@ -7,7 +7,7 @@ import { defaultKeymap, history, historyKeymap, indentLess, indentMore, isolateH
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { search, searchKeymap } from "@codemirror/search";
-import { Compartment, EditorState, StateEffect } from "@codemirror/state";
+import { EditorState, StateEffect } from "@codemirror/state";
 import {
   EditorView, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers, tooltips,
 } from "@codemirror/view";
@@ -23,7 +23,6 @@ const MAX_DROPPED_BYTES = 1 << 20;
 // The number of lines that stay visible above a mark or a function.
 const CONTEXT_LINES = 2;
 
-const localized = new Compartment();
 const isTouch = () => matchMedia("(pointer: coarse)").matches;
 
 // The state and scroll position of the user's own file while it is not shown, so that its undo
@@ -31,9 +30,10 @@ const isTouch = () => matchMedia("(pointer: coarse)").matches;
 let parked;
 
 // Creates an editor in `container`, which takes the focus when the user presses Escape.
+// `texts` is described by `Texts` in editor.rs.
 // `onEdit(text)` is called synchronously for each of the user's edits.
-export function createEditor(container, onEdit, onRun) {
-  return new Editor(container, onEdit, onRun);
+export function createEditor(container, texts, onEdit, onRun) {
+  return new Editor(container, texts, onEdit, onRun);
 }
 
 class Editor {
@@ -42,7 +42,7 @@ class Editor {
   #view;
   #listeners = new AbortController();
   #resizes = new ResizeObserver(() => this.#reveal());
-  #locale = [];
+  #texts;
   #shown = {};
   #isUpdating = false;
   // The last scroll position, which cannot be read once the editor has left the document.
@@ -50,7 +50,8 @@ class Editor {
   // Scrolls to something. It waits while the editor is hidden, as it can be on a phone.
   #pendingReveal;
 
-  constructor(container, onEdit, onRun) {
+  constructor(container, { items, phrases }, onEdit, onRun) {
+    this.#texts = [apiItems.of(items), EditorState.phrases.of(Object.fromEntries(phrases))];
     this.#container = container;
     this.#onEdit = onEdit;
     const host = container.appendChild(document.createElement("div"));
@@ -62,13 +63,6 @@ class Editor {
     letTabPass(this.#view);
     preventZoomOnFocus(signal);
     this.#resizes.observe(container);
-  }
-
-  // Sets the text that depends on the language. `phrases` pairs each key with its translation.
-  localize({ items, phrases }) {
-    this.#locale = [apiItems.of(items), EditorState.phrases.of(Object.fromEntries(phrases))];
-    if (this.#shown.text === undefined) return;
-    this.#view.dispatch({ effects: localized.reconfigure(this.#locale) });
   }
 
   // Shows `props`, which `Shown` in editor.rs describes.
@@ -114,9 +108,9 @@ class Editor {
 
   #open({ text, readOnly }) {
     this.#park();
-    const all = [extensions(readOnly), localized.of(this.#locale), this.#trackScrolling()];
+    const all = [extensions(readOnly), this.#texts, this.#trackScrolling()];
     if (parked && !readOnly) {
-      const effects = [StateEffect.reconfigure.of(all), localized.reconfigure(this.#locale)];
+      const effects = StateEffect.reconfigure.of(all);
       this.#view.setState(parked.state.update({ effects }).state);
     } else {
       this.#view.setState(EditorState.create({ doc: text, extensions: all }));

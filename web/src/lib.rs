@@ -10,7 +10,6 @@
 //! - `labs`: the pages of the labs.
 //! - `dialogs`: command palette, contents, scenario editor, sharing and help.
 //! - `build`: the Build tab, in which the user writes and tests their own Raft server.
-//! - `trace`: imports and exports traces.
 //! - `recording`: opens and shows recordings of other implementations.
 //! - `panels`: logs, events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.
@@ -34,9 +33,8 @@ pub mod platform;
 pub mod player;
 mod recording;
 pub mod tabs;
-mod trace;
 
-use app::{App, AppMode, AppProps, language, url_sync};
+use app::{App, AppMode, AppProps, url_sync};
 use player::Player;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
@@ -54,7 +52,7 @@ pub fn start() {
         AppMode::Playground
     };
     let player = Player::new();
-    language::init(mode, &player.clone(), async move || {
+    wasm_bindgen_futures::spawn_local(async move {
         let state = match open_initial(mode, &player).await {
             Ok(state) => state,
             Err(reason) => return platform::show_error(&root, &reason),

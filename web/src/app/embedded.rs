@@ -103,7 +103,7 @@ fn recording_view(
                 { (lazy.recording)(ui, Part::Overlay) }
             </ClusterPane>
         },
-        EmbedView::Cluster => (lazy.main_view)(ui),
+        EmbedView::Cluster => (lazy.sequence_view)(ui),
         EmbedView::RecordingPanels => (lazy.recording)(ui, Part::Panels),
         _ => view(ui, shown, Some(lazy), false),
     }
@@ -124,7 +124,7 @@ fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactiv
             </ClusterPane>
         },
         (EmbedView::Sequence, Some(lazy)) => {
-            (lazy.main_view)(&with_change(UiChange::SetMainView(MainView::Sequence)))
+            (lazy.sequence_view)(&with_change(UiChange::SetMainView(MainView::Sequence)))
         }
         (EmbedView::Panel(panel), Some(lazy)) => {
             (lazy.panel)(&with_change(UiChange::ShowPanel(panel)))

@@ -1,18 +1,15 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use std::rc::Rc;
-
 use raftworks_labs::{crdt, quorum};
 use raftworks_view::app::commands::{BuildCommand, ImageFormat, PlaybackCommand, UiCommand};
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
-use raftworks_view::app::state::{AppState, Dialog, MainView, Tab, UiChange};
+use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
-use raftworks_view::explain::confirmation::preflight;
+use raftworks_view::selection;
 use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, next_speed};
-use raftworks_view::{i18n, selection};
 use yew::prelude::*;
 
-use super::{StateStore, language};
+use super::StateStore;
 use crate::platform;
 use crate::player::Player;
 use crate::tabs::lazy::LazyModule;
@@ -31,35 +28,15 @@ pub(super) fn execute_command(
     if !is_offered {
         return;
     }
-    if state.confirmation.is_some() && !matches!(command, UiCommand::Ui(_)) {
-        // A pending preflight warning only applies to the state in which it was raised.
-        dispatcher.dispatch(UiChange::SetConfirmation(None));
-    }
     match command {
         UiCommand::Act(actions) => {
-            let is_sandbox = state.tab == Tab::Explore;
-            let needs_preflight = is_sandbox && !state.is_presenting && !state.is_embed();
-            let warning = needs_preflight
-                .then(|| player.with(|run, _| preflight(run, &actions)))
-                .flatten();
-            if let Some(warning) = warning {
-                // Pause until the user confirms or cancels.
-                player.pause();
-                dispatcher.dispatch(UiChange::SetMainView(MainView::Ring));
-                return dispatcher.dispatch(UiChange::SetConfirmation(Some(Rc::new(warning))));
-            }
-            // Resume playback if a chapter was waiting for this action.
-            let was_invited = player.with(|run, _| run.world().invitation().is_some());
+            // Acting never resumes a paused simulation. The action that a chapter waits for is its
+            // Next button, though.
+            let continues_chapter = player.waits_for(&actions);
             player.act_all(actions);
-            // Also resume in the labs, where the next step waits for this one to complete.
-            if was_invited || state.tab.belongs_to(Tab::Labs) {
+            if continues_chapter {
                 player.play();
             }
-            dispatcher.dispatch(UiChange::ActionApplied);
-        }
-        UiCommand::ForceAct(actions) => {
-            player.act_all(actions);
-            player.play();
             dispatcher.dispatch(UiChange::ActionApplied);
         }
         UiCommand::Playback(PlaybackCommand::Forward | PlaybackCommand::NextStep)
@@ -129,7 +106,6 @@ pub(super) fn execute_command(
         UiCommand::SwitchBranch(id) => player.switch_branch(id),
         UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
         UiCommand::CycleTheme => platform::cycle_theme(),
-        UiCommand::CycleLanguage => language::select(player, i18n::language().next()),
         UiCommand::SaveImage(subject, format) => save_image(player, subject, format),
         UiCommand::CloseRecording => {
             let tab = player.close_recording();

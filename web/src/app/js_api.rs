@@ -145,7 +145,7 @@ fn state(player: &Player) -> ApiState {
                 .in_flight_messages()
                 .map(|message| MessageState {
                     id: message.id.to_string(),
-                    kind: raftworks_view::describe::message_kind(message.id.kind),
+                    kind: raftworks_view::describe::message_name(message.id.kind),
                     term: message.id.term.0,
                     held: message.held_at.is_some(),
                     arrives: message.outcome == raftworks_sim::DeliveryOutcome::Arrives,

@@ -6,7 +6,6 @@
 //!
 //! - `shortcuts`: keyboard shortcuts.
 //! - `url_sync`: keeps the URL in sync with the UI.
-//! - `language`: selects and loads the language.
 //! - `embedded`: the embedded player.
 //! - `js_api`: `window.raftworks`.
 //! - `playground`: the layout of the full playground.
@@ -15,7 +14,6 @@
 mod embedded;
 mod execute_command;
 pub mod js_api;
-pub(crate) mod language;
 mod playground;
 mod shortcuts;
 pub(crate) mod url_sync;

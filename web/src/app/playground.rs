@@ -11,7 +11,7 @@ use super::shortcuts::use_shortcuts;
 use super::url_sync::use_url_sync;
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
-use crate::components::file_drop::use_dropped_files;
+use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
 use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
@@ -35,13 +35,13 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_hover_highlighting(player);
     use_players_tab(ui);
     let is_recording = use_recording(ui);
-    let dropped = use_dropped_files();
+    let dropped = use_dropped_file();
     let is_not_ring = state.main_view != MainView::Ring;
     let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
     let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore);
-    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab || !dropped.is_empty();
+    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab || dropped.is_some();
     let lazy = use_lazy(
         ui,
         needs_lazy || *has_violations || state.tab == Tab::Explore,
@@ -57,7 +57,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         lazy.filter(|_| is_sandbox).map(|it| (it.branch_menu)(ui))
     };
     let main_view = match lazy.filter(|_| is_not_ring) {
-        Some(lazy) => (lazy.main_view)(ui),
+        Some(lazy) => (lazy.sequence_view)(ui),
         None => html! { <ClusterPane ui={ui.clone()} {highlights}>{ overlay }</ClusterPane> },
     };
     let class = classes!(

@@ -15,7 +15,7 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::platform;
 use crate::platform::{BRANCHES_KEY, EXPLORE_KEY, Listener, REDO_KEY, TaskTimer};
-use crate::player::{Notice, Player, UpdateRate};
+use crate::player::{Player, UpdateRate};
 use crate::tabs::{self, lazy, learn};
 
 /// Delay between a change and the URL update, in milliseconds.
@@ -43,7 +43,7 @@ struct LastUrl {
 /// invalid. If it names only a tab, that tab keeps its run.
 ///
 /// Returns the tab, and a state change that queues its lab query, if any, for parsing.
-pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), Notice> {
+pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), String> {
     if fragment.is_empty() {
         learn::open_introduction(player);
         return Ok((Tab::Learn, UiChange::SetPendingLabQuery(None)));
@@ -88,7 +88,7 @@ fn open_recording(player: &Player, name: String) {
     let (opening, player) = (lazy::open_recording(player, name), player.clone());
     wasm_bindgen_futures::spawn_local(async move {
         if let Err(message) = opening.await {
-            player.notify(move || message.clone());
+            player.notify(message);
         }
     });
 }

@@ -12,7 +12,6 @@ pub(crate) fn commands() -> Vec<CommandItem> {
     let item = |name: &str, keywords, shortcut, command| CommandItem {
         name: name.to_owned(),
         keywords,
-        english_keywords: String::new(),
         shortcut,
         category: CommandCategory::View,
         command,

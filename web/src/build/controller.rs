@@ -150,7 +150,7 @@ pub(super) fn open_link(player: &Player, fragment: &str) {
         Err(error) => Err(error),
     };
     let stage = stage.unwrap_or_else(|error| {
-        player.notify(move || error.notice());
+        player.notify(error.notice());
         None
     });
     open_stage(stage.unwrap_or(SavedFile::get().stage()));

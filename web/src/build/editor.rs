@@ -10,7 +10,6 @@ use std::rc::Rc;
 
 use raftworks_stages::reference::{ApiItem, ApiKind, api_items};
 use raftworks_stages::t;
-use raftworks_view::i18n;
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
@@ -18,9 +17,7 @@ use yew::prelude::*;
 
 use super::bundles::{self, Unavailable};
 use super::file::{self, SavedFile, link_button, use_saved_file};
-use crate::components::use_language;
 use crate::platform::Timeout;
-use crate::player::Player;
 
 /// The delay between two attempts to download the editor.
 const RETRY_DELAY_MS: u32 = 3_000;
@@ -48,7 +45,6 @@ pub(super) struct Jump {
 /// Properties of [`CodeEditor`].
 #[derive(Properties, PartialEq)]
 pub(super) struct CodeEditorProps {
-    pub(super) player: Player,
     /// Code to show in place of the user's file, such as a solution.
     pub(super) read_only: Option<Rc<str>>,
     /// The source that `mark` and `syntax_error` refer to. The editor maps them through later edits.
@@ -66,7 +62,6 @@ pub(super) struct CodeEditorProps {
 /// Edits the user's file, or shows other code read-only.
 #[component]
 pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
-    use_language(&props.player);
     let file = use_saved_file();
     let bundle = use_bundle();
     let container = use_node_ref();
@@ -111,11 +106,15 @@ extern "C" {
     #[derive(Clone, PartialEq)]
     type Bundle;
     #[wasm_bindgen(method, js_name = createEditor)]
-    fn create_editor(this: &Bundle, parent: &Element, edit: &JsValue, run: &JsValue) -> Editor;
+    fn create_editor(
+        this: &Bundle,
+        parent: &Element,
+        texts: JsValue,
+        edit: &JsValue,
+        run: &JsValue,
+    ) -> Editor;
 
     type Editor;
-    #[wasm_bindgen(method)]
-    fn localize(this: &Editor, locale: JsValue);
     #[wasm_bindgen(method)]
     fn update(this: &Editor, shown: JsValue);
     #[wasm_bindgen(method)]
@@ -165,7 +164,12 @@ impl Mounted {
             on_run.emit(());
         });
         Mounted {
-            editor: bundle.create_editor(container, on_edit.as_ref(), on_run.as_ref()),
+            editor: bundle.create_editor(
+                container,
+                to_js(&Texts::new()),
+                on_edit.as_ref(),
+                on_run.as_ref(),
+            ),
             _on_edit: on_edit,
             _on_run: on_run,
         }
@@ -181,7 +185,7 @@ impl Drop for Mounted {
 /// Creates the editor in `container` once the bundle is there, and updates it after each render.
 #[hook]
 fn use_editor(container: &NodeRef, bundle: Option<Bundle>, props: &CodeEditorProps) {
-    let mounted = use_mut_ref(|| None::<(Mounted, Option<i18n::Language>)>);
+    let mounted = use_mut_ref(|| None::<Mounted>);
     let on_run = use_mut_ref(Callback::noop);
     on_run.replace(props.on_run.clone());
     let (container, shown) = (container.clone(), Shown::new(props));
@@ -190,11 +194,8 @@ fn use_editor(container: &NodeRef, bundle: Option<Bundle>, props: &CodeEditorPro
             return;
         };
         let mut mounted = mounted.borrow_mut();
-        let (Mounted { editor, .. }, language) =
-            mounted.get_or_insert_with(|| (Mounted::new(&bundle, &container, on_run), None));
-        if language.replace(i18n::language()) != Some(i18n::language()) {
-            editor.localize(to_js(&Locale::current()));
-        }
+        let Mounted { editor, .. } =
+            mounted.get_or_insert_with(|| Mounted::new(&bundle, &container, on_run));
         editor.update(to_js(&shown.with_current_file()));
     });
 }
@@ -252,9 +253,9 @@ impl Shown {
     }
 }
 
-/// The argument of the editor's `localize`.
+/// The API's documentation and the labels that the editor shows.
 #[derive(Serialize)]
-struct Locale {
+struct Texts {
     items: Vec<Item>,
     phrases: Vec<(&'static str, &'static str)>,
 }
@@ -270,9 +271,9 @@ struct Item {
     owners: Vec<&'static str>,
 }
 
-impl Locale {
-    fn current() -> Locale {
-        Locale {
+impl Texts {
+    fn new() -> Texts {
+        Texts {
             items: api_items().into_iter().map(Item::new).collect(),
             phrases: phrases(),
         }

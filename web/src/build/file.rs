@@ -184,9 +184,8 @@ fn restorer(file: SavedFile, backup: &Backup) -> impl Fn() + use<> {
 
 fn local_time(time_ms: f64) -> String {
     let options = js_sys::JSON::parse(r#"{"dateStyle":"short","timeStyle":"short"}"#);
-    let language = raftworks_view::i18n::language().code();
     let date = js_sys::Date::new(&time_ms.into());
-    let text = date.to_locale_string(language, &options.unwrap_or(JsValue::UNDEFINED));
+    let text = date.to_locale_string("en", &options.unwrap_or(JsValue::UNDEFINED));
     text.into()
 }
 

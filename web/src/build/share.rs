@@ -9,9 +9,7 @@ use yew::prelude::*;
 
 use super::file::{SavedFile, download_button, link_button};
 use crate::components::copied_link::CopiedLink;
-use crate::components::use_language;
 use crate::platform;
-use crate::player::Player;
 
 /// Renders the contents of the Share dialog.
 pub(super) fn dialog(code: &SharedCode) -> Html {
@@ -34,7 +32,6 @@ pub(super) fn dialog(code: &SharedCode) -> Html {
 /// Properties of [`SharedNotice`].
 #[derive(Properties, PartialEq)]
 pub(super) struct SharedNoticeProps {
-    pub(super) player: Player,
     /// The code that the editor shows.
     pub(super) shared: SharedCode,
     /// Returns to the user's own file.
@@ -44,7 +41,6 @@ pub(super) struct SharedNoticeProps {
 /// Says that the code came from a link, and offers to leave or to adopt it.
 #[component]
 pub(super) fn SharedNotice(props: &SharedNoticeProps) -> Html {
-    use_language(&props.player);
     let node = use_node_ref();
     // `None` until the user has first asked to replace their code.
     let is_confirming = use_state(|| None::<bool>);

@@ -12,7 +12,6 @@ use raftworks_stages::explain::{
 };
 use raftworks_stages::program::Invocation;
 use raftworks_stages::{Program, ProgramError, Replay, ReplayError, Stage, Transcript, Trial};
-use raftworks_view::i18n::{self, LANGUAGES};
 use raftworks_view::timeline::track_svg::StepMarker;
 
 use super::editor::Mark;
@@ -29,7 +28,7 @@ pub(super) struct TestedRun {
     source: Rc<str>,
     /// The run, at its last event.
     run: Run,
-    explanations: [OnceCell<Option<Explanation>>; LANGUAGES.len()],
+    explanation: OnceCell<Option<Explanation>>,
 }
 
 /// A call as the editor and the call panel show it.
@@ -53,15 +52,14 @@ impl TestedRun {
             run: play(&replay.recording),
             replay,
             source,
-            explanations: Default::default(),
+            explanation: OnceCell::new(),
         })
     }
 
-    /// Returns the explanation in the current language, if the run has failed.
+    /// Returns the explanation, if the run has failed.
     pub(super) fn explanation(&self) -> Option<&Explanation> {
         let explain = || Explanation::new(&self.replay, Some(&self.source), LANGUAGE);
-        let cached = &self.explanations[i18n::language() as usize];
-        cached.get_or_init(explain).as_ref()
+        self.explanation.get_or_init(explain).as_ref()
     }
 
     /// Returns the name of the run.

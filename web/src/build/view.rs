@@ -187,7 +187,7 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
         <div class="code">
             <h1 class="hidden">{ t!("tab-code") }</h1>
             { read_only_notice(frame) }
-            <CodeEditor player={frame.ui.player.clone()} {mark} {jump} on_run={on_run.clone()}
+            <CodeEditor {mark} {jump} on_run={on_run.clone()}
                 read_only={state.read_only().map(|it| it.code().source)}
                 tested={state.result().map(|it| Rc::clone(&it.code.source))}
                 syntax_error={outcome.and_then(Outcome::error_position)} />
@@ -202,7 +202,7 @@ fn read_only_notice(frame: &Frame<'_>) -> Html {
     match frame.state.read_only() {
         None => Html::default(),
         Some(ReadOnly::Shared(shared)) => html! {
-            <SharedNotice player={frame.ui.player.clone()} shared={shared.clone()} on_close={move |()| close()} />
+            <SharedNotice shared={shared.clone()} on_close={move |()| close()} />
         },
         Some(ReadOnly::Solution(code)) => html! {
             <div class="code-notice is-top" data-part="solution">

@@ -2,7 +2,6 @@
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
 use raftworks_sim::Run;
-use raftworks_sim::analysis::diagnosis::Diagnoser;
 use raftworks_sim::scenario::Directive;
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
@@ -51,13 +50,12 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
         Tab::Learn => Audience::Learner,
         _ => Audience::Explorer,
     };
-    let diagnoser = use_mut_ref(Diagnoser::default);
-    let key = (player.clone(), audience, diagnoser);
+    let key = (player.clone(), audience);
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
         key,
-        |(player, audience, diagnoser), run, playhead| {
+        |(player, audience), run, playhead| {
             let messages = (
                 player.notice(),
                 run.world().abort_reason().map(describe::abort_reason),
@@ -73,7 +71,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 _ => *audience,
             };
             (
-                narration(run, playhead, audience, &mut diagnoser.borrow_mut()),
+                narration(run, playhead, audience),
                 header,
                 player.scenario_key(),
                 messages,
@@ -117,8 +115,8 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                     { replacement.clone() }
                 } else {
                     { timed_caption(narration, *timing, is_scripted) }
-                    if let Some(remedy) = narration.remedy.clone().filter(|_| is_sandbox) {
-                        <p class="remedy"><button type="button" class="pill is-line" data-command="help-it" onclick={ui.run_on_click(UiCommand::Act(remedy.actions))}>{ remedy.label }</button></p>
+                    if let Some(repair) = narration.repair.clone().filter(|_| is_sandbox) {
+                        <p class="repair"><button type="button" class="pill is-line" data-command="help-it" onclick={ui.run_on_click(UiCommand::Act(repair.actions))}>{ repair.label }</button></p>
                     }
                     { props.after.clone() }
                     { question }

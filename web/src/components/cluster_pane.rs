@@ -3,11 +3,8 @@
 
 use std::rc::Rc;
 
-use raftworks_view::app::commands::{
-    CommandItem, UiCommand, context_commands, select_global_commands,
-};
+use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
-use raftworks_view::explain::confirmation::PreflightWarning;
 use raftworks_view::selection::Selection;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
@@ -15,7 +12,7 @@ use yew::prelude::*;
 use super::bets_and_invitations::{InvitationButtons, choose_server};
 use super::cluster_svg::{ClusterSvg, DisplayOptions};
 use super::icons::{Icon, icon};
-use super::menu::{item, menu};
+use super::menu::{item, menu, noted_item, use_context_commands};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 
@@ -48,12 +45,7 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
         ..props.highlights.as_deref().cloned().unwrap_or_default()
     };
     let options = use_memo(options, DisplayOptions::clone);
-    let commands = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        state.selection,
-        |selection, run, _| context_commands(run.world(), *selection),
-    );
+    let commands = use_context_commands(ui);
     html! {
         <ClusterSvg player={ui.player.clone()} {options} select={choose_or_select(ui)}>
             if !state.is_presenting && !state.is_embed() && !state.is_recording {
@@ -65,11 +57,9 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
                 { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &cluster_commands(ui)) }
                 { view_switcher(ui) }
             }
-            if let Some(warning) = &state.confirmation {
-                <PreflightPrompt key="gate" ui={ui.clone()} warning={Rc::clone(warning)} />
-            } else if !commands.is_empty() && state.shows_context_menu() {
+            if !commands.is_empty() && state.shows_context_menu() {
                 <div key="verbs" class="on commands" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-actions")}>
-                    { for commands.iter().map(|command| item(ui, command)) }
+                    { for commands.iter().map(|(command, note)| noted_item(ui, command, note.as_deref())) }
                     <hr />
                     { item(ui, &more_controls_item(state.selection)) }
                 </div>
@@ -106,48 +96,11 @@ pub(super) fn cluster_commands(ui: &UiContext) -> Vec<CommandItem> {
     items
 }
 
-/// Properties of [`PreflightPrompt`].
-#[derive(Properties, PartialEq)]
-struct PreflightPromptProps {
-    ui: UiContext,
-    warning: Rc<PreflightWarning>,
-}
-
-/// Warns about a risky action, and offers a safe alternative or going ahead anyway.
-#[component]
-fn PreflightPrompt(props: &PreflightPromptProps) -> Html {
-    let (ui, warning) = (&props.ui, &props.warning);
-    let dialog_ref = use_node_ref();
-    {
-        let dialog_ref = dialog_ref.clone();
-        use_effect_with(Rc::clone(warning), move |_| {
-            let first = dialog_ref.cast::<web_sys::Element>();
-            let first =
-                first.and_then(|dialog_ref| dialog_ref.query_selector("button").ok().flatten());
-            if let Some(first) = first {
-                crate::platform::focus(&first);
-            }
-        });
-    }
-    let at = warning.server.map(|id| id.0.to_string());
-    let (anyway, actions) = warning.proceed_anyway.clone();
-    html! {
-        <div key={at.clone().unwrap_or_default()} ref={dialog_ref} class={classes!("on", "gate", warning.server.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={warning.headline}>
-            <p><b>{ warning.headline }</b><br />{ &warning.details }</p>
-            if let Some((first, actions)) = &warning.precaution {
-                <button type="button" class="pill" data-command="safe-first" onclick={ui.run_on_click(UiCommand::ForceAct(actions.clone()))}>{ first }</button>
-            }
-            <button type="button" class="plain" data-command="anyway" onclick={ui.run_on_click(UiCommand::ForceAct(actions))}>{ anyway }</button>
-        </div>
-    }
-}
-
 /// Returns the menu item that opens all controls for the selection.
 pub fn more_controls_item(selection: Selection) -> CommandItem {
     CommandItem {
         name: t!("player-more").to_owned(),
         keywords: "",
-        english_keywords: String::new(),
         shortcut: "↵",
         category: raftworks_view::app::commands::CommandCategory::View,
         command: UiCommand::Ui(UiChange::ShowControls(selection)),

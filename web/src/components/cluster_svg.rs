@@ -1,7 +1,7 @@
 //! Renders the cluster as SVG, outside Yew's virtual DOM.
 //!
-//! The SVG parts are rebuilt only when the position in the run, the size, the options or the
-//! language changes. Other frames merely move messages and timer rings. HTML overlays are
+//! The SVG parts are rebuilt only when the position in the run, the size or the options
+//! change. Other frames merely move messages and timer rings. HTML overlays are
 //! positioned next to the element that they refer to.
 
 use std::cell::{Cell, RefCell};
@@ -13,7 +13,6 @@ use raftworks_view::cluster::{
     AnimationFrame, ClusterLayout, DrawOptions, Painter, Viewport, WhatIfOverlay, nearest, poses,
     visible_clients,
 };
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::markup::svg::Point;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
@@ -100,7 +99,6 @@ struct RedrawKey {
     event: u64,
     size: (f64, f64),
     options: Rc<DisplayOptions>,
-    language: Language,
 }
 
 /// The animated cluster drawing, with pointer and keyboard selection.
@@ -202,7 +200,6 @@ impl ClusterSurface {
             event: run.moment(),
             size,
             options: Rc::clone(&self.options.borrow()),
-            language: i18n::language(),
         };
         let world = run.world();
         let mut has_moved = false;

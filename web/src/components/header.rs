@@ -27,11 +27,9 @@ pub fn header(ui: &UiContext) -> Html {
     let mut more: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-presentation"),
         command_name!("command-open-recording"),
-        command_name!("command-traces"),
         command_name!("command-save-svg"),
         command_name!("command-save-png"),
         command_name!("command-theme"),
-        command_name!("command-language"),
         command_name!("command-help"),
         command_name!("command-docs"),
     ]);
@@ -72,7 +70,7 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
     };
     let other_view = match ui.state.main_view {
         MainView::Ring => command_name!("command-sequence"),
-        _ => command_name!("command-ring"),
+        MainView::Sequence => command_name!("command-ring"),
     };
     let (share, properties) = (
         command_name!("command-share"),

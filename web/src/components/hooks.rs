@@ -1,10 +1,9 @@
-//! Yew hooks that re-render a component when the simulation or its playback state changes, the user
-//! switches language, or a DOM element is resized.
+//! Yew hooks that re-render a component when the simulation or its playback state changes, or a
+//! DOM element is resized.
 
 use std::rc::Rc;
 
 use raftworks_sim::Run;
-use raftworks_view::i18n::{self, Language};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -53,27 +52,16 @@ pub fn use_size(node: &NodeRef) -> (f64, f64) {
     *size
 }
 
-/// Re-renders when the language changes. Use this in components that show text but no view model.
-#[hook]
-pub fn use_language(player: &Player) {
-    use_refresh(player, UpdateRate::Throttled, Rc::new(|| false));
-}
-
-/// Re-renders the component if, after a player change, `is_stale` returns `true` or the language
-/// differs.
+/// Re-renders the component if, after a player change, `is_stale` returns `true`.
 #[hook]
 fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>) {
     let update = use_force_update();
-    // Strings outside the view model must follow the language too.
-    let language = i18n::language();
-    let latest = use_mut_ref(|| None::<(Language, Rc<dyn Fn() -> bool>)>);
-    *latest.borrow_mut() = Some((language, is_stale));
+    let latest = use_mut_ref(|| None::<Rc<dyn Fn() -> bool>>);
+    *latest.borrow_mut() = Some(is_stale);
     use_effect_with(player.clone(), move |player| {
         let refresh = move |_: u64| {
             let latest = latest.borrow().clone();
-            if latest.is_some_and(|(rendered_language, is_stale)| {
-                rendered_language != i18n::language() || is_stale()
-            }) {
+            if latest.is_some_and(|is_stale| is_stale()) {
                 update.force_update();
             }
         };

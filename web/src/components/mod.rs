@@ -22,13 +22,13 @@ pub mod status_bar;
 pub mod step_controls;
 mod svg_patch;
 pub mod timeline;
-pub mod timeline_playhead;
+mod timeline_playhead;
 pub mod toolbar;
 
 use std::rc::Rc;
 
 pub use button::{button, button_if};
-pub use hooks::{use_language, use_size, use_view_model};
+pub use hooks::{use_size, use_view_model};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, UiChange};
 use raftworks_view::selection::Selection;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::QuizQuestion;
 use raftworks_view::explain::answer_feedback;
-use raftworks_view::{i18n, t};
+use raftworks_view::t;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -32,18 +32,15 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 .filter(|_| !player.is_between_steps())?;
             let question = caption.question.clone()?;
             let chosen = player.answer(&question);
-            let localize = |text: &String| i18n::localize_marked(run.world(), text);
-            let choices: Vec<Arc<str>> = question.choices.iter().map(localize).collect();
-            let explanation = localize(&question.explanation);
             let state = (chosen, player.is_revealed(&question));
-            Some((question, state, choices, explanation))
+            Some((question, state))
         },
     );
     let container = use_node_ref();
     // Focus the first choice, unless the user is working elsewhere. Scroll to the explanation.
     let focus_key = view.as_ref().as_ref();
     let focus_key =
-        focus_key.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
+        focus_key.map(|(question, (chosen, _))| (Arc::clone(question), chosen.is_some()));
     {
         let container = container.clone();
         use_effect_with(focus_key, move |focus_key| {
@@ -64,10 +61,10 @@ pub(crate) fn use_question(player: &Player) -> Html {
             }
         });
     }
-    let Some((question, (chosen, is_revealed), texts, explanation)) = &*view else {
+    let Some((question, (chosen, is_revealed))) = &*view else {
         return html! { <div ref={container} class="question-place" /> };
     };
-    let choices = texts.iter().enumerate();
+    let choices = question.choices.iter().enumerate();
     html! {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
@@ -80,7 +77,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
                             if !is_revealed {
                                 <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }
                             }
-                            { emphasized(explanation) }
+                            { emphasized(&question.explanation) }
                         </p>
                     }
                 </div>

@@ -57,14 +57,9 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         // Set the markup directly: hundreds of non-interactive shapes do not need the virtual DOM.
         let (drawing, key) = (
             drawing.clone(),
-            (
-                Rc::clone(&view),
-                width,
-                Rc::clone(&props.steps),
-                i18n::language(),
-            ),
+            (Rc::clone(&view), width, Rc::clone(&props.steps)),
         );
-        use_effect_with(key, move |(view, width, steps, _)| {
+        use_effect_with(key, move |(view, width, steps)| {
             if let Some(element) = drawing.cast::<Element>() {
                 element.set_inner_html(&draw(view, *width, steps));
             }
@@ -104,7 +99,7 @@ type PointerHandler = Callback<PointerEvent>;
 /// `label_at` maps `(x, y, bar width)` to the event whose label is at that point. Pressing on a
 /// label seeks to its event instead.
 #[hook]
-pub fn use_scrubbing(
+fn use_scrubbing(
     player: &Player,
     bar: &NodeRef,
     end_us: u64,

@@ -21,7 +21,7 @@ pub(super) fn playhead_marker(marker: NodeRef) -> Html {
 /// Moves the playhead `marker` on every frame, along an axis that is `width` units wide and
 /// ends at `end_us`.
 #[hook]
-pub fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
+pub(super) fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
     let marker = marker.clone();
     use_effect_with(
         (player.clone(), player.clip().start_us, end_us, width),

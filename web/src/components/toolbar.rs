@@ -2,9 +2,7 @@
 //! of a partition and, on phones, the one with the selection's commands.
 
 use raftworks_sim::{Action, ReadMode, Run, Selector, ServerId};
-use raftworks_view::app::commands::{
-    PlaybackCommand, UiCommand, context_commands, has_cut_links, next_write,
-};
+use raftworks_view::app::commands::{PlaybackCommand, UiCommand, has_cut_links, next_write};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::sandbox::CLUSTER_SIZES;
 use raftworks_view::app::state::{Panel, UiChange};
@@ -13,7 +11,7 @@ use yew::prelude::*;
 
 use super::cluster_pane::more_controls_item;
 use super::icons::{Icon, icon};
-use super::menu::{item, menu_with, on_choice};
+use super::menu::{health_note, item, menu_with, noted_item, on_choice, use_context_commands};
 use super::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
@@ -142,18 +140,13 @@ pub(super) fn cluster_sizes(ui: &UiContext) -> Html {
 #[component]
 pub fn SelectionBar(ui: &UiContext) -> Html {
     let state = &ui.state;
-    let commands = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        state.selection,
-        |selection, run, _| context_commands(run.world(), *selection),
-    );
+    let commands = use_context_commands(ui);
     if commands.is_empty() || !state.shows_context_menu() {
         return Html::default();
     }
     html! {
         <div class="action-bar" role="group" aria-label={t!("player-actions")}>
-            { for commands.iter().map(|command| item(ui, command)) }
+            { for commands.iter().map(|(command, note)| noted_item(ui, command, note.as_deref())) }
             { item(ui, &more_controls_item(state.selection)) }
         </div>
     }
@@ -178,8 +171,6 @@ pub fn apply_partition(ui: &UiContext) -> bool {
     let Some(action) = ui.player.with(|run, _| partition(run, side)) else {
         return false;
     };
-    // End partition mode first. The action may raise a preflight warning, which a later command
-    // would dismiss.
     ui.run.emit(UiCommand::Ui(UiChange::EndPartition));
     ui.run.emit(UiCommand::Act(vec![action]));
     true
@@ -204,10 +195,14 @@ pub fn PartitionBar(ui: &UiContext) -> Html {
         ui.state.partition_side.clone().unwrap_or_default(),
         |side, run, _| {
             let names = existing_servers(run, side).map(|id| format!("S{id}"));
-            (names.collect::<Vec<_>>(), partition(run, side).is_none())
+            let command = partition(run, side).map(|action| UiCommand::Act(vec![action]));
+            let note = command
+                .as_ref()
+                .and_then(|command| command.health_note(run.world()));
+            (names.collect::<Vec<_>>(), command.is_none(), note)
         },
     );
-    let (names, disabled) = (&view.0, view.1);
+    let (names, disabled, note) = (&view.0, view.1, view.2.as_deref());
     let description = if names.is_empty() {
         t!("player-choose-sides").to_owned()
     } else {
@@ -221,7 +216,7 @@ pub fn PartitionBar(ui: &UiContext) -> Html {
     };
     html! {
         <div ref={bar} class="partition-bar" data-part="sides" tabindex="-1" role="group" aria-label={t!("player-choose-sides")}>
-            <p aria-live="polite">{ description }</p>
+            <p aria-live="polite">{ description }{ health_note(note) }</p>
             <button type="button" class="pill" data-command="cut-sides" {disabled} {onclick}>{ t!("player-cut") }</button>
             <button type="button" class="plain" data-command="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
         </div>

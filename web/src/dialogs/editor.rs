@@ -10,11 +10,7 @@ use std::rc::Rc;
 use raftworks_sim::Scenario;
 use raftworks_sim::replay::export::{as_scenario, as_test};
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError, format};
-use raftworks_view::app::state::Dialog;
 use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
-use raftworks_view::editor::translations::{
-    has_translations, hide_translations, restore_translations,
-};
 use raftworks_view::editor::{
     EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
 };
@@ -26,7 +22,6 @@ use yew::prelude::*;
 use crate::components::{button, button_if};
 use crate::platform;
 use crate::player::Player;
-use crate::trace::import_export::{TraceIo, TraceTask};
 
 /// Maximum number of errors listed.
 const MAX_LISTED_ERRORS: usize = 6;
@@ -78,10 +73,6 @@ pub(crate) struct EditorProps {
     pub close: Callback<()>,
     /// Edits from an earlier opening of the dialog.
     pub draft: Draft,
-    /// Handle for importing and exporting traces.
-    pub trace_io: TraceIo,
-    /// Opens another dialog.
-    pub open: Callback<Dialog>,
 }
 
 /// Handle to the text area and the editor state derived from it.
@@ -93,8 +84,6 @@ struct EditorState {
     /// Results of the last trial run of the text.
     trial_results: UseStateHandle<Vec<SeedCheckResult>>,
     error_message: UseStateHandle<Option<String>>,
-    /// The text whose translations are hidden, or an empty string while they are shown.
-    translated: UseStateHandle<Rc<str>>,
 }
 
 impl EditorState {
@@ -104,17 +93,6 @@ impl EditorState {
 
     fn text(&self) -> String {
         self.area().map_or_else(String::new, |area| area.value())
-    }
-
-    /// Returns the text including its hidden translations.
-    fn full_text(&self) -> String {
-        restore_translations(&self.text(), &self.translated)
-    }
-
-    /// Replaces the text, and hides its translations.
-    fn load(&self, text: &str) {
-        self.translated.set(text.into());
-        self.replace_all(&hide_translations(text));
     }
 
     /// Copies the text and cursor position from the DOM into the component state.
@@ -172,7 +150,6 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         contents: use_state_eq(|| (Rc::from(""), 0)),
         trial_results: use_state_eq(Vec::new),
         error_message: use_state_eq(|| None),
-        translated: use_state_eq(|| Rc::from("")),
     };
     {
         let (state, props) = (state.clone(), (props.player.clone(), props.draft.clone()));
@@ -182,8 +159,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
             let saved_edits = draft.edits_for(&original);
             if let Some(area) = state.area() {
                 let text = saved_edits.unwrap_or(original);
-                area.set_value(&hide_translations(&text));
-                state.translated.set(text.into());
+                area.set_value(&text);
                 let _ = area.set_selection_range(0, 0);
                 state.sync();
             }
@@ -194,10 +170,8 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     let run = {
         let (state, player) = (state.clone(), props.player.clone());
         let (close, draft) = (props.close.clone(), props.draft.clone());
-        // Check the visible text first, because errors must point into it.
         let open = move |state: &EditorState| {
-            Scenario::parse(&state.text())?;
-            player.open_text(&state.full_text())?;
+            player.open_text(&state.text())?;
             player.set_playing(!platform::prefers_reduced_motion());
             Ok::<(), ParseError>(())
         };
@@ -216,7 +190,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         let (state, player, draft) = (state.clone(), props.player.clone(), props.draft.clone());
         Callback::from(move |_: InputEvent| {
             state.sync();
-            draft.save(player.scenario_text(), state.full_text());
+            draft.save(player.scenario_text(), state.text());
         })
     };
     let sync = {
@@ -265,29 +239,6 @@ fn marked_line(segments: &[(String, bool)]) -> Html {
         html! { <span class={is_error.then_some("wrong")}>{ text }</span> }
     };
     html! { <span class="editor-line">{ for segments.iter().map(segment) }</span> }
-}
-
-/// Renders the button that shows or hides the translated lines, if there are any.
-fn translations_button(state: &EditorState) -> Html {
-    let are_shown = has_translations(&state.contents.0);
-    if !are_shown && !has_translations(&state.translated) {
-        return Html::default();
-    }
-    let state = state.clone();
-    let toggle = Callback::from(move |()| {
-        if are_shown {
-            state.load(&state.full_text());
-        } else {
-            state.replace_all(&state.full_text());
-            state.translated.set("".into());
-        }
-    });
-    let label = if are_shown {
-        t!("editor-hide-translations")
-    } else {
-        t!("editor-show-translations")
-    };
-    button(label, "translations", "", toggle)
 }
 
 /// Returns the error summary for screen readers, updated once the user stops typing.
@@ -386,7 +337,7 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     let save = {
         let state = state.clone();
         Callback::from(move |()| {
-            platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.full_text());
+            platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.text());
         })
     };
     html! {
@@ -397,19 +348,18 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
                 <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(state)} /></label>
-            { translations_button(state) }
         </div>
     }
 }
 
-/// Renders buttons that export the current run as a scenario, a Rust test or a trace.
+/// Renders buttons that export the current run as a scenario or a Rust test.
 fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
     let player = &props.player;
     let as_text = {
         let (state, player) = (state.clone(), player.clone());
         Callback::from(move |()| {
             let saved = player.with(|run, _| as_scenario(run));
-            state.load(&saved.text);
+            state.replace_all(&saved.text);
         })
     };
     let as_rust = {
@@ -419,21 +369,11 @@ fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
             platform::save_text(labels::TEST_FILE, "text/plain", &test);
         })
     };
-    let open_trace = props.open.reform(|()| Dialog::Traces);
-    let as_trace = {
-        let (trace_io, open) = (props.trace_io.clone(), open_trace.clone());
-        Callback::from(move |()| {
-            trace_io.queue(TraceTask::Save);
-            open.emit(());
-        })
-    };
     html! {
         <div class="actions">
             <span class="quiet">{ t!("editor-my-run") }</span>
             { button(t!("editor-as-scenario"), "run-as-text", t!("editor-as-scenario-title"), as_text) }
             { button(t!("editor-as-test"), "run-as-test", t!("editor-as-test-title"), as_rust) }
-            { button(t!("editor-as-trace"), "run-as-trace", t!("trace-save-title"), as_trace) }
-            { button(t!("editor-open-trace"), "traces", t!("editor-open-trace-title"), open_trace) }
         </div>
     }
 }
@@ -450,7 +390,7 @@ fn on_file_selected(state: &EditorState) -> Callback<Event> {
         let state = state.clone();
         wasm_bindgen_futures::spawn_local(async move {
             match read_file(&file).await {
-                Ok(text) => state.load(&text),
+                Ok(text) => state.replace_all(&text),
                 Err(message) => state.error_message.set(Some(message)),
             }
         });

@@ -21,20 +21,18 @@ use table_of_contents::Contents;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
+use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_language};
 use crate::platform;
 use crate::player::{LivePart, Player};
-use crate::recording::open::{Source, is_recording};
-use crate::trace::dialog::TraceDialog;
-use crate::trace::import_export::{TraceIo, TraceTask};
+use crate::recording::open::Source;
 
 /// Properties of [`Dialogs`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct DialogsProps {
     pub(crate) ui: UiContext,
-    /// The files that were last dropped on the page.
-    pub(crate) dropped: Vec<web_sys::File>,
+    /// The file that was last dropped on the page.
+    pub(crate) dropped: Option<web_sys::File>,
     /// The contents of the Build tab's Share dialog, whose code is downloaded with that tab.
     pub(crate) share_code: Html,
 }
@@ -48,10 +46,8 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         share_code,
     } = props;
     let player = &ui.player;
-    use_language(player);
     let dialog_ref = use_node_ref();
     let draft = use_state(Draft::default);
-    let trace_io = use_memo(player.clone(), |player| TraceIo::new(player.clone()));
     let open = ui
         .run
         .reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
@@ -59,22 +55,11 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let shown = ui.state.dialog;
     let (open_recording, recording_error) = use_recording_opener(player, shown, &open);
     {
-        let (trace_io, open) = ((*trace_io).clone(), open.clone());
         let open_recording = open_recording.clone();
         use_effect_with(dropped.clone(), move |dropped| {
-            let files = dropped.clone();
-            if files.is_empty() {
-                return;
+            if let Some(file) = dropped {
+                open_recording.emit(Source::File(file.clone()));
             }
-            wasm_bindgen_futures::spawn_local(async move {
-                if let [file] = &files[..]
-                    && is_recording(file).await
-                {
-                    return open_recording.emit(Source::File(file.clone()));
-                }
-                trace_io.queue(TraceTask::read_files(files));
-                open.emit(Dialog::Traces);
-            });
         });
     }
     // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
@@ -136,7 +121,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
         Some(Dialog::Recap) => recap::recap(ui),
         Some(Dialog::Edit) => {
-            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} trace_io={(*trace_io).clone()} {open} /> }
+            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} /> }
         }
         Some(Dialog::Share) if ui.state.tab == Tab::Build => share_code.clone(),
         Some(Dialog::Share) if player.shows_recording() => share::recording(player),
@@ -148,9 +133,6 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         }
         Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(ui),
-        Some(Dialog::Traces) => {
-            html! { <TraceDialog player={player.clone()} trace_io={(*trace_io).clone()} close={close.clone()} /> }
-        }
         None => Html::default(),
     };
     let class = classes!(
@@ -213,12 +195,11 @@ fn title(dialog: Dialog, tab: Tab) -> &'static str {
         Dialog::Share if tab == Tab::Build => raftworks_stages::t!("share-code-title"),
         Dialog::Share => t!("page-share-moment"),
         Dialog::Help => t!("help-title"),
-        Dialog::Traces => t!("trace-title"),
         Dialog::Recordings => t!("command-open-recording"),
     }
 }
 
 /// Renders the open dialog, if any.
-pub(crate) fn dialog(ui: &UiContext, dropped: Vec<web_sys::File>, share_code: Html) -> Html {
+pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>, share_code: Html) -> Html {
     html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} {share_code} /> }
 }

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
+use crate::components::menu::health_note;
 use crate::{build, platform};
 
 /// The command palette component.
@@ -84,6 +85,10 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         };
         let before = index.checked_sub(1).and_then(|before| matches.get(before));
         let has_heading = before.is_none_or(|before| before.category != item.category);
+        // Playback is paused while the palette is open, so the note stays current.
+        let note = ui
+            .player
+            .with(|run, _| item.command.health_note(run.world()));
         let selected = index == (*chosen).min(last);
         html! {
             <>
@@ -91,7 +96,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
                     <li class="heading" role="presentation">{ app::labels::heading(item.category) }</li>
                 }
                 <li id={format!("found-{index}")} role="option" aria-selected={selected.to_string()} {onclick}>
-                    <span>{ &item.name }</span><kbd aria-hidden="true">{ if selected && item.shortcut.is_empty() { "↵" } else { item.shortcut } }</kbd>
+                    <span>{ &item.name }</span>{ health_note(note.as_deref()) }<kbd aria-hidden="true">{ if selected && item.shortcut.is_empty() { "↵" } else { item.shortcut } }</kbd>
                 </li>
             </>
         }

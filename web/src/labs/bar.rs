@@ -3,6 +3,7 @@
 use raftworks_labs::LabParameters;
 use raftworks_labs::failover::reproduction::Figure16Parameters;
 use raftworks_labs::gallery::{self, Lab, Section};
+use raftworks_labs::security::view::AttackCase;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::t;
@@ -62,7 +63,8 @@ fn sections(ui: &UiContext, lab: &Lab) -> Html {
 
 /// Says which cluster the section shows, and offers the others.
 fn cluster_choice(ui: &UiContext, section: &Section, source: ClusterSource) -> Html {
-    let is_fixed = section.tab == Figure16Parameters::TAB;
+    // These sections run only their own scenarios.
+    let is_fixed = matches!(section.tab, Figure16Parameters::TAB | AttackCase::TAB);
     let source = if is_fixed {
         ClusterSource::Example
     } else {

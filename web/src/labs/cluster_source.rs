@@ -86,15 +86,15 @@ fn source(player: &Player, tab: Tab, run: &Run, uses_my_cluster: bool) -> Cluste
     }
 }
 
-/// Performs actions on Explore's run at the lab's playhead, where they can be undone, and continues
-/// playing a copy of the result in the lab.
+/// Performs actions on Explore's run at the lab's playhead, where they can be undone, and shows a
+/// copy of the result in the lab. A paused lab stays paused.
 pub(super) fn apply_to_explore(player: &Player, actions: Vec<Action>) {
-    let time_us = player.playhead().time_us;
+    let playhead = player.playhead();
     player.in_explore(|explore| {
-        explore.seek_time(time_us);
+        explore.seek_time(playhead.time_us);
         explore.act_all(actions);
     });
     player.open_copy_of_explore();
-    player.play();
-    player.notify(|| raftworks_labs::t!("labs-applied").to_owned());
+    player.set_playing(playhead.playing);
+    player.notify(raftworks_labs::t!("labs-applied").to_owned());
 }

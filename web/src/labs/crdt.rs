@@ -79,7 +79,7 @@ fn start_application(player: &Player, app: ExampleApp, uses_my_cluster: bool) {
         player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
         if is_too_small {
-            player.notify(|| raftworks_labs::t!("crdt-default-cluster").to_owned());
+            player.notify(raftworks_labs::t!("crdt-default-cluster").to_owned());
         }
     }
 }

@@ -17,9 +17,10 @@ use raftworks_labs::failover::timeout_lab::{ConditionField, TimeoutLab, TimeoutP
 use raftworks_labs::performance::{
     PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
 };
-use raftworks_sim::Action;
+use raftworks_sim::{Action, Scenario};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Tab, UiChange};
+use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -27,7 +28,7 @@ use yew::prelude::*;
 use super::experiment_page::{ExperimentPage, LabControls};
 use super::open_replay;
 use crate::components::UiContext;
-use crate::platform::value_unless_focused;
+use crate::platform::{prefers_reduced_motion, value_unless_focused};
 
 /// Renders the measuring lab that is open.
 pub(super) fn page(ui: &UiContext) -> Html {
@@ -67,7 +68,7 @@ fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
             .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
         ui.run.emit(UiCommand::Act(actions.clone()));
         ui.player
-            .notify(|| raftworks_labs::t!("elections-in-use").to_owned());
+            .notify(raftworks_labs::t!("elections-in-use").to_owned());
     });
     html! { <button type="button" class="pill" data-command="apply" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
 }
@@ -76,16 +77,12 @@ fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
 const OVERRIDES_ID: &str = "overrides";
 
 /// Returns the label and the overrides of each ready-made sweep.
-fn sweeps() -> [(&'static str, &'static str); 7] {
+fn sweeps() -> [(&'static str, &'static str); 6] {
     use raftworks_labs::t;
     [
         (t!("performance-vary-nothing"), ""),
         (t!("performance-vary-disk"), "disk 1ms,5ms,10ms,20ms"),
         (t!("performance-vary-latency"), "latency 1ms,5ms,20ms,50ms"),
-        (
-            t!("performance-vary-both"),
-            "latency 1ms,5ms,20ms; disk 1ms,5ms,20ms",
-        ),
         (t!("performance-vary-loss"), "loss 0%,1%,5%,10%"),
         (t!("performance-vary-servers"), "servers 3,5,7,9"),
         (
@@ -103,7 +100,6 @@ fn sweep_selector(ui: &UiContext, parameters: &PerformanceParameters) -> Html {
         PerformanceParameters {
             goal,
             overrides: select.map_or(String::new(), |select| select.value()),
-            tunes: false,
         }
     });
     let is_custom = sweeps().iter().all(|(_, overrides)| overrides != current);
@@ -130,7 +126,7 @@ impl LabControls for PerformanceLab {
     const DATA_PART: &str = "performance";
     const BOOK_PAGE: &str = "book/measure.html";
 
-    fn form(&self, ui: &UiContext, report: Option<&PerformanceReport>) -> Html {
+    fn form(&self, ui: &UiContext, _: Option<&PerformanceReport>) -> Html {
         let goal = self.parameters.goal;
         let parameters = self.parameters.clone();
         let on_goal = set_parameters(ui, move |event: Event| {
@@ -145,61 +141,46 @@ impl LabControls for PerformanceLab {
         let on_overrides = set_parameters(ui, move |event: Event| PerformanceParameters {
             goal,
             overrides: target_value(&event),
-            tunes: false,
         });
         let option =
             |it: PerformanceGoal| html! { <option selected={it == goal}>{ it.label() }</option> };
-        let tuning = match report {
-            Some(PerformanceReport::Tuning(tuning)) if !tuning.attempts.is_empty() => Some(tuning),
-            _ => None,
-        };
         html! {
-            <>
-                <div class="lab-form">
-                    <label><span>{ raftworks_labs::t!("performance-metric") }</span><select data-part="metric" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
-                    if goal != PerformanceGoal::MaxLoad {
-                        { sweep_selector(ui, &self.parameters) }
-                        <label>
-                            <span>{ raftworks_labs::t!("performance-settings") }</span>
-                            <input type="text" id={OVERRIDES_ID} placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
-                                value={value_unless_focused(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
-                        </label>
-                    }
-                    if let Some(error) = self.error() {
-                        <p role="alert">{ error }</p>
-                    }
-                </div>
-                if let Some(tuning) = tuning {
-                    <ul class="examples">{ for tuning.attempts.iter().map(|it| html! { <li><code>{ &it.line }</code><span>{ tuning.describe(it) }</span></li> }) }</ul>
+            <div class="lab-form">
+                <label><span>{ raftworks_labs::t!("performance-metric") }</span><select data-part="metric" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
+                if goal != PerformanceGoal::MaxLoad {
+                    { sweep_selector(ui, &self.parameters) }
+                    <label>
+                        <span>{ raftworks_labs::t!("performance-settings") }</span>
+                        <input type="text" id={OVERRIDES_ID} placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
+                            value={value_unless_focused(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
+                    </label>
                 }
-            </>
+                if let Some(error) = self.error() {
+                    <p role="alert">{ error }</p>
+                }
+            </div>
         }
     }
 
-    /// Offers to tune the settings, and afterwards to play the scenario with the best ones.
+    /// Offers to play the scenario that the summary describes.
     fn buttons(
         self: &Rc<Self>,
         ui: &UiContext,
         report: Option<&PerformanceReport>,
-        is_mine: bool,
+        _: bool,
     ) -> Html {
-        if let Some(PerformanceReport::Tuning(tuning)) = report.filter(|_| is_mine)
-            && let Some(overrides) = tuning.best_overrides()
-        {
-            let (ui, lab) = (ui.clone(), Rc::clone(self));
-            let onclick = Callback::from(move |_: MouseEvent| {
-                if let Some(scenario) = lab.scenario_with(&overrides) {
-                    ui.run
-                        .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
-                    ui.player.open_in_current_tab(scenario);
-                }
-            });
-            return html! { <button type="button" class="pill" data-command="apply" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> };
-        }
-        let Some(tuned) = self.tuned.clone() else {
-            return Html::default();
-        };
-        html! { <button type="button" class="pill" data-command="find-better" onclick={ui.change_on_click(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
+        let scenario = report.and_then(|report| self.summarized_scenario(report));
+        let disabled = scenario.is_none();
+        let ui = ui.clone();
+        let onclick = Callback::from(move |_: MouseEvent| {
+            if let Some(scenario) = &scenario {
+                open_replay(&ui, Scenario::clone(scenario));
+                // The scenario need not have captions, which set the pace of other replays.
+                ui.player.set_speed(DEFAULT_SPEED);
+                ui.player.set_playing(!prefers_reduced_motion());
+            }
+        });
+        html! { <button type="button" class="pill" data-command="play-run" {disabled} {onclick}>{ raftworks_labs::t!("performance-play") }</button> }
     }
 }
 

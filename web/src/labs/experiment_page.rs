@@ -7,7 +7,6 @@ use std::rc::Rc;
 use raftworks_labs::LabParameters;
 use raftworks_labs::experiment::charts::ChartSize;
 use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab};
-use raftworks_view::i18n::language;
 use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
@@ -69,7 +68,7 @@ where
     let (latest, progress) = use_experiment(&lab, is_stopped);
     let evaluation = use_last_non_empty(latest);
     let (chart, size) = use_chart(&evaluation);
-    let summary = use_memo((Rc::clone(&evaluation), language()), |(evaluation, _)| {
+    let summary = use_memo(Rc::clone(&evaluation), |evaluation| {
         evaluation.experiment.summary(evaluation.report.as_ref())
     });
 
@@ -142,17 +141,14 @@ where
     let node = use_node_ref();
     let size = use_size(&node);
     let svg = node.clone();
-    use_effect_with(
-        (Rc::clone(evaluation), size, language()),
-        move |(evaluation, size, _)| {
-            if let Some(svg) = svg.cast::<Element>() {
-                let chart = evaluation
-                    .report
-                    .as_ref()
-                    .and_then(|report| report.chart(*size));
-                svg.set_inner_html(&chart.map_or(String::new(), |chart| chart.drawing));
-            }
-        },
-    );
+    use_effect_with((Rc::clone(evaluation), size), move |(evaluation, size)| {
+        if let Some(svg) = svg.cast::<Element>() {
+            let chart = evaluation
+                .report
+                .as_ref()
+                .and_then(|report| report.chart(*size));
+            svg.set_inner_html(&chart.map_or(String::new(), |chart| chart.drawing));
+        }
+    });
     (node, size)
 }

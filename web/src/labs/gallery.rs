@@ -5,7 +5,7 @@ use raftworks_view::app::state::UiChange;
 use yew::prelude::*;
 
 use super::LabNotice;
-use crate::components::{UiContext, use_language};
+use crate::components::UiContext;
 
 /// Renders the gallery.
 pub(super) fn render(ui: &UiContext) -> Html {
@@ -14,7 +14,6 @@ pub(super) fn render(ui: &UiContext) -> Html {
 
 #[component]
 fn Gallery(ui: &UiContext) -> Html {
-    use_language(&ui.player);
     let card = |lab: &Lab| {
         let ((title, summary), tab) = ((lab.texts)(), lab.sections[0].tab);
         html! {

@@ -86,7 +86,7 @@ fn restore_parameters(ui: &UiContext, link: &str) {
     let change = ui.player.with(|run, _| restore_from_url(link, run.world()));
     let change = change.unwrap_or_else(|error| {
         ui.player
-            .notify(move || share_link::errors::invalid_link_notice(&error));
+            .notify(share_link::errors::invalid_link_notice(&error));
         UiChange::SetPendingLabQuery(None)
     });
     ui.run.emit(UiCommand::Ui(change));

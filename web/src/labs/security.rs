@@ -11,19 +11,18 @@ use raftworks_labs::security::view::{
     AttackCase, AttackOutcome, AttackResult, Attacker, FEATURED_THREATS, THREATS, Threat,
     captioned_scenario, run_attack, view,
 };
-use raftworks_sim::{PROTECTIONS, Protection, Run, Time};
+use raftworks_sim::{PROTECTIONS, Protection};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::cluster_source::{ClusterSource, use_cluster_source};
 use super::equivocation_proof::{ProofView, prove_equivocation};
 use super::{LabNotice, open_replay};
+use crate::components::UiContext;
 use crate::components::caption::headline;
-use crate::components::{UiContext, use_view_model};
 use crate::platform;
-use crate::platform::{TaskTimer, now_ms, prefers_reduced_motion};
-use crate::player::{Player, UpdateRate};
+use crate::platform::{TaskTimer, now_ms};
+use crate::player::Player;
 
 /// Time budget for running attacks before yielding to the browser, in milliseconds.
 const SLICE_MS: f64 = 10.0;
@@ -33,10 +32,8 @@ pub(super) fn render(ui: &UiContext) -> Html {
     html! { <SecurityLab ..ui.clone() /> }
 }
 
-/// Runs attacks on one cluster in time slices, and keeps their results.
+/// Runs attacks in time slices, and keeps their results.
 struct AttackRunner {
-    /// The run to attack and the time at which to start, or `None` for each attack's own scenario.
-    target: Option<(Run, Time)>,
     /// The results so far. Those of one attack are in the order of the protections.
     results: RefCell<Vec<(Threat, AttackResult)>>,
     next_slice: TaskTimer,
@@ -74,51 +71,32 @@ impl AttackRunner {
     /// Runs an attack with the next protection, or returns `None` if there is none left.
     fn run_next(&self, threat: Threat) -> Option<()> {
         let protection = *PROTECTIONS.get(self.results(threat).len())?;
-        let result = if let Some((run, time)) = &self.target {
-            let attack = threat.adapt_to(run, *time, protection);
-            attack.map_or_else(AttackResult::from, |it| it.result)
-        } else {
-            let scenario = threat.scenario(protection).ok()?;
-            run_attack(&scenario, scenario.seed)
-        };
+        let scenario = threat.scenario(protection).ok()?;
+        let result = run_attack(&scenario, scenario.seed);
         self.results.borrow_mut().push((threat, result));
-        Some(())
-    }
-
-    /// Plays an attack on the replay page.
-    fn play(&self, ui: &UiContext, case: AttackCase, result: &AttackResult) -> Option<()> {
-        if let Some((run, time)) = &self.target {
-            let attack = case.threat.adapt_to(run, *time, case.protection).ok()?;
-            open_replay(ui, (*attack.scenario).clone());
-            ui.player.seek_time(time.0);
-            ui.player.set_playing(!prefers_reduced_motion());
-        } else {
-            open_replay(ui, captioned_scenario(case, result)?);
-            ui.player.first_step();
-        }
         Some(())
     }
 }
 
-/// Returns the runner for the lab's cluster, which runs the attacks in `order`.
+/// Plays an attack on the replay page.
+fn play_attack(ui: &UiContext, case: AttackCase, result: &AttackResult) {
+    if let Some(scenario) = captioned_scenario(case, result) {
+        open_replay(ui, scenario);
+        ui.player.first_step();
+    }
+}
+
+/// Returns a runner that runs the attacks in `order`.
 #[hook]
-fn use_attack_runner(ui: &UiContext, order: Vec<Threat>) -> Rc<AttackRunner> {
-    let (player, render) = (&ui.player, use_force_update());
-    let is_example = use_cluster_source(ui) == ClusterSource::Example;
-    let generation = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, _, _| player.generation(),
-    );
-    let runner = use_memo((is_example, *generation), |_| AttackRunner {
-        target: (!is_example).then(|| player.with(|run, at| (run.fork(), Time(at.time_us)))),
+fn use_attack_runner(order: Vec<Threat>) -> Rc<AttackRunner> {
+    let render = use_force_update();
+    let runner = use_memo((), |()| AttackRunner {
         results: RefCell::default(),
         next_slice: TaskTimer::default(),
         render,
     });
     let running = Rc::clone(&runner);
-    use_effect_with((is_example, *generation, order), move |(.., order)| {
+    use_effect_with(order, move |order| {
         running.run(order.clone());
         move || running.next_slice.cancel()
     });
@@ -135,7 +113,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
     // Always list the selected attack, which a link may have chosen, and run it first.
     let is_shown = |it: &Threat| *shows_all || FEATURED_THREATS.contains(it) || *it == threat;
     let shown: Vec<Threat> = THREATS.iter().copied().filter(is_shown).collect();
-    let runner = use_attack_runner(ui, [&[threat], &shown[..]].concat());
+    let runner = use_attack_runner([&[threat], &shown[..]].concat());
     let outcome = runner
         .results(threat)
         .get(protection as usize)
@@ -158,7 +136,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
                 <LabNotice ..ui.clone() />
             </section>
             <section class="sidebar lab has-no-timeline" data-part="security">
-                if outcome == Some(AttackOutcome::Caught) && runner.target.is_none() {
+                if outcome == Some(AttackOutcome::Caught) {
                     <ProofPanel key={threat.name()} ui={ui.clone()} {threat} />
                 }
                 { protections(protection) }
@@ -173,7 +151,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
 }
 
 /// Describes the selected attack and its outcome, once it has run with every protection.
-fn selected_attack(ui: &UiContext, runner: &Rc<AttackRunner>, case: AttackCase) -> Html {
+fn selected_attack(ui: &UiContext, runner: &AttackRunner, case: AttackCase) -> Html {
     let results = runner.results(case.threat);
     let details =
         view(case.threat, case.protection, &results).filter(|_| results.len() == PROTECTIONS.len());
@@ -181,10 +159,9 @@ fn selected_attack(ui: &UiContext, runner: &Rc<AttackRunner>, case: AttackCase) 
     else {
         return Html::default();
     };
-    let is_playable = !matches!(result.outcome, AttackOutcome::NotApplicable(_));
     let play = {
-        let (ui, runner) = (ui.clone(), Rc::clone(runner));
-        Callback::from(move |_: MouseEvent| _ = runner.play(&ui, case, &result))
+        let ui = ui.clone();
+        Callback::from(move |_: MouseEvent| play_attack(&ui, case, &result))
     };
     html! {
         <>
@@ -194,7 +171,7 @@ fn selected_attack(ui: &UiContext, runner: &Rc<AttackRunner>, case: AttackCase) 
                 <p class="more"><b>{ labels::protection_name(case.protection) }{ ": " }</b>{ &details.reason }</p>
             </div>
             <div class="button-row">
-                <button type="button" class="pill" data-command="play-attack" disabled={!is_playable} onclick={play}>{ raftworks_labs::t!("security-play") }</button>
+                <button type="button" class="pill" data-command="play-attack" onclick={play}>{ raftworks_labs::t!("security-play") }</button>
                 if let Some((mitigation, label)) = details.mitigation {
                     <button type="button" class="plain" data-command="protect" onclick={ui.change_on_click(mitigation.into_change())}>{ label }</button>
                 }
@@ -247,7 +224,7 @@ fn matrix(ui: &UiContext, shown: &[Threat], runner: &AttackRunner, selected: Att
     html! {
         <div class="attacks">
             <table>
-                <caption>{ if runner.target.is_none() { raftworks_labs::t!("security-lesson") } else { raftworks_labs::t!("security-adapted") } }</caption>
+                <caption>{ raftworks_labs::t!("security-lesson") }</caption>
                 <thead><tr><td></td>{ for PROTECTIONS.map(heading) }</tr></thead>
                 { group(Attacker::Network, raftworks_labs::t!("security-network-attacker")) }
                 { group(Attacker::Insider, raftworks_labs::t!("security-byzantine-server")) }

@@ -7,8 +7,7 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use raftworks_labs::experiment::{Evaluation, MeasuringLab, Runner, TrialProgress};
-use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
+use raftworks_labs::experiment::{BatchResults, Evaluation, MeasuringLab, Runner, TrialProgress};
 use yew::prelude::*;
 
 use crate::platform::{TaskTimer, WorkerPool, now_ms};
@@ -94,14 +93,14 @@ impl<L: MeasuringLab> Scheduler<L> {
     fn dispatch(&self, worker: usize) {
         let batch = self.runner.borrow_mut().next_batch(usize::MAX);
         if let (Some(batch), Some(pool)) = (batch, &*self.pool.borrow()) {
-            pool.send(worker, &WorkerRequest::RunTrials(batch));
+            pool.send(worker, &batch);
         } else {
             self.idle.borrow_mut().insert(worker);
         }
     }
 
-    fn on_response(self: &Rc<Self>, worker: usize, response: WorkerResponse) {
-        if let WorkerResponse::Trials(results) = response {
+    fn on_response(self: &Rc<Self>, worker: usize, response: Option<BatchResults>) {
+        if let Some(results) = response {
             self.runner.borrow_mut().record(results);
             self.responsive.borrow_mut().insert(worker);
             self.dispatch(worker);

@@ -1,8 +1,7 @@
 //! Menu for switching between, renaming and deleting branches: the alternative histories that arise
 //! when the user rewinds a run and acts differently.
 
-use raftworks_view::app::branches::comparison::{BranchView, branches};
-use raftworks_view::app::state::{MainView, UiChange};
+use raftworks_view::app::branches::list::{BranchView, branches};
 use raftworks_view::{app, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -37,9 +36,6 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
                 <h2>{ t!("branch-title") }</h2>
                 <ul>{ for list.iter().map(|branch| branch_row(player, branch, list.len())) }</ul>
                 <p class="quiet">{ t!("branch-hint") }</p>
-                if player.live().is_none() {
-                    <button type="button" class="plain" data-command="compare" onclick={ui.change_on_click(UiChange::SetMainView(MainView::Compare))}>{ t!("branch-compare") }</button>
-                }
             </div>
         </details>
     }

@@ -3,11 +3,8 @@
 //!
 //! Each completed edit, such as releasing a slider, is recorded as one action in the run.
 
-use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{MainView, UiChange};
 use raftworks_view::controls::{
-    Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, hints,
-    slider_values,
+    Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, slider_values,
 };
 use raftworks_view::{controls, describe, t};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
@@ -38,9 +35,7 @@ pub(crate) fn groups(ui: &UiContext, groups: &[ControlGroup], open: bool) -> Htm
         .enumerate()
         .filter(|(_, group)| group.expanded == open);
     let draw = |(index, group): (usize, &ControlGroup)| {
-        let simple = |control: &&Control| {
-            matches!(control.input, ControlInput::Button(_)) && control.consequence.is_none()
-        };
+        let simple = |control: &&Control| matches!(control.input, ControlInput::Button(_));
         let (buttons, others): (Vec<&Control>, Vec<&Control>) =
             group.controls.iter().partition(simple);
         let body = html! {
@@ -162,7 +157,8 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> 
                 SetupChange::Setting(setting) => setting.to_string(),
                 _ => format!("{} {value}", control.label),
             };
-            rerun_and_compare(ui, change, name)
+            let result = ui.player.rerun_with(change, name);
+            result.map_err(|error| describe::parse_problem(&error))
         }
         (None, ControlEffect::Act(actions)) => {
             let results = actions
@@ -180,43 +176,15 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> 
     }
 }
 
-/// Reruns the same seed from the start with `change` applied, and opens the comparison view.
-fn rerun_and_compare(ui: &UiContext, change: SetupChange, name: String) -> Result<(), String> {
-    let result = ui.player.rerun_with(change, name);
-    result.map_err(|error| describe::parse_problem(&error))?;
-    ui.run
-        .emit(UiCommand::Ui(UiChange::SetMainView(MainView::Compare)));
-    Ok(())
-}
-
 fn button(control: &Control, act: &Callback<String>) -> Html {
     let onclick = act.reform(|()| String::new());
-    let button = crate::components::button_if(
+    crate::components::button_if(
         control.enabled,
         &control.label,
         &control.key,
         control.title,
         onclick,
-    );
-    if control.consequence.is_none() {
-        return button;
-    }
-    html! { <div class="control wide"><div class="actions">{ button }</div>{ consequence(control) }</div> }
-}
-
-fn consequence(control: &Control) -> Html {
-    let Some(consequence) = &control.consequence else {
-        return Html::default();
-    };
-    let is_warning = consequence.is_warning();
-    html! {
-        <p class={classes!("description", is_warning.then_some("warns"))} data-description={control.key.clone()}>
-            if is_warning {
-                <span aria-hidden="true">{ "⚠ " }</span>
-            }
-            { hints::consequence(consequence) }
-        </p>
-    }
+    )
 }
 
 fn element_id(control: &Control) -> String {
@@ -235,7 +203,6 @@ fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
             { crate::components::button(&control.label, &control.key, control.title, onclick) }
             <input type="text" id={id.clone()} size="12" value={platform::value_unless_focused(&id, initial)} aria-label={control.label.clone()}
                 data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
-            { consequence(control) }
         </div>
     }
 }
@@ -261,7 +228,6 @@ fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
         <div class="control">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <input type="checkbox" {id} data-setting={control.key.clone()} checked={on} {onchange} />
-            { consequence(control) }
         </div>
     }
 }
@@ -293,7 +259,6 @@ fn select(
                     <option key={value.clone()} value={value.clone()} selected={value == current}>{ name }</option>
                 }) }
             </select>
-            { consequence(control) }
         </div>
     }
 }
@@ -342,7 +307,6 @@ fn slider(
                 placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
             <input type="range" data-control={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
                 step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={on_release} />
-            { consequence(control) }
         </div>
     }
 }

@@ -1,10 +1,9 @@
-//! The playground's panels, such as the log table, and the views that can replace the cluster
-//! drawing, such as the sequence diagram. They are loaded on demand. The data that a panel shows
+//! The playground's panels, such as the log table, and the sequence diagram, which can replace the
+//! cluster view. They are loaded on demand. The data that a panel shows
 //! comes from the module of the same name in `view/src/panels/`.
 //!
 //! To add a panel, create its module and add a match arm to [`panel`].
 
-mod branch_comparison;
 mod branch_menu;
 mod canvas;
 mod controls;
@@ -13,7 +12,6 @@ mod image_export;
 mod inspector;
 mod logs;
 mod members;
-mod metrics;
 mod operations;
 mod options;
 mod properties;
@@ -25,22 +23,16 @@ mod steps;
 mod upcoming;
 pub(crate) mod virtual_list;
 
-use std::rc::Rc;
-
-use branch_comparison::BranchComparison;
 use events::EventList;
 pub(crate) use image_export::export_image;
 pub(crate) use inspector::Inspector;
 use logs::Logs;
 use members::MembersForm;
-use metrics::MetricsPanel;
 use operations::OperationsPanel;
 use options::SettingsForm;
-use raftworks_sim::analysis::causes::CausalQuery;
-use raftworks_view::app::branches::BranchTree;
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{MainView, Panel, UiChange};
-use raftworks_view::explain::why::{WhyAnswer, answer};
+use raftworks_view::app::state::{Panel, UiChange};
+use raftworks_view::explain::why::{WhyStep, answer};
 use sequence::SequenceDiagram;
 use state::StateMachinePanel;
 pub(crate) use steps::step_list;
@@ -65,7 +57,6 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
         Panel::Requests => html! { <OperationsPanel {player} {selection} {select} /> },
         Panel::Next => html! { <UpcomingEvents {player} {selection} {select} /> },
-        Panel::Metrics => html! { <MetricsPanel {player} /> },
         Panel::Controls => {
             html! { <><request_form::RequestForm ..ui.clone() /><Inspector ..ui.clone() /></> }
         }
@@ -77,18 +68,12 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders a replacement for the cluster view: the sequence diagram or the branch comparison.
-pub(crate) fn main_view(ui: &UiContext) -> Html {
+/// Renders the sequence diagram in place of the cluster view.
+pub(crate) fn sequence_view(ui: &UiContext) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
-    let content = match ui.state.main_view {
-        MainView::Compare => html! { <BranchComparison {player} {selection} {select} /> },
-        MainView::Ring | MainView::Sequence => {
-            html! { <SequenceDiagram {player} {selection} {select} /> }
-        }
-    };
     html! {
         <section class="stage drawn" data-part="cluster">
-            { content }
+            <SequenceDiagram {player} {selection} {select} />
             { crate::components::cluster_pane::view_switcher(ui) }
         </section>
     }
@@ -99,9 +84,8 @@ pub(crate) fn branch_menu(ui: &UiContext) -> Html {
     html! { <branch_menu::BranchMenu ..ui.clone() /> }
 }
 
-/// Pauses playback and answers a "why" question about the current state.
-pub(crate) fn answer_now(player: &Player, question: CausalQuery) -> Rc<WhyAnswer> {
+/// Pauses playback, and returns event `number` followed by its causes.
+pub(crate) fn answer_now(player: &Player, number: u64) -> Vec<WhyStep> {
     player.pause();
-    let branch = player.with_tree(BranchTree::current);
-    Rc::new(player.with(|run, _| answer(run, question, branch)))
+    player.with(|run, _| answer(run, number))
 }

@@ -12,7 +12,7 @@ use raftworks_view::panels::operations::{
 };
 use raftworks_view::selection::Selection;
 use raftworks_view::sequence::viewport::ViewWindow;
-use raftworks_view::{describe, i18n, t};
+use raftworks_view::{describe, t};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent};
 use yew::prelude::*;
 
@@ -64,9 +64,8 @@ pub(crate) enum OperationsMsg {
 pub(crate) struct OperationsPanel {
     surface: Rc<OperationsSurface>,
     drag: Option<(f64, f64, bool)>,
-    /// Number of clients, whether the history is empty, and UI language. A change triggers a
-    /// re-render.
-    render_key: (usize, bool, i18n::Language),
+    /// Number of clients, and whether the history is empty. A change triggers a re-render.
+    render_key: (usize, bool),
     subscriptions: RedrawSubscriptions,
 }
 
@@ -138,10 +137,10 @@ impl OperationsSurface {
     }
 }
 
-fn render_key(player: &Player) -> (usize, bool, i18n::Language) {
+fn render_key(player: &Player) -> (usize, bool) {
     player.with(|run, _| {
         let clients = run.world().clients().len();
-        (clients, run.latest().history().is_empty(), i18n::language())
+        (clients, run.latest().history().is_empty())
     })
 }
 

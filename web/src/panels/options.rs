@@ -2,7 +2,6 @@
 //! one does.
 
 use raftworks_view::controls::options;
-use raftworks_view::controls::timer_warning::timer_warning;
 use raftworks_view::{controls, t};
 use yew::prelude::*;
 
@@ -13,19 +12,13 @@ use crate::player::UpdateRate;
 /// The options panel.
 #[component]
 pub(crate) fn SettingsForm(ui: &UiContext) -> Html {
-    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        (options(run.world()), timer_warning(run.world()))
+    let groups = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        options(run.world())
     });
     let reruns = use_state_eq(|| false);
-    let (groups, warning) = &*view;
     html! {
         <div class="settings">
             { apply_mode_toggle(&reruns) }
-            <div role="status">
-                if let Some(warning) = warning {
-                    <p class="notice" data-part="timer-warning">{ controls::labels::timer_warning(*warning) }</p>
-                }
-            </div>
             { for groups.iter().map(|(group, options)| html! {
                 <section key={controls::labels::option_group(*group)} class="setting-group">
                     <h3>{ controls::labels::option_group(*group) }</h3>
@@ -50,7 +43,7 @@ pub(crate) fn apply_mode_toggle(reruns: &UseStateHandle<bool>) -> Html {
     html! {
         <div class="when">
             <div class="joined" role="group" aria-label={t!("controls-when")}>
-                { for [(t!("controls-now"), "switch-now", false), (t!("controls-from-start"), "switch-beside", true)].into_iter().map(|(name, key, value)| {
+                { for [(t!("controls-now"), "switch-now", false), (t!("controls-from-start"), "switch-from-start", true)].into_iter().map(|(name, key, value)| {
                     let setter = reruns.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(value));
                     html! {
@@ -59,7 +52,7 @@ pub(crate) fn apply_mode_toggle(reruns: &UseStateHandle<bool>) -> Html {
                     }
                 }) }
             </div>
-            <p class="quiet">{ if **reruns { t!("controls-beside-hint") } else { t!("options-hint") } }</p>
+            <p class="quiet">{ if **reruns { t!("controls-from-start-hint") } else { t!("options-hint") } }</p>
         </div>
     }
 }

@@ -40,7 +40,7 @@ fn property_row(player: &Player, view: &PropertyView) -> Html {
     });
     html! {
         <li key={view.number} {class}>
-            { icon(glyph) }<b lang="en">{ view.name }</b><span class="hidden">{ status }</span>
+            { icon(glyph) }<b>{ view.name }</b><span class="hidden">{ status }</span>
             <p>{ view.meaning }</p>{ seek_button.unwrap_or_default() }
         </li>
     }

@@ -103,11 +103,11 @@ fn coverage(group: &CoverageGroupView) -> Html {
         <details key={group.group} class="folded coverage" data-coverage={group.group}>
             <summary>{ run_checks::coverage_heading(group.group, seen, seen + missing) }</summary>
             <meter min="0" max={(seen + missing).to_string()} value={seen.to_string()}></meter>
-            <ul class="chips" lang="en">{ for group.seen.iter().map(|(name, count)| html! {
+            <ul class="chips">{ for group.seen.iter().map(|(name, count)| html! {
                 <li key={name.clone()} class="seen">{ name }{ " " }<b>{ *count }</b></li>
             }) }</ul>
             if missing > 0 {
-                <p class="quiet" lang="en">{ t!("verdict-never", missing = group.missing.join(", ")) }</p>
+                <p class="quiet">{ t!("verdict-never", missing = group.missing.join(", ")) }</p>
             }
         </details>
     }

@@ -18,11 +18,6 @@ pub fn set_recovery_link(link: &str) {
     call_guard("keep", link);
 }
 
-/// Gives the crash guard the localized strings to display after a panic.
-pub fn set_guard_strings(strings: &[&str]) {
-    call_guard("teach", &strings.join("\n"));
-}
-
 /// Gives the crash guard a file to offer after a panic, as a label and the contents, or withdraws it.
 pub fn set_unsaved_file(name: &str, file: Option<(&str, &str)>) {
     let lines = file.map(|(label, contents)| [name, label, contents].join("\n"));

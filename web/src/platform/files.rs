@@ -41,9 +41,8 @@ fn save(name: &str, blob: &Blob) {
     let _ = Url::revoke_object_url(&url);
 }
 
-/// Reads the byte range `from..to` of a file. Returns `None` if the read fails.
-pub async fn read_file_range(file: &web_sys::File, from: u64, to: u64) -> Option<Vec<u8>> {
-    let part = file.slice_with_f64_and_f64(from as f64, to as f64).ok()?;
-    let bytes = wasm_bindgen_futures::JsFuture::from(part.array_buffer());
+/// Reads a file. Returns `None` if the read fails.
+pub async fn read_file(file: &web_sys::File) -> Option<Vec<u8>> {
+    let bytes = wasm_bindgen_futures::JsFuture::from(file.array_buffer());
     Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())
 }

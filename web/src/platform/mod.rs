@@ -18,10 +18,10 @@ mod workers;
 
 pub use animation_frame::FrameScheduler;
 pub use color_theme::{custom_properties, cycle_theme, on_system_theme, set_theme, theme};
-pub use crash_screen::{report_panic, set_guard_strings, set_recovery_link, set_unsaved_file};
+pub use crash_screen::{report_panic, set_recovery_link, set_unsaved_file};
 pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
-pub use files::{read_file_range, save_png, save_text};
+pub use files::{read_file, save_png, save_text};
 pub use focus::{
     blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,
     is_typing_ahead, push_type_ahead, start_type_ahead, take_type_ahead, value_unless_focused,
@@ -29,14 +29,14 @@ pub use focus::{
 pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;
 pub use gloo_timers::future::TimeoutFuture;
-use js_sys::{Array, Reflect};
+use js_sys::Reflect;
 pub use media_queries::{has_coarse_pointer, is_narrow, is_one_column, prefers_reduced_motion};
 pub use observers::{SizeWatcher, VisibilityWatcher};
 pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, load, load_for_session, remove, store,
     store_for_session, try_store,
 };
-pub use url::{fragment, is_reload, open_tab, playground_url, query, set_fragment, set_query};
+pub use url::{fragment, is_reload, open_tab, playground_url, query, set_fragment};
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlDocument, Window};
 pub use workers::{WorkerPool, serve_request};
@@ -95,27 +95,10 @@ fn root_attribute(name: &str) -> Option<String> {
     document()?.document_element()?.get_attribute(name)
 }
 
-/// Returns the user's preferred language codes, most preferred first.
-pub fn preferred_languages() -> Vec<String> {
-    let languages = window().map(|window| window.navigator().languages());
-    let codes = languages.iter().flat_map(Array::iter);
-    codes.filter_map(|code| code.as_string()).collect()
-}
-
 /// Returns whether shortcuts use ⌘ instead of Ctrl, as on Apple's systems.
 pub fn has_command_key() -> bool {
     let platform = window().and_then(|window| window.navigator().platform().ok());
     platform.is_some_and(|name| name.starts_with("Mac") || name.starts_with("iP"))
-}
-
-/// Sets the document's `lang` attribute and title.
-pub fn set_language(code: &str, title: &str) {
-    if let Some(document) = document() {
-        document.set_title(title);
-        if let Some(root) = document.document_element() {
-            let _ = root.set_attribute("lang", code);
-        }
-    }
 }
 
 /// Scrolls the first element that matches `selector` into view, by the smallest possible distance.

@@ -28,32 +28,22 @@ pub fn is_reload() -> bool {
     js_sys::Reflect::get(&navigation, &"type".into()).is_ok_and(|kind| kind == "reload")
 }
 
-/// Replaces the URL's query without navigating.
-pub fn set_query(query: &str) {
-    let Some(window) = window() else { return };
-    let hash = window.location().hash().unwrap_or_default();
-    set_url(&format!("?{query}{hash}"), false);
-}
-
 /// Sets the URL's fragment. Pushes a new history entry if `push` is set, and otherwise replaces the
 /// current one.
 pub fn set_fragment(fragment: &str, push: bool) {
-    set_url(&["#", fragment].concat(), push);
-}
-
-fn set_url(url: &str, push: bool) {
+    let url = ["#", fragment].concat();
     let Some(Ok(history)) = window().map(|window| window.history()) else {
         return;
     };
     // If the browser rejects the update, the URL simply stays as it is.
     let _ = if push {
-        history.push_state_with_url(&JsValue::NULL, "", Some(url))
+        history.push_state_with_url(&JsValue::NULL, "", Some(&url))
     } else {
-        history.replace_state_with_url(&JsValue::NULL, "", Some(url))
+        history.replace_state_with_url(&JsValue::NULL, "", Some(&url))
     };
 }
 
-/// Returns the playground's URL with this fragment and the language, if one was chosen.
+/// Returns the playground's URL with this fragment.
 ///
 /// `embed.html` names the playground in `data-playground`. If that is empty, no playground is
 /// hosted and the result is only the fragment.
@@ -66,11 +56,7 @@ pub fn playground_url(fragment: &str) -> String {
     let Some(url) = url.filter(|_| playground.as_deref() != Some("")) else {
         return format!("#{fragment}");
     };
-    let query = match raftworks_view::app::share_link::language(&query()) {
-        Some(language) => format!("?lang={}", language.code()),
-        None => String::new(),
-    };
-    format!("{}{}{query}#{fragment}", url.origin(), url.pathname())
+    format!("{}{}#{fragment}", url.origin(), url.pathname())
 }
 
 /// Opens a URL in a new browser tab.

@@ -1,10 +1,11 @@
 //! Starts the Web Workers (`static/worker.js`) that run simulations in the background, and passes
 //! messages between them and the page. The code for both sides is here.
 //!
-//! Messages are the enums of [`raftworks_labs::worker`], converted to JavaScript values.
+//! The page sends a [`TrialBatch`], and the worker responds with its [`BatchResults`]. They are
+//! converted to JavaScript values, because JSON would not preserve `u64` seeds or infinite `f64`s.
 
 use js_sys::{Function, Reflect};
-use raftworks_labs::worker::{self, WorkerRequest, WorkerResponse};
+use raftworks_labs::experiment::{BatchResults, TrialBatch};
 use serde::Serialize;
 use serde_wasm_bindgen::{Serializer, from_value};
 use wasm_bindgen::{JsCast, JsValue};
@@ -21,8 +22,9 @@ pub struct WorkerPool(Vec<(Worker, [Listener; 2])>);
 
 impl WorkerPool {
     /// Starts a worker for each CPU core but one, or none if the browser has no workers.
-    /// `on_response` receives each response with the index of its worker.
-    pub fn start(on_response: &Callback<(usize, WorkerResponse)>) -> WorkerPool {
+    /// `on_response` receives the index of a worker and its results, or `None` if that worker
+    /// crashed, could not load its code, or could not decode the batch.
+    pub fn start(on_response: &Callback<(usize, Option<BatchResults>)>) -> WorkerPool {
         let cores = window().map_or(1.0, |window| window.navigator().hardware_concurrency());
         let count = (cores as usize).saturating_sub(1).clamp(1, MAX_WORKERS);
         let workers = (0..count).map_while(|index| {
@@ -35,7 +37,7 @@ impl WorkerPool {
                 Listener::new(&worker, name, move |event| {
                     let message = event.dyn_ref::<MessageEvent>();
                     let response = message.and_then(|message| from_value(message.data()).ok());
-                    on_response.emit((index, response.unwrap_or(WorkerResponse::Failed)));
+                    on_response.emit((index, response));
                 })
             });
             Some((worker, listeners))
@@ -48,10 +50,10 @@ impl WorkerPool {
         self.0.len()
     }
 
-    /// Sends a request to a worker. If that fails, there is no response, as if the worker had died.
-    pub fn send(&self, index: usize, request: &WorkerRequest) {
+    /// Sends a batch to a worker. If that fails, there is no response, as if the worker had died.
+    pub fn send(&self, index: usize, batch: &TrialBatch) {
         if let Some((worker, _)) = self.0.get(index) {
-            let _ = worker.post_message(&to_js(request));
+            let _ = worker.post_message(&to_js(batch));
         }
     }
 }
@@ -64,15 +66,13 @@ impl Drop for WorkerPool {
     }
 }
 
-/// Performs a request inside a worker, and passes each response to `post_message`.
+/// Runs a batch inside a worker, and passes the results to `post_message`.
 pub fn serve_request(request: JsValue, post_message: &Function) {
-    let mut respond = |response: WorkerResponse| {
-        let _ = post_message.call1(&JsValue::NULL, &to_js(&response));
+    let response = match from_value::<TrialBatch>(request) {
+        Ok(batch) => to_js(&batch.run()),
+        Err(_) => JsValue::NULL,
     };
-    match from_value(request) {
-        Ok(request) => worker::handle(&request, &mut respond),
-        Err(_) => respond(WorkerResponse::Failed),
-    }
+    let _ = post_message.call1(&JsValue::NULL, &response);
 }
 
 /// Converts a message, or returns `null`, which the receiver treats as a failure.

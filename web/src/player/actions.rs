@@ -55,7 +55,7 @@ impl Player {
         }
         self.group_actions_since(before);
         if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
-            self.notify(move || describe::skip_reason(&reason));
+            self.notify(describe::skip_reason(&reason));
         }
         // A user who acts has finished reading the caption.
         self.0.pacer.start_watching();

@@ -171,28 +171,6 @@ impl Player {
         *self.0.source.borrow_mut() = other.source;
         *self.0.redo_stack.borrow_mut() = other.undone;
     }
-
-    /// Creates a passive player for an inactive branch. It has no frame loop and is moved by
-    /// [`Player::sync_mirror`].
-    ///
-    /// Returns `None` if there is no such branch.
-    pub fn mirror(&self, id: u32) -> Option<Player> {
-        let stored =
-            self.with_tree(|tree| tree.get(id).and_then(|branch| branch.stored.clone()))?;
-        let mirror = Player::new();
-        *mirror.0.run.borrow_mut() = stored.run;
-        *mirror.0.source.borrow_mut() = stored.source;
-        Some(mirror)
-    }
-
-    /// Seeks a mirror player to a simulated time and redraws its views immediately.
-    pub fn sync_mirror(&self, time_us: u64) {
-        let before = self.with(|run, _| (run.moment(), run.frontier()));
-        self.0.run.borrow_mut().seek_time(Time(time_us));
-        self.0.time_us.set(time_us as f64);
-        let changed = self.with(|run, _| (run.moment(), run.frontier())) != before;
-        self.refresh_now(changed);
-    }
 }
 
 fn shorten(name: String) -> String {
@@ -203,7 +181,7 @@ fn shorten(name: String) -> String {
 pub(super) mod tests {
     use raftworks_sim::Setting;
     use raftworks_sim::scenario::parse_action;
-    use raftworks_view::app::branches::comparison::{CompareView, branches, compare};
+    use raftworks_view::app::branches::list::branches;
     use raftworks_view::app::share_link::encode;
 
     use super::*;
@@ -296,50 +274,13 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_mirror_follows_the_clock_of_another_branch() {
-        let player = player();
-        player.seek_time(1_000_000);
-        player.act(parse_action("crash leader").unwrap());
-        let mirror = player.mirror(0).unwrap();
-        mirror.sync_mirror(1_500_000);
-        let down = |player: &Player| {
-            player.with(|run, _| run.world().hosts().iter().filter(|h| !h.is_up()).count())
-        };
-        assert_eq!((down(&mirror), down(&player)), (0, 1));
-        assert_eq!(mirror.playhead().time_us, 1_500_000);
-        assert!(player.mirror(99).is_none());
-    }
-
-    #[test]
-    fn branches_diverge_at_the_action() {
+    fn a_branch_is_listed_with_its_parent_and_the_time_of_the_fork() {
         let player = Player::new();
         player.open_text("servers 3\nclient pause 10ms\n").unwrap();
         player.seek_time(1_500_000);
         player.seek_time(800_000);
-        let moment = player.with(|run, _| run.moment());
         player.act(parse_action("crash leader").unwrap());
         player.seek_time(1_200_000);
-        let other = player.mirror(0).unwrap();
-        other.seek_time(1_200_000);
-        let view = player.with(|here, _| other.with(|there, _| compare(here, there)));
-        assert_eq!(view.first_divergence, Some(moment));
-        let down = view
-            .differences
-            .iter()
-            .find(|difference| difference.here == t!("branch-down"))
-            .unwrap();
-        assert_eq!(
-            (down.field, down.there.as_str()),
-            (t!("branch-role"), "leader")
-        );
-        let same = player.with(|here, _| compare(here, here));
-        assert_eq!(
-            same,
-            CompareView {
-                first_divergence: None,
-                differences: Vec::new()
-            }
-        );
         let list = player.with(|run, _| player.with_tree(|tree| branches(tree, run)));
         assert_eq!(list.len(), 2);
         assert!(list[1].current && list[1].depth == 1);

@@ -9,7 +9,7 @@
 use std::cell::{Cell, RefCell};
 
 use raftworks_sim::{MarkKind, Run};
-use raftworks_view::i18n::localize;
+use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::caption_pacing::{
     reading_ms, until_next_caption, until_next_caption_or_violation,
 };
@@ -79,7 +79,7 @@ impl CaptionPacer {
     pub(super) fn start_caption(&self, run: &Run) {
         self.reset();
         if let Some(caption) = run.world().caption() {
-            let required_ms = reading_ms(&localize(run.world(), &caption.text));
+            let required_ms = reading_ms(&emphasis::plain(&caption.text));
             self.remaining_ms.set(required_ms);
         }
     }

@@ -22,13 +22,10 @@ const THROTTLE_INTERVAL_MS: f64 = 100.0;
 const THROTTLED_PER_FRAME: usize = 2;
 
 impl Player {
-    /// Draws immediately instead of on the next frame. If `changed` is set, notifies the listeners
-    /// first.
-    pub(super) fn refresh_now(&self, changed: bool) {
-        if changed {
-            self.0.changed.set(true);
-            self.notify_listeners(0.0);
-        }
+    /// Notifies the listeners and draws immediately, instead of on the next frame.
+    pub(super) fn refresh_now(&self) {
+        self.0.changed.set(true);
+        self.notify_listeners(0.0);
         self.redraw_now();
     }
 
@@ -36,18 +33,6 @@ impl Player {
     pub(super) fn mark_changed(&self) {
         self.0.changed.set(true);
         self.request_redraw();
-    }
-
-    /// Notifies all listeners immediately, regardless of their update rate. Call this after a
-    /// language change.
-    pub fn notify_language_changed(&self) {
-        let listeners = self.0.listeners.borrow();
-        let all: Vec<_> = listeners.iter().map(|l| l.callback.clone()).collect();
-        drop(listeners);
-        for callback in all {
-            callback.emit(self.0.revision.get());
-        }
-        self.mark_changed();
     }
 
     /// Requests a redraw on the next frame, even if the run has not changed.

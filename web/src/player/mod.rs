@@ -56,9 +56,6 @@ pub enum UpdateRate {
 }
 
 type FrameSink = Rc<dyn Fn(&Run, u64)>;
-/// A message for the user. It is a closure so that it can be localized again if the language
-/// changes.
-pub type Notice = Box<dyn Fn() -> String>;
 
 struct ChangeListener {
     id: u64,
@@ -281,15 +278,14 @@ impl Player {
         self.0.script_ms.borrow().iter().copied().collect()
     }
 
-    /// Returns the current notice, such as the reason why a link was rejected, in the current
-    /// language.
+    /// Returns the current notice, such as the reason why a link was rejected.
     pub fn notice(&self) -> Option<String> {
-        self.0.notice.borrow().as_ref().map(|notice| notice())
+        self.0.notice.borrow().clone()
     }
 
     /// Shows a notice until it is dismissed or another run is opened.
-    pub fn notify(&self, notice: impl Fn() -> String + 'static) {
-        *self.0.notice.borrow_mut() = Some(Box::new(notice));
+    pub fn notify(&self, notice: String) {
+        *self.0.notice.borrow_mut() = Some(notice);
         self.mark_changed();
     }
 

@@ -62,7 +62,7 @@ impl Player {
         match found {
             Some(number) => self.seek(number + 1),
             None if self.is_read_only() => self.seek_latest(),
-            None => self.notify(|| t!("player-nothing-ahead").to_owned()),
+            None => self.notify(t!("player-nothing-ahead").to_owned()),
         }
     }
 

@@ -15,8 +15,8 @@ use raftworks_view::app::state::Tab;
 use raftworks_view::app::{sandbox, share_link};
 use raftworks_view::{scenarios, t};
 
+use super::Player;
 use super::replay::ReplayTarget;
-use super::{Notice, Player};
 use crate::platform;
 
 /// Loading runs and performing actions.
@@ -143,7 +143,7 @@ impl Player {
         let other_engine = link.mismatched_version(&run).map(str::to_owned);
         drop(run);
         if let Some(engine) = other_engine {
-            self.notify(move || t!("page-version-mismatch", version = engine));
+            self.notify(t!("page-version-mismatch", version = engine));
         }
         self.restart_reading_time();
     }
@@ -153,14 +153,6 @@ impl Player {
         let caption_us = run.world().caption().map(|caption| caption.time.0);
         self.0.link_position.get() == Some((self.generation(), run.moment()))
             && caption_us == Some(self.playhead().time_us)
-    }
-
-    /// Opens an existing run in Explore, paused at its current position. `text` is the source of its scenario.
-    pub fn open_run(&self, text: String, run: Run) {
-        self.switch_to_tab_for(run.scenario(), Tab::Explore);
-        self.0.playing.set(false);
-        let source = ScenarioSource::from_text(text);
-        self.open(SavedRun::new(run, source), HistoryStep::Open);
     }
 
     /// Opens the scenario or link of an embed, and applies its settings. A recording must be open
@@ -290,11 +282,9 @@ impl Player {
     }
 
     /// Opens the share link in a URL fragment. Returns a notice for the user if it is invalid.
-    pub fn open_fragment(&self, fragment: &str) -> Result<(), Notice> {
+    pub fn open_fragment(&self, fragment: &str) -> Result<(), String> {
         let opened = self.open_link(fragment);
-        opened.map_err(|error| {
-            Box::new(move || share_link::errors::invalid_link_notice(&error)) as Notice
-        })
+        opened.map_err(|error| share_link::errors::invalid_link_notice(&error))
     }
 }
 

@@ -6,7 +6,7 @@ use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use raftworks_sim::scenario::QuizQuestion;
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::{Action, ServerId, World};
 
 use super::Player;
 
@@ -95,6 +95,15 @@ impl Player {
     /// Returns whether playback waits for bets and invited actions.
     pub fn is_interactive(&self) -> bool {
         self.0.prompts.interactive.get()
+    }
+
+    /// Returns whether playback is waiting for the user to perform one of `actions`.
+    pub fn waits_for(&self, actions: &[Action]) -> bool {
+        self.with(|run, _| {
+            let world = run.world();
+            let is_invited = |action| world.fulfills_invitation(action);
+            self.0.prompts.pauses_for_invitation(world) && actions.iter().any(is_invited)
+        })
     }
 
     /// Returns whether the current caption has a question or bet that playback should wait for.

@@ -191,7 +191,7 @@ impl Player {
 
     fn play_step(&self) {
         // Views are throttled during playback, so update them before it starts.
-        self.refresh_now(true);
+        self.refresh_now();
         self.play();
     }
 

@@ -14,7 +14,7 @@ use raftworks_view::app::state::{HEADER_TABS, Tab};
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 
-use super::{LiveCluster, Notice, Player, Playhead, caption_pacing, clip, prompts, undo};
+use super::{LiveCluster, Player, Playhead, caption_pacing, clip, prompts, undo};
 
 /// A tab's run, with its playhead, playback settings and undo history.
 pub(super) struct TabRun {
@@ -32,7 +32,7 @@ pub(super) struct TabRun {
     pub(super) pacer: caption_pacing::CaptionPacer,
     pub(super) prompts: prompts::PromptState,
     pub(super) clipping: RefCell<clip::ClipState>,
-    pub(super) notice: RefCell<Option<Notice>>,
+    pub(super) notice: RefCell<Option<String>>,
     /// Whether the tab still has its initial cluster, which the user has never seen.
     pub(super) is_unused: Cell<bool>,
 }

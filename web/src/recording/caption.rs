@@ -2,7 +2,6 @@
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::recording::RecordedRun;
-use raftworks_view::trace::playback::TraceView;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
@@ -26,10 +25,7 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
         player.clone(),
         |player, run, playhead| {
             let recorded = player.recording()?;
-            let caption = match TraceView::of(&recorded) {
-                Some(trace) => trace.caption(run.world(), playhead),
-                None => recorded.caption(run.world(), playhead),
-            };
+            let caption = recorded.caption(run.world(), playhead);
             Some((recorded.name.clone(), caption, player.notice()))
         },
     );
@@ -115,9 +111,7 @@ pub(super) fn Overlay(ui: &UiContext) -> Html {
     });
     html! {
         <>
-            if let Some(seed) = seed {
-                <p class="on origin"><b>{ t!("recording-seed", seed) }</b>{ t!("recording-events", count) }</p>
-            }
+            <p class="on origin"><b>{ t!("recording-seed", seed) }</b>{ t!("recording-events", count) }</p>
             { chip }
         </>
     }
@@ -125,11 +119,10 @@ pub(super) fn Overlay(ui: &UiContext) -> Html {
 
 /// Returns the failure's label and the number of events up to it, unless that exceeds `moment`.
 fn failure_by(recorded: &RecordedRun, moment: u64) -> Option<(String, u64)> {
-    let violation = match TraceView::of(recorded) {
-        Some(trace) => trace.first_violation().map(|(name, it)| (name, it + 1)),
-        None => (recorded.failure.as_ref()).map(|it| (it.property(), recorded.opening_moment())),
-    };
-    let violation = violation.map(|(property, at)| (t!("player-is-violated", property), at));
+    let violation = recorded.failure.as_ref().map(|failure| {
+        let label = t!("player-is-violated", property = failure.property());
+        (label, recorded.opening_moment())
+    });
     let reported = recorded.reported.as_ref();
     let reported = reported.map(|it| (t!("recording-reported").to_owned(), it.events()));
     violation.or(reported).filter(|(_, at)| *at <= moment)

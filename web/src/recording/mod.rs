@@ -5,16 +5,13 @@
 //! - `dialog`: the file picker and the examples.
 //! - `caption`: the name, the caption, and the labels on the cluster view.
 //! - `panels`: the tabs, with the properties and the steps.
-//! - `trace_panels`: the tabs of a trace, which plays like a recording.
 
 mod caption;
 pub(crate) mod dialog;
 pub(crate) mod open;
 mod panels;
-mod trace_panels;
 
 pub(crate) use panels::properties;
-use raftworks_view::trace::playback::TraceView;
 use yew::prelude::*;
 
 use crate::components::UiContext;
@@ -33,11 +30,8 @@ pub(crate) enum Part {
 /// Renders a part of the open recording.
 pub(crate) fn render(ui: &UiContext, part: Part) -> Html {
     let ui = ui.clone();
-    let recorded = ui.player.recording();
-    let is_trace = recorded.as_deref().and_then(TraceView::of).is_some();
     match part {
         Part::Caption => html! { <caption::Caption ..ui /> },
-        Part::Panels if is_trace => html! { <trace_panels::TracePanels ..ui /> },
         Part::Panels => html! { <panels::Panels ..ui /> },
         Part::Overlay => html! { <caption::Overlay ..ui /> },
     }

@@ -26,13 +26,6 @@ pub(crate) enum Source {
     Element,
 }
 
-/// Returns whether `file` is a recording, based on its name or its first bytes.
-pub(crate) async fn is_recording(file: &File) -> bool {
-    let start = platform::read_file_range(file, 0, Recording::PREFIX_BYTES as u64).await;
-    let extension = file.name().rsplit('.').next() == Some(Recording::EXTENSION);
-    extension || start.is_some_and(|it| Recording::is_recording(&String::from_utf8_lossy(&it)))
-}
-
 /// Opens the recording that a URL names. `id` is from [`Player::begin_loading`].
 pub(crate) async fn open_named(player: Player, id: u64, name: String) -> Result<(), String> {
     let source = examples::find(&name).map_or(Source::Element, Source::Example);
@@ -45,7 +38,7 @@ pub(crate) async fn open_named(player: Player, id: u64, name: String) -> Result<
 
 /// Opens a recording, unless the user cancels. `id` is from [`Player::begin_loading`].
 ///
-/// Returns a localized message if the recording cannot be played.
+/// Returns a message if the recording cannot be played.
 pub(crate) async fn open(player: &Player, id: u64, source: Source) -> Result<(), String> {
     let result = load(player, id, source).await;
     if !player.continue_loading(id, 100) {
@@ -79,7 +72,7 @@ async fn read(source: &Source) -> Result<String, String> {
             return Err(error_text(&RecordingError::TooLarge));
         }
         Source::File(file) => {
-            let bytes = platform::read_file_range(file, 0, file.size() as u64).await;
+            let bytes = platform::read_file(file).await;
             bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
         }
         Source::Example(example) => platform::fetch_text(&example.path()).await,
@@ -93,7 +86,7 @@ async fn read(source: &Source) -> Result<String, String> {
 
 /// Plays `review` to its end, and loads the styles that showing it needs. Returns `false` if the
 /// user has cancelled.
-pub(crate) async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, String> {
+async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, String> {
     let styled = platform::load_style_sheet(STYLE_SHEET).await;
     styled.ok_or_else(|| t!("recording-error-read").to_owned())?;
     while player.continue_loading(id, review.percent()) {

@@ -66,7 +66,7 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
     }
 }
 
-pub(super) fn read_only_note(ui: &UiContext) -> Html {
+fn read_only_note(ui: &UiContext) -> Html {
     html! {
         if !ui.state.is_embed() {
             <p class="read-only">{ t!("recording-note") }
@@ -167,7 +167,7 @@ fn finding(player: &Player, finding: &Finding) -> Html {
     let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
     html! {
         <div>
-            <button type="button" class="finding" {onclick}><u lang="en">{ finding.name }</u>{ t!("recording-at", time = finding.time) }</button>
+            <button type="button" class="finding" {onclick}><u>{ finding.name }</u>{ t!("recording-at", time = finding.time) }</button>
             <p class="quiet">{ &finding.detail }</p>
         </div>
     }
@@ -180,13 +180,13 @@ fn unchecked_group(group: &UncheckedGroup) -> Html {
 /// Renders the first `shown` names, and a disclosure for the rest.
 fn name_list(names: &[&str], shown: usize) -> Html {
     if names.len() <= shown + 1 {
-        return html! { <p lang="en">{ names.join(", ") }</p> };
+        return html! { <p>{ names.join(", ") }</p> };
     }
     let (first, rest) = names.split_at(shown);
     html! {
         <details>
-            <summary><span lang="en">{ first.join(", ") }</span>{ " " }<u>{ t!("recording-and-more", count = rest.len()) }</u></summary>
-            <p lang="en">{ rest.join(", ") }</p>
+            <summary><span>{ first.join(", ") }</span>{ " " }<u>{ t!("recording-and-more", count = rest.len()) }</u></summary>
+            <p>{ rest.join(", ") }</p>
         </details>
     }
 }

@@ -1,23 +1,20 @@
 //! The "Break it" tab: disables Raft rules to show the failures that they prevent.
 //!
-//! A known counterexample plays immediately, in the tab's own run. Meanwhile, Web Workers fuzz
-//! Explore's cluster for another way to fail.
+//! Each rule has a handwritten scenario that fails without it, which plays in the tab's own run.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
 use raftworks_sim::scenario::Directive;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::counterexample_search::{CounterexampleProgress, CounterexampleQuery};
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::controls::rule_switches::rules;
 use raftworks_view::explain::counterexample::{
-    Counterexample, demonstration, fails, find_counterexample, property_violated_without,
+    Counterexample, demonstration, fails, find_counterexample,
 };
-use raftworks_view::i18n::localize;
+use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use raftworks_view::{describe, i18n, t};
 use web_sys::HtmlInputElement;
@@ -25,9 +22,8 @@ use yew::prelude::*;
 
 use crate::components::caption::CaptionPane;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_language, use_view_model};
+use crate::components::{UiContext, use_view_model};
 use crate::platform;
-use crate::platform::WorkerPool;
 use crate::player::{Player, UpdateRate};
 use crate::tabs::counterexample::render_counterexample;
 
@@ -167,7 +163,6 @@ fn play_counterexample(player: &Player, mut scenario: Scenario) {
             // The run may fail in another way than the example that it is based on.
             t!("break-it-disabled-rules").clone_into(&mut scenario.title);
             scenario.description.clear();
-            scenario.translations.clear();
         }
     }
     player.open_in_current_tab(scenario);
@@ -211,10 +206,12 @@ fn RuleList(ui: &UiContext) -> Html {
             }
         })
     };
-    let needle = i18n::fold_case(query.trim());
+    let needle = query.trim().to_ascii_lowercase();
     let row = |rule: Rule| {
         let text = describe::rule_text(rule);
-        let haystack = i18n::fold_case(&[text.sentence, text.keywords, rule.name()].join(" "));
+        let haystack = [text.sentence, text.keywords, rule.name()]
+            .join(" ")
+            .to_ascii_lowercase();
         haystack
             .contains(&needle)
             .then(|| rule_row(&ui.player, rule, disabled))
@@ -264,41 +261,6 @@ struct DisabledRulesProps {
     counterexample: Option<Rc<Counterexample>>,
     /// Switches to another screen.
     show: Callback<Screen>,
-}
-
-/// State of the search for another counterexample.
-enum CounterexampleSearch {
-    /// The workers are searching.
-    Running {
-        /// Dropping this terminates the workers.
-        _workers: WorkerPool,
-        /// Number of runs that each worker has tried, or `None` once it has given up.
-        tried: Vec<Option<u64>>,
-    },
-    /// The background search found this scenario, which has not been played yet.
-    Found(String),
-    /// All workers gave up.
-    Failed,
-}
-
-impl CounterexampleSearch {
-    /// Handles a progress message from a worker. Returns the scenario text if it found a
-    /// counterexample.
-    fn on_progress(&mut self, worker: usize, progress: CounterexampleProgress) -> Option<String> {
-        let CounterexampleSearch::Running { tried, .. } = self else {
-            return None;
-        };
-        let attempts = tried.get_mut(worker)?;
-        match progress {
-            CounterexampleProgress::Running(count) => *attempts = Some(count),
-            CounterexampleProgress::NotFound => *attempts = None,
-            CounterexampleProgress::Found(text) => return Some(text),
-        }
-        if tried.iter().all(Option::is_none) {
-            *self = CounterexampleSearch::Failed;
-        }
-        None
-    }
 }
 
 /// Shows the consequences of the disabled rules.
@@ -352,9 +314,6 @@ fn DisabledRules(props: &DisabledRulesProps) -> Html {
                 }
                 <button type="button" class="plain" data-command="disable-another" onclick={disable_another}>{ t!("break-it-disable-another") }</button>
                 { exit_buttons(ui) }
-                if let [rule] = rules {
-                    <FuzzButton player={player.clone()} rule={*rule} />
-                }
             </div>
         </>
     };
@@ -370,10 +329,8 @@ fn introduction(run: &Run, count: usize) -> [String; 2] {
             t!("break-it-several", count),
             t!("break-it-several-more").to_owned(),
         ]
-    } else if scenario.title.is_empty() {
-        [t!("break-it-found").to_owned(), String::new()]
     } else {
-        [&scenario.title, &scenario.description].map(|text| localize(run.world(), text).to_string())
+        [&scenario.title, &scenario.description].map(|text| emphasis::plain(text))
     }
 }
 
@@ -386,123 +343,4 @@ fn enable_button(player: &Player, rule: Rule, show: &Callback<Screen>) -> Html {
         }
     });
     html! { <button type="button" class="pill" data-command="enable-rule" {onclick}>{ t!("break-it-enable") }</button> }
-}
-
-/// Plays a failing scenario that a search has found.
-fn play_found(player: &Player, text: &str) {
-    if let Ok(scenario) = Scenario::parse(text) {
-        play_counterexample(player, scenario);
-    }
-}
-
-/// Properties of [`FuzzButton`].
-#[derive(Properties, PartialEq)]
-struct FuzzButtonProps {
-    player: Player,
-    rule: Rule,
-}
-
-/// Fuzzes Explore's cluster without a rule, and offers to play the failure that it finds.
-#[component]
-fn FuzzButton(props: &FuzzButtonProps) -> Html {
-    let (player, rule) = (&props.player, props.rule);
-    use_language(player);
-    let search = use_mut_ref(|| None::<CounterexampleSearch>);
-    let attempt = use_mut_ref(|| 0_u32);
-    let update = use_force_update();
-    let protects_property = *use_memo(rule, |rule| property_violated_without(*rule).is_some());
-    let cancel = {
-        let (search, update) = (search.clone(), update.clone());
-        Callback::from(move |_: MouseEvent| {
-            *search.borrow_mut() = None;
-            update.force_update();
-        })
-    };
-    let on_response = {
-        let (player, search, update) = (player.clone(), search.clone(), update.clone());
-        let attempt = attempt.clone();
-        Callback::from(move |(worker, response): (usize, WorkerResponse)| {
-            let progress = match response {
-                WorkerResponse::Counterexample(progress) => progress,
-                WorkerResponse::Trials(_) | WorkerResponse::Failed => {
-                    CounterexampleProgress::NotFound
-                }
-            };
-            let mut state = search.borrow_mut();
-            let found = state
-                .as_mut()
-                .and_then(|search| search.on_progress(worker, progress));
-            if let Some(text) = found {
-                // The first search starts automatically, so its result must not interrupt the user.
-                let is_requested = *attempt.borrow() > 1;
-                *state = (!is_requested).then(|| CounterexampleSearch::Found(text.clone()));
-                drop(state);
-                if is_requested {
-                    play_found(&player, &text);
-                }
-            }
-            update.force_update();
-        })
-    };
-    let start_search = {
-        let (search, player) = (search.clone(), player.clone());
-        Callback::from(move |()| {
-            if let Some(CounterexampleSearch::Found(text)) = search.take() {
-                play_found(&player, &text);
-                return update.force_update();
-            }
-            let link = player.in_explore(Player::link);
-            let link = link.split_once('#').map_or("", |(_, link)| link);
-            *attempt.borrow_mut() += 1;
-            let attempt = *attempt.borrow();
-            let workers = WorkerPool::start(&on_response);
-            for worker in 0..workers.size() {
-                let query = CounterexampleQuery {
-                    rule: rule.name().to_owned(),
-                    worker: worker as u32,
-                    attempt,
-                    link: link.to_owned(),
-                };
-                workers.send(worker, &WorkerRequest::FindCounterexample(query));
-            }
-            let tried = vec![Some(0); workers.size()];
-            *search.borrow_mut() = Some(CounterexampleSearch::Running {
-                _workers: workers,
-                tried,
-            });
-            update.force_update();
-        })
-    };
-    {
-        let start_search = start_search.clone();
-        use_effect_with((), move |()| {
-            if protects_property {
-                start_search.emit(());
-            }
-        });
-    }
-    let state = search.borrow();
-    let progress = match &*state {
-        None | Some(CounterexampleSearch::Found(_)) => Html::default(),
-        Some(CounterexampleSearch::Failed) => {
-            html! { <p class="more" role="status">{ t!("break-it-not-found") }</p> }
-        }
-        Some(CounterexampleSearch::Running { tried, .. }) => {
-            let tried: u64 = tried.iter().flatten().sum();
-            html! {
-                <p class="more" role="status" data-part="searching">{ t!("break-it-searching", count = tried) }{ " " }
-                    <button type="button" class="plain" data-command="cancel-search" onclick={cancel}>{ t!("player-cancel") }</button></p>
-            }
-        }
-    };
-    let is_found = matches!(&*state, Some(CounterexampleSearch::Found(_)));
-    let is_running = matches!(&*state, Some(CounterexampleSearch::Running { .. }));
-    html! {
-        <>
-            if protects_property && !is_running {
-                <button type="button" class="plain" data-command="another-failure" onclick={start_search.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
-            }
-            { progress }
-        </>
-    }
 }

@@ -10,7 +10,6 @@ use std::rc::Rc;
 use raftworks_sim::Run;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
 
@@ -54,13 +53,13 @@ impl FailureDisplay {
 /// The last counterexample that was computed, and its cache key.
 #[derive(Default)]
 struct CounterexampleCache {
-    key: Option<(u64, usize, bool, Language)>,
+    key: Option<(u64, usize, bool)>,
     counterexample: Option<Rc<Counterexample>>,
 }
 
 impl CounterexampleCache {
-    /// Recomputes the counterexample if the generation, the number of violations or the language
-    /// has changed, or if a modified run has reached the end of its scenario.
+    /// Recomputes the counterexample if the generation or the number of violations has changed,
+    /// or if a modified run has reached the end of its scenario.
     fn update(
         &mut self,
         player: &Player,
@@ -75,7 +74,7 @@ impl CounterexampleCache {
                 .is_some_and(|next| next > run.scenario().until)
         };
         let is_over = !latest.ever_disabled_rules().is_empty() && has_ended();
-        let key = (player.generation(), failed, is_over, i18n::language());
+        let key = (player.generation(), failed, is_over);
         if self.key != Some(key) {
             self.key = Some(key);
             let may_have_failed = failed > 0 || is_over || player.shows_recording();
@@ -158,6 +157,9 @@ pub(crate) fn render_counterexample(player: &Player, counterexample: &Counterexa
             <div aria-live="assertive">
                 <h1 class="headline">{ &counterexample.headline }</h1>
                 <p class="more">{ &counterexample.details }</p>
+                { for counterexample.assumptions.iter().map(|assumption| html! {
+                    <p class="assumption" data-part="assumption">{ assumption.text() }</p>
+                }) }
             </div>
             { step_list(player, counterexample) }
         </div>

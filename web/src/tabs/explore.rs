@@ -1,33 +1,25 @@
 //! The Explore tab, a sandbox in which the user can do anything to the cluster.
 //!
-//! Below the caption are a summary of the selection, with the most relevant "why" questions about
-//! it, and then the panel. Each has a fixed place, so that nothing moves while the run plays.
+//! Below the caption are a summary of the selection and then the panel. Each has a fixed place, so
+//! that nothing moves while the run plays.
 
-use std::rc::Rc;
-
-use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, TABBED_PANELS, UiChange};
 use raftworks_view::explain::action_report::ActionReporter;
 use raftworks_view::explain::why;
-use raftworks_view::explain::why::WhyAnswer;
 use raftworks_view::panels::inspector::InfoCard;
 use raftworks_view::selection::Selection;
 use raftworks_view::{app, i18n, t};
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_language, use_view_model};
+use crate::components::{UiContext, use_view_model};
 use crate::player::{LivePart, UpdateRate};
 use crate::tabs::lazy::use_lazy;
-
-/// Maximum number of questions suggested for the selection.
-const MAX_QUESTIONS: usize = 2;
 
 /// The panel area of the Explore tab, below the caption.
 #[component]
 pub fn Explore(ui: &UiContext) -> Html {
-    use_language(&ui.player);
     let lazy = use_lazy(ui, true);
     let state = &ui.state;
     let is_tab = TABBED_PANELS.contains(&state.panel);
@@ -50,7 +42,7 @@ pub fn Explore(ui: &UiContext) -> Html {
     html! {
         <section class="sidebar" data-panel={state.panel.key()}>
             <button type="button" class="close-sheet" data-command="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
-            if is_tab || state.question.is_some() {
+            if is_tab || state.explained_event.is_some() {
                 <SelectionSummary ..ui.clone() />
             }
             if is_tab {
@@ -82,7 +74,8 @@ fn panel_tabs(ui: &UiContext) -> Html {
     }
 }
 
-/// Shows the outcome of the last action, a summary of the selection, and questions about it.
+/// Shows the outcome of the last action, a summary of the selection, and "Why?" for the selected
+/// event.
 #[component]
 fn SelectionSummary(ui: &UiContext) -> Html {
     let lazy = use_lazy(ui, true);
@@ -91,23 +84,24 @@ fn SelectionSummary(ui: &UiContext) -> Html {
     let view = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        (selection, ui.state.question, lazy, reporter),
-        |(selection, open_question, lazy, reporter), run, playhead| {
+        (selection, lazy, reporter),
+        |(selection, lazy, reporter), run, playhead| {
             let lazy = (*lazy)?;
-            let mut questions = (lazy.questions)(run, *selection);
-            // Hide the questions during playback, or they would change under the pointer.
-            questions.truncate(if playhead.playing { 0 } else { MAX_QUESTIONS });
-            // A question that the user has opened stays until it is closed.
-            questions
-                .extend(open_question.filter(|open_question| !questions.contains(open_question)));
+            // Stepping to an event or clicking it selects it. Pausing stops between two events.
+            let is_on_event = !playhead.playing && playhead.time_us == run.world().now().0;
+            let event = if is_on_event {
+                why::selected_event(run)
+            } else {
+                None
+            };
             let card = (lazy.summarize_selection)(run, playhead, *selection);
             // A message's fields need all the room.
             let has_room = !matches!(selection, Selection::Message(_));
             let report = has_room.then(|| (lazy.report)(reporter, run)).flatten();
-            Some((card, questions, report))
+            Some((card, event, report))
         },
     );
-    let content = view.as_ref().as_ref().map(|(card, questions, report)| {
+    let content = view.as_ref().as_ref().map(|(card, event, report)| {
         html! {
             <>
                 if let Some(card) = card {
@@ -129,7 +123,10 @@ fn SelectionSummary(ui: &UiContext) -> Html {
                         <p class="quiet">{ t!("player-select-hint") }</p>
                     }
                 }
-                <div>{ for questions.iter().map(|question| question_item(ui, *question)) }</div>
+                // An answer stays until it is closed, because its links move the playhead.
+                if let Some(event) = ui.state.explained_event.or(*event) {
+                    { question(ui, event) }
+                }
             </>
         }
     });
@@ -146,57 +143,42 @@ fn fields(card: &InfoCard) -> Html {
     }
 }
 
-fn question_item(ui: &UiContext, question: CausalQuery) -> Html {
-    let label = t!("why-asked", question = why::question_text(question));
-    let is_open = ui.state.question == Some(question);
-    let next = if is_open { None } else { Some(question) };
+fn question(ui: &UiContext, event: u64) -> Html {
+    let is_open = ui.state.explained_event.is_some();
+    let next = if is_open { None } else { Some(event) };
     html! {
-        <div class="why" key={label.clone()} data-question={label.clone()}>
-            <button type="button" aria-expanded={is_open.to_string()} onclick={ui.change_on_click(UiChange::AskWhy(next))}>{ icon(Icon::ChevronDown) }{ label }</button>
+        <div class="why" data-part="why">
+            <button type="button" aria-expanded={is_open.to_string()} onclick={ui.change_on_click(UiChange::AskWhy(next))}>{ icon(Icon::ChevronDown) }{ why::question(event) }</button>
             if is_open {
-                <Explanation ui={ui.clone()} {question} />
+                <Answer ui={ui.clone()} {event} />
             }
         </div>
     }
 }
 
-/// Properties of [`Explanation`].
 #[derive(Properties, PartialEq)]
-pub struct ExplanationProps {
-    /// Shared UI context.
-    pub ui: UiContext,
-    /// The question to answer.
-    pub question: CausalQuery,
+struct AnswerProps {
+    ui: UiContext,
+    /// The number of the event to explain.
+    event: u64,
 }
 
-/// The answer to a "why" question, as a list of steps that each link to their event.
-///
-/// The answer is computed when the question is asked, and does not follow the playhead.
+/// An event and its causes, as a list of steps that each link to their event.
 #[component]
-pub fn Explanation(props: &ExplanationProps) -> Html {
+fn Answer(props: &AnswerProps) -> Html {
     let player = &props.ui.player;
     let lazy = use_lazy(&props.ui, true);
-    let answer: Rc<Option<Rc<WhyAnswer>>> = use_memo((props.question, lazy), |(question, lazy)| {
-        lazy.map(|lazy| (lazy.answer)(player, *question))
+    let steps = use_memo((props.event, lazy), |(event, lazy)| {
+        lazy.map_or_else(Vec::new, |lazy| (lazy.answer)(player, *event))
     });
-    let Some(answer) = &*answer else {
-        return Html::default();
-    };
     html! {
         <ol class="answer" data-part="answer" aria-live="polite">
-            { for answer.steps.iter().enumerate().map(|(index, step)| {
-                let sentence = step.sentence();
-                let seek_button = step.event.map(|(number, time)| {
-                    let player = player.clone();
-                    let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(number));
-                    html! { <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(time) }</button> }
-                });
+            { for steps.iter().map(|step| {
+                let (player, event) = (player.clone(), step.event);
+                let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
                 html! {
-                    <li key={index}>{ &sentence.text }{ " " }
-                        if !sentence.section.is_empty() {
-                            <span class="quiet">{ sentence.section }</span>{ " " }
-                        }
-                        { seek_button.unwrap_or_default() }</li>
+                    <li key={event}>{ &step.text }{ " " }
+                        <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(step.time_us) }</button></li>
                 }
             }) }
         </ol>

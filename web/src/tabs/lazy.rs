@@ -8,14 +8,13 @@
 use std::pin::Pin;
 use std::rc::Rc;
 
-use raftworks_sim::analysis::causes::CausalQuery;
 use raftworks_sim::{Rule, Run};
 use raftworks_view::app::commands::{BuildCommand, ImageFormat, UiCommand};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::action_report::{ActionReporter, action_report};
 use raftworks_view::explain::counterexample::Counterexample;
-use raftworks_view::explain::why::{WhyAnswer, questions};
+use raftworks_view::explain::why::WhyStep;
 use raftworks_view::panels::inspector::{InfoCard, selection_summary};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
@@ -37,20 +36,18 @@ type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;
 pub(crate) struct LazyModule {
     /// Renders the open panel.
     pub(crate) panel: fn(&UiContext) -> Html,
-    /// Renders the open dialog, if any, given the files that were last dropped on the page.
-    pub(crate) dialog: fn(&UiContext, Vec<web_sys::File>) -> Html,
-    /// Renders the sequence diagram or the branch comparison.
-    pub(crate) main_view: fn(&UiContext) -> Html,
+    /// Renders the open dialog, if any, given the file that was last dropped on the page.
+    pub(crate) dialog: fn(&UiContext, Option<web_sys::File>) -> Html,
+    /// Renders the sequence diagram.
+    pub(crate) sequence_view: fn(&UiContext) -> Html,
     /// Summarizes the selection.
     pub(crate) summarize_selection: fn(&Run, Playhead, Selection) -> Option<InfoCard>,
     /// Renders the branch menu, if there are at least two branches.
     pub(crate) branch_menu: fn(&UiContext) -> Html,
     /// Reports the outcome of the user's last action.
     pub(crate) report: fn(&ActionReporter, &Run) -> Option<InfoCard>,
-    /// Lists the "why" questions about the selection, most relevant first.
-    pub(crate) questions: fn(&Run, Selection) -> Vec<CausalQuery>,
-    /// Answers a "why" question.
-    pub(crate) answer: fn(&Player, CausalQuery) -> Rc<WhyAnswer>,
+    /// Answers "Why?" for the event with this number.
+    pub(crate) answer: fn(&Player, u64) -> Vec<WhyStep>,
     /// Builds the counterexample of a failed run.
     pub(crate) counterexample: fn(&Player, &Run) -> Option<Counterexample>,
     /// Renders a counterexample in place of the caption.
@@ -89,18 +86,15 @@ impl PartialEq for LazyModule {
 }
 
 fn entry_points() -> LazyModule {
-    // The palette and the help dialog list the Build tab's commands.
-    raftworks_stages::i18n::load_translations();
     LazyModule {
         panel: panels::panel,
         dialog: |ui, dropped| dialogs::dialog(ui, dropped, lazy_build::share_dialog(ui)),
-        main_view: panels::main_view,
+        sequence_view: panels::sequence_view,
         summarize_selection: |run, playhead, selection| {
             selection_summary(run.world(), playhead.time_us, selection)
         },
         branch_menu: panels::branch_menu,
         report: action_report,
-        questions,
         answer: panels::answer_now,
         counterexample: counterexample::analyze,
         render_counterexample: counterexample::render_counterexample,

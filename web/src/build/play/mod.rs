@@ -210,14 +210,13 @@ impl Play {
             }
             controller::change(|state| state.pane = Pane::Cluster);
         }
-        self.player.notify(move || {
-            let reason = ending.notice().headline.to_string();
-            if is_opening {
-                reason
-            } else {
-                t!("play-refused", reason)
-            }
-        });
+        let reason = ending.notice().headline.to_string();
+        let notice = if is_opening {
+            reason
+        } else {
+            t!("play-refused", reason)
+        };
+        self.player.notify(notice);
     }
 
     /// Ends the task of [`open`]. Returns `false` if it has ended already.

@@ -6,11 +6,8 @@ mod surface;
 mod toolbar;
 
 use std::rc::Rc;
-use std::sync::Arc;
 
-use raftworks_sim::trace::{SHIVIZ_HEADER, ShiViz};
 use raftworks_sim::{EventKind, Run};
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::selection::Selection;
 use raftworks_view::selection::hover::{HoverTarget, lane_of_address};
 use raftworks_view::sequence::EventCategory;
@@ -28,9 +25,6 @@ use crate::player::Player;
 const HIT_RADIUS_PX: f64 = 9.0;
 /// Hit-test radius for touch input, in CSS pixels.
 const TOUCH_HIT_RADIUS_PX: f64 = 18.0;
-
-/// Maximum number of events in an exported `ShiViz` log. `ShiViz` cannot display more.
-const MAX_SHIVIZ_EVENTS: u64 = 100_000;
 
 /// Properties of [`SequenceDiagram`].
 #[derive(Properties, PartialEq)]
@@ -72,8 +66,6 @@ pub(crate) enum DiagramMsg {
     SaveSvg,
     /// Exports the visible range as PNG.
     SavePng,
-    /// Exports the run up to the playhead as a `ShiViz` log.
-    SaveShiViz,
     /// The run has changed, and with it possibly the number of lanes.
     RunChanged,
 }
@@ -90,13 +82,12 @@ pub(crate) struct SequenceDiagram {
     surface: Rc<DiagramSurface>,
     drag: Option<Drag>,
     lanes: (usize, usize),
-    language: Language,
     hovered: Option<(u64, String)>,
     subscriptions: RedrawSubscriptions,
 }
 
 fn lane_counts(run: &Run) -> (usize, usize) {
-    (run.server_lanes(), sequence::client_lanes(run))
+    (run.server_lanes(), run.world().clients().len())
 }
 
 impl Component for SequenceDiagram {
@@ -115,7 +106,6 @@ impl Component for SequenceDiagram {
             surface,
             drag: None,
             lanes: player.with(|run, _| lane_counts(run)),
-            language: i18n::language(),
             hovered: None,
             subscriptions: RedrawSubscriptions::new(player, draw, changed),
         };
@@ -179,16 +169,10 @@ impl Component for SequenceDiagram {
                     platform::save_png("raftworks.png", &canvas);
                 }
             }
-            DiagramMsg::SaveShiViz => {
-                let log = player.with(|run, _| shiviz_log(run));
-                platform::save_text("raftworks-shiviz.log", "text/plain", &log);
-            }
             DiagramMsg::RunChanged => {
                 let lanes = player.with(|run, _| lane_counts(run));
-                let language = i18n::language();
-                render = lanes != self.lanes || language != self.language;
+                render = lanes != self.lanes;
                 self.lanes = lanes;
-                self.language = language;
             }
         }
         player.request_redraw();
@@ -380,18 +364,6 @@ impl SequenceDiagram {
         }
         false
     }
-}
-
-/// Replays the run up to the playhead and returns it as a `ShiViz` log with vector clocks.
-fn shiviz_log(run: &Run) -> String {
-    let actions = run.actions().to_vec();
-    let mut replay = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
-    let mut shiviz = ShiViz::new();
-    let mut log = SHIVIZ_HEADER.to_owned();
-    while replay.moment() < run.moment().min(MAX_SHIVIZ_EVENTS) && replay.step_forward().is_some() {
-        log.push_str(&shiviz.observe(replay.world()));
-    }
-    log
 }
 
 /// Prevents the default scrolling for wheel events that the diagram handles.

@@ -14,7 +14,7 @@ use raftworks_view::sequence::display_list::{DisplayList, LabelBackground, Paint
 use raftworks_view::sequence::viewport::ViewWindow;
 use raftworks_view::sequence::{
     DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot,
-    axis_end, client_lanes, draw,
+    axis_end, draw,
 };
 use wasm_bindgen::JsCast;
 use web_sys::HtmlCanvasElement;
@@ -75,7 +75,7 @@ pub(super) fn highlight_for(
 
 impl DiagramSurface {
     fn plot<'a>(&self, run: &'a Run, filter: &'a DiagramFilter, width: f64) -> Option<Plot<'a>> {
-        let lanes = run.server_lanes() + client_lanes(run);
+        let lanes = run.server_lanes() + run.world().clients().len();
         let size = (width, self.size.get().1, AXIS_HEIGHT_PX);
         let mut plot = Plot::new(run.event_index()?, self.window.get(), filter, lanes, size);
         plot.selected_lane = self.highlight.get().lane;

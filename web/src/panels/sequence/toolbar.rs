@@ -47,7 +47,6 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
                 <div class="menu-body">
                     { send(t!("sequence-save-svg"), "save-svg", "", || DiagramMsg::SaveSvg) }
                     { send(t!("sequence-save-png"), "save-png", "", || DiagramMsg::SavePng) }
-                    { send(t!("sequence-save-shiviz"), "save-shiviz", t!("sequence-save-shiviz-title"), || DiagramMsg::SaveShiViz) }
                 </div>
             </details>
         </div>
