@@ -1,16 +1,16 @@
-//! The `raftworks check-trace` command, which checks a trace (a recorded execution of a Raft
-//! cluster) or the logs of its servers against Raft's safety properties. If Raftworks recorded the
-//! trace, the command simulates the run again and checks that the events match.
+//! The `raftworks check-trace` command, which checks the logs of an etcd or raft-rs cluster against
+//! Raft's safety properties.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_sim::trace::json::{
-    ImportResult, OtherFormat, ReplayResult, TraceErrorKind, TraceImporter,
+use raftworks_sim::trace::{
+    ClockCorrection, ClockSkew, ImportResult, InvariantResult, InvariantStatus, OtherFormat,
+    TraceError, TraceFiles, TraceFormat, TraceImporter,
 };
-use raftworks_sim::trace::{InvariantResult, InvariantStatus, TraceFiles, TraceFormat};
+use raftworks_view::i18n::duration;
 use serde_json::{Value, json};
 
 use crate::check::counted;
@@ -21,7 +21,7 @@ use crate::output::{print, print_json, success_if, verdict, warning};
 
 #[derive(Args)]
 pub(crate) struct CheckTraceArguments {
-    /// Logs of etcd or raft-rs, or traces, from one cluster; - for standard input
+    /// Logs of etcd or raft-rs from one cluster; - for standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// Print the result as JSON
@@ -38,18 +38,11 @@ pub(crate) fn run(arguments: &CheckTraceArguments) -> Result<u8, String> {
         print_json(&to_json(&trace))?;
         return Ok(success_if(trace.passed()));
     }
-    for unknown in &trace.unknown_fields {
-        let (line, field) = (position(&trace.files, unknown.line), &unknown.name);
-        let mut message = format!("{line}: ignoring unknown field \"{field}\"");
-        if let Some(nearest) = &unknown.suggestion {
-            let _ = write!(message, "; did you mean \"{nearest}\"?");
-        }
-        warning(&message);
-    }
     let read_files = trace.files.all().iter().filter(|it| !it.is_skipped);
     for file in read_files.filter(|it| it.observations == 0) {
         warning(&format!("{} has no Raft events", file.name));
     }
+    warn_about_clocks(&trace);
     print(&to_text(&trace))?;
     verdict(trace.passed(), &summary(&trace))
 }
@@ -59,44 +52,45 @@ fn read(paths: &[PathBuf]) -> Result<ImportResult, String> {
     for path in paths {
         let (mut lines, name) = (LineReader::open(path)?, input::name(path));
         while let Some(bytes) = lines.next_bytes()? {
-            importer.line(&bytes).map_err(|error| match error.line {
-                0 => file_error(&name, &error.kind),
-                _ => lines.format_trace_error(&error.kind),
+            importer.line(&bytes).map_err(|error| match error {
+                TraceError::SeveralGroups(first, _) => {
+                    let help = format!("select the lines of one group, such as {first}, with grep");
+                    lines.error_with_help(&error.to_string(), &help)
+                }
+                _ => file_error(&name, error),
             })?;
         }
         let ended = importer.end_file(&name);
-        ended.map_err(|error| file_error(&name, &error.kind))?;
+        ended.map_err(|error| file_error(&name, error))?;
     }
-    let rejected = importer.rejected_file().map(str::to_owned);
     importer.finish().map_err(|error| {
         let names: Vec<String> = paths.iter().map(|path| input::name(path)).collect();
-        file_error(&rejected.unwrap_or_else(|| names.join(", ")), &error.kind)
+        file_error(&names.join(", "), error)
     })
 }
 
 /// Formats an error that concerns a whole file.
-fn file_error(name: &str, kind: &TraceErrorKind) -> String {
-    let hint = match kind {
-        TraceErrorKind::MixedFormats { .. } => {
-            return with_help(&format!("{name}: {kind}"), "check these files separately");
+fn file_error(name: &str, error: TraceError) -> String {
+    let title = format!("{name}: {error}");
+    let hint = match error {
+        TraceError::MixedFormats { .. } => {
+            return with_help(&title, "check these files separately");
         }
-        TraceErrorKind::Unrecognized(Some(other)) => hint(*other),
+        TraceError::TooManyMessages => return with_help(&title, "check a shorter period"),
+        TraceError::Unrecognized(Some(other)) => hint(other),
         _ => "",
     };
     let mut help = format!("{hint}check-trace reads these formats:");
     for format in TraceFormat::ALL {
         let _ = write!(help, "\n  {:<13} {}", format.name(), description(format));
     }
-    with_help(&format!("{name}: {kind}"), &help)
+    with_help(&title, &help)
 }
 
 fn hint(other: OtherFormat) -> &'static str {
     match other {
         OtherFormat::Recording => {
             "this is a recording; drop it on the playground, or draw it with `raftworks render`\n"
-        }
-        OtherFormat::History => {
-            "this looks like a Jepsen history; check it with `raftworks check-history`\n"
         }
         OtherFormat::Compressed => "this file is compressed; decompress it first\n",
         OtherFormat::OtherLog => {
@@ -110,9 +104,6 @@ fn description(format: TraceFormat) -> &'static str {
     match format {
         TraceFormat::EtcdLog => "logs of etcd, as JSON or text",
         TraceFormat::RaftRsLog => "logs of raft-rs, from slog or log",
-        TraceFormat::EtcdTla => "TLA+ traces of etcd/raft",
-        TraceFormat::Observations => "JSON Lines with the states of any Raft implementation",
-        TraceFormat::Raftworks => "traces from `raftworks trace`",
     }
 }
 
@@ -124,26 +115,42 @@ fn position(files: &TraceFiles, line: u64) -> String {
     }
 }
 
+/// Warns if the timestamps contradict the order of events, which would mislead a reader who compares
+/// the files.
+fn warn_about_clocks(trace: &ImportResult) {
+    let skew = ClockSkew::estimate(&trace.observed);
+    for correction in &skew.corrections {
+        warning(&describe_correction(correction, &trace.files));
+    }
+    if let Some(us) = skew.contradiction_us {
+        let amount = duration(us);
+        warning(&format!(
+            "the timestamps contradict the order of events by up to {amount}"
+        ));
+    }
+}
+
+fn describe_correction(correction: &ClockCorrection, files: &TraceFiles) -> String {
+    let clock = format!("the clock of server {}", correction.server);
+    let amount = duration(correction.by_us.unsigned_abs());
+    if correction.is_jump {
+        let position = position(files, correction.line);
+        format!("{clock} seems to jump by about {amount} before {position}")
+    } else if correction.by_us < 0 {
+        format!("{clock} seems to be about {amount} ahead")
+    } else {
+        format!("{clock} seems to be about {amount} behind")
+    }
+}
+
 fn to_text(trace: &ImportResult) -> String {
-    let observations = counted(trace.observations as usize, "observation");
+    let observations = counted(trace.observed.len(), "observation");
     let mut out = format!("{observations}, format: {}\n", trace.format.name());
-    if let Some(replay) = &trace.replay {
-        out.push_str(&replay.to_string());
-    }
-    if trace.has_separate_clocks() {
-        out.push_str(&servers_by_file(trace));
-    }
+    out.push_str(&servers_by_file(trace));
     out.push('\n');
     for result in &trace.results {
         let text = result.describe(|line| position(&trace.files, line));
         let _ = writeln!(out, "{text}");
-    }
-    let is_inconclusive = trace.results.iter().any(|it| it.inconclusive.is_some());
-    if is_inconclusive && trace.format == TraceFormat::Observations {
-        out.push_str(
-            "\nnote: a missing vote or entry is a violation only if that server has reported \
-             \"started\": true and is not \"sampled\"\n",
-        );
     }
     out + "\n"
 }
@@ -176,37 +183,23 @@ fn summary(trace: &ImportResult) -> String {
     let violated = verdicts()
         .filter(|it| matches!(it, InvariantStatus::Violated { .. }))
         .count();
-    let mut failures = Vec::new();
     if violated > 0 {
-        failures.push(format!("{violated} of {total} properties violated"));
-    }
-    if trace.replay.as_ref().is_some_and(|it| !it.is_match()) {
-        failures.push("the replay differs from the trace".to_owned());
-    }
-    if !trace.is_checked() {
-        failures.push("the trace has too little data to check any property".to_owned());
-    }
-    if failures.is_empty() {
-        format!("{checked} of {total} properties checked, no violations")
+        format!("{violated} of {total} properties violated")
+    } else if checked == 0 {
+        "the logs have too little data to check any property".to_owned()
     } else {
-        failures.join(", ")
+        format!("{checked} of {total} properties checked, no violations")
     }
 }
 
 fn to_json(trace: &ImportResult) -> Value {
     let files = &trace.files;
-    let unknown = trace.unknown_fields.iter().map(|it| {
-        let fields = json!({ "field": it.name, "nearest": it.suggestion });
-        with_position(fields, files, it.line)
-    });
     let properties = trace.results.iter().map(|it| property_to_json(it, files));
     json!({
         "format": trace.format.name(),
         "ok": trace.passed(),
-        "observations": trace.observations,
-        "replay": trace.replay.as_ref().map(replay_to_json),
+        "observations": trace.observed.len(),
         "properties": properties.collect::<Vec<_>>(),
-        "unknown_fields": unknown.collect::<Vec<_>>(),
     })
 }
 
@@ -242,17 +235,4 @@ fn with_position(mut object: Value, files: &TraceFiles, line: u64) -> Value {
         object["line"] = json!(line);
     }
     object
-}
-
-fn replay_to_json(replay: &ReplayResult) -> Value {
-    let mismatch = replay.mismatch.as_ref();
-    json!({
-        "scenario": replay.title,
-        "seed": replay.seed.to_string(),
-        "events": replay.events,
-        "same": replay.is_match(),
-        "same_engine": replay.same_engine,
-        "line": mismatch.map(|mismatch| mismatch.line),
-        "difference": mismatch.map(|mismatch| mismatch.kind.to_string()),
-    })
 }

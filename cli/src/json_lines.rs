@@ -1,20 +1,18 @@
-//! Reads and writes JSON Lines files. The length, nesting depth and number of lines are checked
-//! before a line is decoded.
+//! Reads and writes JSON Lines files. The length of a line is checked before it is decoded.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::{Path, PathBuf};
 
-use raftworks_sim::scenario::parse_run_action;
-use raftworks_sim::trace::json::{MAX_LINE_BYTES, TraceErrorKind, decode};
 use serde_json::Value;
 
-use crate::diagnostic::{Diagnostic, parse_error};
+use crate::diagnostic::Diagnostic;
 use crate::input::{self, STANDARD_INPUT, io_error};
 
-const ONE_OBJECT_PER_LINE: &str = "each line must be one JSON object";
+/// Maximum line length in bytes.
+const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// Reads a file of JSON lines.
+/// Reads a file line by line, as JSON or as bytes.
 pub(crate) struct LineReader {
     name: String,
     file: BufReader<Box<dyn Read>>,
@@ -51,16 +49,17 @@ impl LineReader {
     /// Decodes the next line that is not blank.
     fn next(&mut self) -> Result<Option<Value>, String> {
         while let Some(bytes) = self.next_bytes()? {
-            let value = decode(&bytes, self.line_number);
-            let value = value.map_err(|kind| self.format_trace_error(&kind))?;
-            if value.is_some() {
-                return Ok(value);
+            if bytes.trim_ascii().is_empty() {
+                continue;
             }
+            return serde_json::from_slice(&bytes)
+                .map(Some)
+                .map_err(|error| self.syntax_error(&error));
         }
         Ok(None)
     }
 
-    /// Reads the next line, or only its start if it exceeds the length limit.
+    /// Reads the next line. Fails if it exceeds the length limit.
     pub(crate) fn next_bytes(&mut self) -> Result<Option<Vec<u8>>, String> {
         let mut bytes = Vec::new();
         let mut line = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);
@@ -71,74 +70,36 @@ impl LineReader {
         }
         self.line_number += 1;
         self.last_line.clone_from(&bytes);
+        if bytes.len() > MAX_LINE_BYTES {
+            return Err(self.error("the line is longer than 1 MiB"));
+        }
         Ok(Some(bytes))
     }
 
     /// Formats an error about the line that was read last.
     pub(crate) fn error(&self, title: &str) -> String {
-        self.error_at(0, 1, title, None)
+        self.error_at(0, title, None)
     }
 
-    /// Formats a trace error in the line that was read last, marking its position where possible.
-    pub(crate) fn format_trace_error(&self, kind: &TraceErrorKind) -> String {
-        let title = kind.to_string();
-        let header = || serde_json::from_slice::<Value>(&self.last_line).unwrap_or_default();
-        let field = |name: &str, title: &str, help: &str| {
-            let key = format!("\"{name}\"");
-            let line = String::from_utf8_lossy(&self.last_line);
-            let (byte, length) = line.find(&key).map_or((0, 1), |byte| (byte, key.len()));
-            self.error_at(byte, length, title, Some(help))
-        };
-        match kind {
-            TraceErrorKind::SeveralGroups(first, _) => {
-                let help = format!("select the lines of one group, such as {first}, with grep");
-                self.error_at(0, 1, &title, Some(&help))
-            }
-            TraceErrorKind::InvalidJson { column, message } => {
-                // serde_json appends the position, and reports column 0 after the newline.
-                let (reason, _) = message.rsplit_once(" at line ").unwrap_or((message, ""));
-                let byte = column.checked_sub(1).unwrap_or(self.last_line.len());
-                let title = format!("invalid JSON: {reason}");
-                self.error_at(byte, 1, &title, Some(ONE_OBJECT_PER_LINE))
-            }
-            TraceErrorKind::Scenario(error) => {
-                let origin = format!("{} (scenario)", self.name);
-                parse_error(
-                    &origin,
-                    header()["scenario"].as_str().unwrap_or_default(),
-                    error,
-                )
-            }
-            TraceErrorKind::Action(error) => {
-                let header = header();
-                let actions = header["actions"].as_array().into_iter().flatten();
-                let mut actions = actions.filter_map(Value::as_str);
-                let action = actions.find(|text| parse_run_action(text).is_err());
-                let origin = format!("{} (action)", self.name);
-                parse_error(&origin, action.unwrap_or_default(), error)
-            }
-            TraceErrorKind::InvalidField { name, .. } => {
-                field(name, &format!("invalid value for \"{name}\""), &title)
-            }
-            TraceErrorKind::InvalidSeed => field("seed", "invalid value for \"seed\"", &title),
-            TraceErrorKind::ActionNotString => {
-                field("actions", "invalid value for \"actions\"", &title)
-            }
-            TraceErrorKind::UnknownRole(_) => field("role", "invalid value for \"role\"", &title),
-            TraceErrorKind::NotAnObject | TraceErrorKind::LineTooLong => {
-                self.error_at(0, 1, &title, Some(ONE_OBJECT_PER_LINE))
-            }
-            _ => self.error_at(
-                0,
-                1,
-                &title,
-                Some("see \"Trace formats\" in the Raftworks book"),
-            ),
-        }
+    /// Formats an error about the line that was read last, with advice.
+    pub(crate) fn error_with_help(&self, title: &str, help: &str) -> String {
+        self.error_at(0, title, Some(help))
     }
 
-    /// Formats an error with a marker of `length` characters that starts at `byte`.
-    fn error_at(&self, byte: usize, length: usize, title: &str, help: Option<&str>) -> String {
+    fn syntax_error(&self, error: &serde_json::Error) -> String {
+        // serde_json appends the position, and reports column 0 after the newline.
+        let message = error.to_string();
+        let (reason, _) = message.rsplit_once(" at line ").unwrap_or((&message, ""));
+        let byte = error
+            .column()
+            .checked_sub(1)
+            .unwrap_or(self.last_line.len());
+        let title = format!("invalid JSON: {reason}");
+        self.error_at(byte, &title, Some("each line must be one JSON object"))
+    }
+
+    /// Formats an error with a marker at `byte`.
+    fn error_at(&self, byte: usize, title: &str, help: Option<&str>) -> String {
         let line = String::from_utf8_lossy(&self.last_line);
         let source = line.trim_end_matches(['\r', '\n']);
         let diagnostic = Diagnostic {
@@ -150,7 +111,7 @@ impl LineReader {
                 .char_indices()
                 .take_while(|(at, _)| *at < byte)
                 .count(),
-            length,
+            length: 1,
             label: None,
             help,
         };

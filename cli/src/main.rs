@@ -1,10 +1,9 @@
-//! The `raftworks` command: runs, checks, fuzzes and traces Raft scenarios.
+//! The `raftworks` command: runs, checks and fuzzes Raft scenarios.
 //!
 //! This crate handles files, threads, progress bars, output and exit codes. The simulator itself
 //! is in `raftworks-sim`.
 
 mod check;
-mod check_history;
 mod check_trace;
 mod diagnostic;
 mod fmt;
@@ -27,7 +26,6 @@ mod stages;
 #[cfg(test)]
 mod tests;
 mod time_argument;
-mod trace;
 
 use std::io::IsTerminal;
 use std::process::ExitCode;
@@ -46,7 +44,7 @@ Examples:
   raftworks fuzz --seeds 0..1000
   raftworks fuzz -- ./my-raft
   raftworks test --stage 1 raft.js
-  raftworks check-trace cluster.jsonl
+  raftworks check-trace m1.log m2.log m3.log
   raftworks plan quorum --voters 1..5
 
 Exit status:
@@ -111,40 +109,20 @@ enum Command {
         "test --stage 8 --json -- go run .",
     ))]
     Test(stages::TestArguments),
-    /// Export a run as a trace (JSON Lines, etcd TLA+, ShiViz)
-    #[command(after_help = examples!(
-        "trace scenarios/leader-crash.raft -o run.jsonl",
-        "trace scenarios/leader-crash.raft --format shiviz",
-    ))]
-    #[expect(clippy::doc_markdown, reason = "help text is not Markdown")]
-    Trace(trace::TraceArguments),
-    /// Check the logs or traces of a Raft cluster for violations
+    /// Check the logs of etcd or raft-rs for safety violations
     #[command(after_help = examples!(
         "check-trace m1.log m2.log m3.log",
-        "check-trace - < cluster.jsonl",
+        "check-trace - < cluster.log",
     ))]
     CheckTrace(check_trace::CheckTraceArguments),
-    /// Check a Jepsen history for linearizability
-    #[command(after_help = examples!(
-        "check-history store/latest/history.edn",
-        "check-history --initial 0 --strict-cas jepsen.log",
-    ))]
-    CheckHistory(check_history::CheckHistoryArguments),
-    /// Measure simulated failover time, latency or throughput
+    /// Measure failover time, latency, throughput or maximum load
     #[command(after_help = examples!(
         "bench scenarios/leader-crash.raft --seeds 0..100",
         "bench cluster.raft --metric latency --compare \"disk 5ms\"",
+        "bench cluster.raft --metric load --seeds 0..2",
         "bench --preset figure-16 -o figure-16.svg",
     ))]
     Bench(lab::bench::BenchArguments),
-    /// Find the best of several settings for a scenario
-    #[command(after_help = examples!(
-        "tune scenarios/leader-crash.raft --try \"option pre-vote on,off\"",
-    ))]
-    Tune(lab::tune::TuneArguments),
-    /// Find the maximum sustainable request rate
-    #[command(after_help = examples!("load-test cluster.raft --seeds 0..2"))]
-    LoadTest(lab::load_test::LoadArguments),
     /// Plan quorums, election timeouts and leader placement
     #[command(subcommand, after_help = examples!(
         "plan quorum --voters 1..5",
@@ -221,12 +199,8 @@ fn main() -> ExitCode {
         Command::Shrink(arguments) => shrink::run(&arguments),
         Command::New(arguments) => stages::new::run(&arguments),
         Command::Test(arguments) => stages::run(&arguments),
-        Command::Trace(arguments) => trace::run(&arguments),
         Command::CheckTrace(arguments) => check_trace::run(&arguments),
-        Command::CheckHistory(arguments) => check_history::run(&arguments),
         Command::Bench(arguments) => lab::bench::run(&arguments),
-        Command::Tune(arguments) => lab::tune::run(&arguments),
-        Command::LoadTest(arguments) => lab::load_test::run(&arguments),
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
         Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),
         Command::Plan(Plan::Leader(arguments)) => lab::plan::leader::run(&arguments),

@@ -8,7 +8,6 @@ use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
-use raftworks_view::i18n::{self, Language};
 use raftworks_view::markup::escape;
 
 use crate::input::io_error;
@@ -49,9 +48,6 @@ pub(crate) struct RenderArguments {
     /// Color theme; auto follows the viewer's system setting
     #[arg(long, value_enum, default_value_t = Theme::Auto)]
     theme: Theme,
-    /// Language of the labels and captions: en or de
-    #[arg(long, default_value = "en", value_parser = parse_language)]
-    lang: Language,
     /// Omit the captions
     #[arg(long)]
     no_text: bool,
@@ -94,10 +90,6 @@ pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     is_svg
         .then_some(path)
         .ok_or_else(|| "the file name must end in .svg".to_owned())
-}
-
-fn parse_language(code: &str) -> Result<Language, String> {
-    Language::from_tag(code).ok_or_else(|| "expected en or de".to_owned())
 }
 
 /// Returns the first and last time to render. They are equal for a still image.
@@ -182,7 +174,6 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
 }
 
 pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
-    i18n::set_language(arguments.lang);
     let animation = match arguments.played.file() {
         Some(path) if recording_file::is_recording(path) => render_recording(arguments, path)?,
         _ => render_scenario(arguments)?,

@@ -18,8 +18,6 @@ const DOCUMENTS: &[&str] = &[
     "docs/threats.md",
     "docs/crdts.md",
     "docs/check-logs.md",
-    "docs/check-traces.md",
-    "docs/check-histories.md",
     "docs/fuzz-on-many-machines.md",
     "docs/test-a-program.md",
     "docs/measure.md",

@@ -1,5 +1,5 @@
-//! Tests that `bench`, `tune`, `load-test` and `plan timeouts` use all of their input, and say so
-//! when they have no result.
+//! Tests that `bench` and `plan timeouts` use all of their input, and say so when they have no
+//! result.
 
 use raftworks_labs::experiment::statistics::{Sample, Statistic};
 use serde_json::json;
@@ -19,11 +19,7 @@ fn experiments_explain_that_a_fixed_timeout_elects_no_leader() {
     let text = "servers 3\nheartbeat 100ms\nelection-timeout 1000ms\nlatency 150us\n\
                 when leader after 1s crash leader\n";
     let path = file("fixed.raft", text.as_bytes());
-    for command in [
-        ["bench"].as_slice(),
-        &["tune", "--try", "disk 1ms,2ms"],
-        &["load-test"],
-    ] {
+    for command in [["bench"].as_slice(), &["bench", "--metric", "load"]] {
         let verdict = failure(&[command, &[&path, "--seeds", "0..10"]].concat());
         for part in ["No leader was elected", "never happened", "such as 1s..2s"] {
             assert!(verdict.contains(part), "{verdict}");
@@ -75,17 +71,15 @@ fn a_few_seeds_support_no_verdict() {
         slow,
     ]));
     assert!(output.contains("too few runs"), "{output}");
-    let verdict = failure(&["tune", &path, "--seeds", "0..2", "--try", "disk 1ms,9ms"]);
-    assert!(verdict.contains("at least 10 runs"), "{verdict}");
 }
 
 #[test]
-fn load_test_fails_if_even_the_lowest_rate_is_too_high() {
+fn bench_fails_if_even_the_lowest_rate_is_too_high() {
     let path = file(
         "slow.raft",
         b"servers 3\noption apply 300ms\nclient timeout 20s\n",
     );
-    let verdict = failure(&["load-test", &path, "--seeds", "0..3"]);
+    let verdict = failure(&["bench", &path, "--metric", "load", "--seeds", "0..3"]);
     assert!(verdict.contains("at 10 requests/s"), "{verdict}");
 }
 
@@ -199,28 +193,6 @@ fn plan_timeouts_accounts_for_per_server_timers() {
 }
 
 #[test]
-fn tune_rejects_settings_that_stop_the_cluster() {
-    let path = inline("servers 3; until 3s; when leader after 1s crash leader");
-    let setting = "election-timeout 5s..10s,1s..2s";
-    let result = json(&[
-        "tune",
-        &path,
-        "--seeds",
-        "0..20",
-        "--metric",
-        "elections",
-        "--try",
-        setting,
-        "--json",
-    ]);
-    assert_eq!(result["best"], json!([]));
-    for attempt in result["tried"].as_array().unwrap() {
-        assert_eq!(attempt["loses_progress"], true);
-        assert!(attempt["ratio"].as_f64().unwrap() < 1.0);
-    }
-}
-
-#[test]
 fn plan_leader_fails_if_no_leader_is_elected() {
     for text in ["servers 3; latency 200ms", "servers 3; disk 2s"] {
         let verdict = failure(&["plan", "leader", &inline(text)]);
@@ -275,20 +247,13 @@ fn every_outcome_of_a_custom_attack_has_a_reason() {
 #[test]
 fn comparisons_warn_about_per_server_settings_that_take_precedence() {
     let path = inline("servers 3; until 1s; server 2 heartbeat 20ms; server 3 pre-vote on");
-    for (command, option) in [("bench", "--sweep"), ("tune", "--try")] {
-        let output = raftworks(&[
-            command,
-            &path,
-            "--seeds",
-            "0..1",
-            option,
-            "heartbeat 9ms,30ms",
-        ]);
-        let warnings = stderr(&output);
-        assert!(
-            warnings.contains("\"server 2 heartbeat 20ms\" takes precedence"),
-            "{warnings}"
-        );
-        assert!(!warnings.contains("pre-vote"), "{warnings}");
-    }
+    let sweep = "heartbeat 9ms,30ms";
+    let warnings = stderr(&raftworks(&[
+        "bench", &path, "--seeds", "0..1", "--sweep", sweep,
+    ]));
+    assert!(
+        warnings.contains("\"server 2 heartbeat 20ms\" takes precedence"),
+        "{warnings}"
+    );
+    assert!(!warnings.contains("pre-vote"), "{warnings}");
 }

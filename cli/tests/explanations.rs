@@ -26,20 +26,23 @@ fn lost_replies_are_an_outage() {
     );
     let phrases = [
         "Every message from servers 2 and 3 to server 1 is lost.",
-        "Nothing has been committed for about 5 s.",
+        "Nothing has been committed for 5.0 s.",
         "writes unavailable for 5000 ms; still unavailable at the end",
-        "Stop dropping messages",
+        "One of three voters is available to server 1. A commit needs two.",
     ];
     assert_says(&output, &phrases);
 }
 
 #[test]
-fn servers_lost_to_a_forced_reconfiguration_are_not_restarted() {
+fn wiped_disks_are_named_before_the_steps_of_a_violation() {
     let output = explain(
-        "servers 5; until 8s; at 10ms timeout 1; at 1s crash 2 3 4 5; at 2s force members 1 2 on 1",
+        "servers 3; until 3s; at 10ms timeout 1; at 500ms write x=1; at 1s wipe 2 3; \
+         at 1100ms crash 1; at 1200ms restart 2 3",
     );
-    let advice = output.lines().rfind(|line| line.contains('→')).unwrap();
-    assert!(advice.ends_with("Restart server 2: restart 2"), "{output}");
+    let first = output.lines().find(|line| line.contains(" ! "));
+    let wiped = "! Broken assumption: The disks of servers 2 and 3 were wiped.";
+    assert_eq!(first.map(str::trim), Some(wiped), "{output}");
+    assert_says(&output, &["no longer holds after this step."]);
 }
 
 #[test]
@@ -63,11 +66,11 @@ fn violation_is_blamed_on_the_action_that_caused_it() {
 }
 
 #[test]
-fn late_votes_are_explained() {
-    let output = explain("servers 3; until 10s; latency 200ms..250ms");
+fn outage_without_a_fault_states_only_what_was_observed() {
+    let output = explain("servers 3; until 10s; latency 400ms..450ms");
     let phrases = [
-        "Votes can take longer than the election timeout.",
-        "Use a longer election timeout: switch election-timeout",
+        "   0.000 s  There is no leader.\n",
+        "All three voters are running. An election needs two.",
     ];
     assert_says(&output, &phrases);
 }
@@ -78,20 +81,25 @@ fn learner_is_told_apart_from_the_voters() {
         "servers 4; members 1 2 3 learners 4; until 3s; at 1s crash voters; \
          at 1100ms cas lock nothing mine",
     );
-    assert_says(&output, &["All voters are down.", "lock = mine if unset"]);
-    assert!(!output.contains("All servers are down"), "{output}");
+    assert_says(
+        &output,
+        &[
+            "None of the three voters is running.",
+            "lock = mine if unset",
+        ],
+    );
 }
 
 #[test]
-fn each_kind_of_stall_names_its_cause() {
-    for (steps, cause) in [
+fn each_kind_of_fault_is_listed() {
+    for (steps, fault) in [
         (
             "at 1s set all -> all loss 95%",
             "Some messages between all members are lost.",
         ),
         ("at 1s disk all latency 5s", "have slow disks."),
         ("at 1s disk 2 3 full", "Servers 2 and 3 have full disks."),
-        ("option limit log-entries 10", "The leader's log is full."),
+        ("option limit log-entries 10", "Server 1 has a full log."),
         (
             "at 1s flap all -> all every 100ms up 1%",
             "is intermittent.",
@@ -110,7 +118,7 @@ fn each_kind_of_stall_names_its_cause() {
         ),
     ] {
         let cluster = "servers 3; until 4s; client pause 50ms; at 10ms timeout 1";
-        assert_says(&explain(&format!("{cluster}; {steps}")), &[cause]);
+        assert_says(&explain(&format!("{cluster}; {steps}")), &[fault]);
     }
 }
 
@@ -125,9 +133,16 @@ fn values_that_are_out_of_date_do_not_agree() {
 }
 
 #[test]
-fn wiped_server_stays_down_while_other_faults_are_repaired() {
-    let output =
-        explain("servers 3; until 4s; at 10ms timeout 1; at 500ms wipe 3; at 1s cut 2 -> 1");
-    assert_says(&output, &["Heal the network"]);
-    assert!(!output.contains("Restart"), "{output}");
+fn every_new_fault_starts_a_line() {
+    let output = explain(
+        "servers 5; until 2s; option pre-vote on; at 10ms timeout 1; at 500ms crash 3; \
+         at 1s disk 4 full; at 1500ms slow 5 1ms",
+    );
+    let lines = [
+        "   0.500 s  Server 3 is down. Server 1 is the leader.\n",
+        "   1.000 s  Server 1 is the leader. Server 3 is down. Server 4 has a full disk.\n",
+        "   1.500 s  Server 1 is the leader. Server 3 is down. Server 4 has a full disk. Server 5 \
+         is slow.\n",
+    ];
+    assert_says(&output, &lines);
 }

@@ -243,6 +243,24 @@ fn resume_runs_only_the_missing_seeds() {
     assert_eq!(json_lines(&path).len(), 6);
 }
 
+#[test]
+fn resume_keeps_a_last_line_that_is_not_truncated() {
+    let path = temp_path("unterminated.jsonl");
+    let arguments = ["--seeds", "0..5", "--json-lines", &path, "--resume"];
+    fs::write(&path, "my notes").expect("a file");
+    let foreign = raftworks(&[&["fuzz"], &arguments[..]].concat());
+    assert!(stderr(&foreign).contains("not a JSON object"));
+    assert_eq!(fs::read_to_string(&path).expect("the notes"), "my notes");
+
+    // A complete result that lacks only its newline is not run again.
+    fs::remove_file(&path).expect("the file");
+    fuzz(&arguments);
+    let text = fs::read_to_string(&path).expect("the lines");
+    fs::write(&path, text.trim_end()).expect("a file");
+    fuzz(&arguments);
+    assert_eq!(fs::read_to_string(&path).expect("the lines"), text);
+}
+
 /// After Ctrl-C, the summary and the result file cover exactly the finished seeds.
 #[cfg(unix)]
 #[test]

@@ -83,36 +83,27 @@ fn no_command_passes_control_characters_to_a_terminal() {
         ("merge results.jsonl", true),
         ("fuzz --seeds 0..1 --json \"$FILE\"", true),
         ("shrink --max-runs 5 \"$FILE\"", true),
-        ("trace \"$FILE\"", true),
-        ("trace --format etcd-tla \"$FILE\"", true),
-        ("trace --format shiviz \"$FILE\"", true),
-        ("trace \"$FILE\" -o own.jsonl", true),
-        ("check-trace own.jsonl", true),
-        ("check-trace observed.jsonl", true),
-        ("check-trace --json observed.jsonl", true),
+        ("check-trace m1.log", true),
+        ("check-trace --json m1.log", true),
         ("bench --seeds 0..2 plain.raft --compare \"$SETTING\"", true),
         (
             "bench --seeds 0..2 plain.raft --compare \"$SETTING\" --csv",
             true,
         ),
         (
-            "tune --seeds 0..2 \"$FILE\" --try 'heartbeat 20ms,50ms'",
+            "bench --seeds 0..2 \"$FILE\" --sweep 'heartbeat 20ms,50ms'",
             true,
         ),
-        ("load-test --seeds 0..1 \"$FILE\"", true),
+        ("bench --metric load --seeds 0..1 \"$FILE\"", true),
         ("plan leader \"$FILE\"", true),
         ("render \"$FILE\"", true),
         ("render \"$FILE\" -o \"$TEXT.svg\"", true),
         ("link \"$FILE\"", true),
         ("attack --scenario \"$FILE\"", false),
         ("crdt --scenario \"$FILE\"", false),
-        ("attack --cluster \"$FILE\" --print-scenario", false),
         ("crdt bank --cluster \"$FILE\" --print-scenario", false),
         ("check broken.raft", false),
         ("check-trace \"$FILE\"", false),
-        ("check-history \"$FILE\"", false),
-        ("check-history history.edn", true),
-        ("check-history --json history.edn", true),
         ("merge \"$FILE\"", false),
         ("mdbook < \"$FILE\"", false),
         ("run \"missing$TEXT\"", false),
@@ -132,14 +123,10 @@ fn no_command_passes_control_characters_to_a_terminal() {
         let argument = text.replace('\0', "");
         let path = file(&format!("{argument}.raft"), scenario_with(text).as_bytes());
         file("broken.raft", format!("servers 3 x{text}\n").as_bytes());
-        let fields = format!(":process {0} :f :read :key {0} :value {0}", quoted(text));
-        let history = format!("{{:type :invoke {fields}}}\n{{:type :ok {fields}}}");
-        file("history.edn", history.as_bytes());
-        let leaders = [text, "b"].map(|name| json!({"server": name, "role": "leader", "term": 1}));
-        file(
-            "observed.jsonl",
-            format!("{}\n{}\n", leaders[0], leaders[1]).as_bytes(),
-        );
+        let member_name: String = text.chars().filter(|&c| c != '\n').take(16).collect();
+        let log =
+            format!("published {{Name:{member_name} ClientURLs:[]}}\na1 became leader at term 1\n");
+        file("m1.log", log.as_bytes());
         let _ = std::fs::remove_file(temp_path("results.jsonl"));
         let link = stdout(&raftworks(&["link", &path]));
         let setting = format!("title {}", quoted(&argument.replace(';', "")));
@@ -286,22 +273,6 @@ fn a_shell_reads_quoted_text_as_one_word() {
         let command = format!("printf '<%s>' {}", escape::shell(&text));
         let output = Command::new("sh").args(["-c", &command]).output();
         assert_eq!(stdout(&output.expect("a shell")), format!("<{text}>"));
-    }
-}
-
-#[test]
-fn shiviz_records_stay_two_lines_long() {
-    for text in strings() {
-        let path = file("a.raft", scenario_with(&text).as_bytes());
-        let log = stdout(&raftworks(&["trace", &path, "--format", "shiviz"]));
-        // These are the line terminators of JavaScript, in which ShiViz is written.
-        let lines = log.trim_end().split(['\n', '\r', '\u{2028}', '\u{2029}']);
-        let lines: Vec<&str> = lines.skip(2).collect();
-        assert!(lines.iter().any(|line| line.starts_with("write ")));
-        for record in lines.chunks(2) {
-            let (_, clock) = record[1].split_once(' ').expect("a host and a clock");
-            assert!(serde_json::from_str::<Value>(clock).is_ok(), "{record:?}");
-        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Tests of `bench`, `tune`, `load-test`, `plan`, `attack` and `crdt`.
+//! Tests of `bench`, `plan`, `attack` and `crdt`.
 
 use crate::common::{json, raftworks, stderr, stdout};
 use raftworks_labs::security::view::THREATS;
@@ -114,6 +114,18 @@ fn bench_rejects_invalid_arguments() {
             &["--sweep", "loss 1%,2%", "--seeds", "0..500000"],
             "limit of 500000",
         ),
+        (
+            &["--sweep", "loss 1%,2%", "--sweep", "disk 1ms,2ms"],
+            "cannot be used multiple times",
+        ),
+        (
+            &["--metric", "load", "--sweep", "loss 1%,2%"],
+            "cannot be used with",
+        ),
+        (
+            &["--metric", "load", "--compare", "loss 1%"],
+            "cannot be used with",
+        ),
         (&["--seeds", "5..5"], "a non-empty range"),
         (&["--metric", "speed"], "failover"),
         (&["-o", "chart.png"], "end in .svg"),
@@ -171,83 +183,32 @@ fn bench_draws_charts() {
     assert!(one.contains("class=\"curve") && one.contains("<desc>raftworks bench"));
     let (table, sweep) = bench(&latency, "sweep.svg");
     assert!(table.contains("latency 5ms") && sweep.contains("by latency"));
-    let both = [&latency[..], &["--sweep", "loss 0%,5%", "--csv"]].concat();
-    let (table, heat) = bench(&both, "heat.svg");
-    assert_eq!(table.lines().count(), 7, "{table}");
-    assert!(table.lines().next().unwrap().contains("latency,loss"));
-    assert_eq!(heat.matches("<rect class=\"heat\"").count(), 6);
+    let (csv, _) = bench(&[&latency[..], &["--csv"]].concat(), "sweep.svg");
+    assert_eq!(csv.lines().count(), 4, "{csv}");
+    assert!(csv.lines().next().unwrap().contains(",latency,"), "{csv}");
 }
 
 #[test]
-fn bench_merges_and_validates_cache_files() {
-    let (file, dir) = (
-        crate::common::scenario("leader-crash"),
-        empty_temp_dir("shared"),
-    );
-    let path = |name: &str| dir.join(name).to_str().unwrap().to_owned();
-    let bench = |seeds: &str, cache: &str| {
-        let result = json(&["bench", &file, "--seeds", seeds, "--cache", cache, "--json"]);
-        (result["p50"].clone(), result["mean"].clone())
-    };
-    let (one, other, all) = (path("1.jsonl"), path("2.jsonl"), path("all.jsonl"));
-    bench("0..10", &one);
-    bench("10..30", &other);
-    let read = |path: &String| std::fs::read_to_string(path).unwrap();
-    let both = read(&other) + &read(&one);
-    // A process that was killed in the middle of a line.
-    std::fs::write(&all, both.clone() + "{\"exper").unwrap();
-    assert_eq!(bench("0..30", &all), bench("0..30", &path("alone.jsonl")));
-    assert_eq!(read(&all), both, "nothing was left to run");
-    // A foreign file is left alone, and a complete line without a newline is kept.
-    std::fs::write(&all, "my notes").unwrap();
-    let foreign = raftworks(&["bench", &file, "--seeds", "0..1", "--cache", &all]);
-    assert!(stderr(&foreign).contains("not a JSON object"));
-    assert_eq!(read(&all), "my notes");
-    std::fs::write(&all, both.trim_end()).unwrap();
-    assert_eq!(bench("0..30", &all), bench("0..30", &path("alone.jsonl")));
-    assert_eq!(read(&all), both);
-    std::fs::write(&all, "{}\n").unwrap();
-    let invalid = raftworks(&["bench", &file, "--cache", &all]);
-    assert!(stderr(&invalid).contains("invalid cache entry"));
-    // An edited value.
-    let changed = read(&one).replacen("\"values\":[", "\"values\":[1", 1);
-    std::fs::write(&all, changed).unwrap();
-    let invalid = raftworks(&["bench", &file, "--cache", &all]);
-    assert!(stderr(&invalid).contains("invalid cache entry"));
-}
-
-#[test]
-fn tune_finds_better_settings() {
-    let file = crate::common::scenario("leader-crash");
-    let parameters = [
-        "--try",
-        "election-timeout 150ms..300ms,100ms..200ms",
-        "--try",
-        "loss 0%,1%",
-    ];
-    let tune = ["tune", &file, "--seeds", "0..60", "--json"];
-    let result = json(&[&tune[..], &parameters].concat());
-    assert_eq!(
-        result["best"],
-        serde_json::json!(["election-timeout 100ms..200ms"])
-    );
-    let invalid = raftworks(&["tune", &file, "--try", "loss 1%,x"]);
-    assert!(stderr(&invalid).contains("--try:1:6"));
-}
-
-#[test]
-fn load_test_finds_the_saturation_point() {
+fn bench_finds_the_maximum_load() {
     // Applying an entry takes 10 ms, which allows 100 requests per second.
     let file = empty_temp_dir("load").join("slow.raft");
     std::fs::write(&file, "servers 3\nuntil 4s\noption apply 10ms\n").unwrap();
     let file = file.to_str().unwrap();
-    let result = json(&["load-test", file, "--seeds", "0..3", "--json"]);
-    let rate = result["max_requests_per_second"].as_u64().unwrap();
+    let load = ["bench", file, "--metric", "load", "--seeds", "0..3"];
+    let levels: Vec<serde_json::Value> = stdout(&raftworks(&[&load[..], &["--json"]].concat()))
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
+    let rate = levels[0]["max_requests_per_second"].as_u64().unwrap();
     assert!((60..=110).contains(&rate), "{rate}");
-    assert_eq!(result["saturates"], true);
+    let highest = levels.iter().rfind(|level| level["sustained"] == true);
+    assert_eq!(highest.unwrap()["requests_per_second"], rate);
+    assert_eq!(levels.last().unwrap()["sustained"], false);
+    let csv = stdout(&raftworks(&[&load[..], &["--csv"]].concat()));
+    assert_eq!(csv.lines().count(), 1 + levels.len(), "{csv}");
     let dead = empty_temp_dir("dead").join("dead.raft");
     std::fs::write(&dead, "servers 3\nuntil 2s\nat 0s crash all\n").unwrap();
-    let dead = raftworks(&["load-test", dead.to_str().unwrap()]);
+    let dead = raftworks(&["bench", dead.to_str().unwrap(), "--metric", "load"]);
     assert_eq!(dead.status.code(), Some(1));
     assert!(stdout(&dead).contains("No leader was elected"));
 }
@@ -422,8 +383,8 @@ fn crdt_says_what_it_did_not_use_or_measure() {
     for (option, text, message, code) in [
         (
             "--cluster",
-            "members 1 2 3 witnesses 3\n",
-            "non-voting servers, witness roles",
+            "members 1 2 3 quorums 3 1\n",
+            "non-voting servers, quorum sizes",
             0,
         ),
         ("--cluster", "latency 2s\n", "Raft answered no request", 1),
@@ -454,81 +415,32 @@ fn attacks_have_their_expected_outcomes() {
 }
 
 #[test]
-fn attack_runs_on_a_custom_cluster() {
-    let try_on = |text: &str, more: &[&str]| {
-        let cluster = crate::common::file("attacked.raft", text.as_bytes());
-        raftworks(&[&["attack", "--cluster", &cluster], more].concat())
-    };
-    let three = "servers 3\nuntil 2s\n";
-    let out = stdout(&try_on(three, &["double-vote", "--json", "--at", "1s"]));
-    let outcomes = out.lines().map(|line| {
-        let line: serde_json::Value = serde_json::from_str(line).unwrap();
-        line["outcome"].as_str().unwrap().to_owned()
-    });
-    let outcomes: Vec<String> = outcomes.collect();
-    assert_eq!(outcomes, ["broken", "broken", "broken", "broken", "caught"]);
-    for (text, attack, reason) in [
-        (three, "alter-commit", "does not form a commit quorum"),
-        (
-            "servers 4\nuntil 2s\n",
-            "double-vote",
-            "only one server in common",
-        ),
-        (
-            "servers 3\nuntil 1s\nat 0s crash 1 2\n",
-            "reflect",
-            "No leader committed",
-        ),
-        (
-            "servers 1\nuntil 1s\n",
-            "eavesdrop",
-            "needs a running follower",
-        ),
-        (
-            "servers 2\nuntil 1s\n",
-            "replay-heartbeat",
-            "even without the attacker",
-        ),
-    ] {
-        let output = try_on(text, &[attack]);
-        let out = stdout(&output);
-        assert_eq!(output.status.code(), Some(1), "{out}");
-        assert!(out.contains("n/a") && out.contains(reason), "{out}");
-    }
-    let all = try_on(
-        "servers 3\nuntil 1s\noption protection mac\nat 2s heal\n",
-        &[],
+fn a_custom_attack_is_not_blamed_for_an_outage_that_occurs_without_it() {
+    let text = b"servers 3\nuntil 3s\nloss 100%\noption protection mac\nat 1s tap all -> all\n";
+    let path = crate::common::file("unavailable.raft", text);
+    let output = raftworks(&["attack", "--scenario", &path]);
+    let out = stdout(&output);
+    assert_eq!(output.status.code(), Some(1), "{out}");
+    assert!(
+        out.contains("n/a") && out.contains("even without the attacker"),
+        "{out}"
     );
-    assert!(stdout(&all).contains("sybil: This attack needs 4 running servers"));
-    for warning in ["\"protection mac\" is replaced", "steps after the start"] {
-        assert!(stderr(&all).contains(warning), "{}", stderr(&all));
-    }
+    assert!(stderr(&output).contains("\"protection mac\" is replaced"));
 }
 
 #[test]
-fn attacks_break_a_fast_cluster_without_clients() {
-    let cluster = crate::common::file("fast.raft", b"servers 3\nuntil 5s\nlatency 1ms\n");
+fn attack_prints_a_scenario_that_reproduces_the_outcome() {
     for (attack, outcome) in [
         ("double-vote", "broken"),
         ("ignore-logs", "broken"),
         ("eavesdrop", "read"),
     ] {
-        let arguments = [
-            "attack",
-            attack,
-            "--cluster",
-            &cluster,
-            "--protection",
-            "off",
-        ];
-        let with = |option| [&arguments[..], &[option]].concat();
-        assert_eq!(json(&with("--json"))["outcome"], outcome);
-        let printed = raftworks(&with("--print-scenario")).stdout;
-        let printed = crate::common::file("adapted.raft", &printed);
+        let printed = raftworks(&["attack", attack, "--print-scenario"]).stdout;
+        let path = crate::common::file("printed.raft", &printed);
         let replayed = json(&[
             "attack",
             "--scenario",
-            &printed,
+            &path,
             "--protection",
             "off",
             "--json",

@@ -55,9 +55,9 @@ fn a_preset_fails_if_there_are_too_few_runs_to_compare_anything() {
 }
 
 #[test]
-fn bench_overrides_a_title_that_has_a_translation() {
-    let text = "title \"Old\"\n  in de \"Alt\"\nservers 3\nuntil 2s\nat 1s crash leader\n";
-    let path = file("translated.raft", text.as_bytes());
+fn bench_overrides_a_title() {
+    let text = "title \"Old\"\nservers 3\nuntil 2s\nat 1s crash leader\n";
+    let path = file("titled.raft", text.as_bytes());
     let output = raftworks(&[
         "bench",
         &path,

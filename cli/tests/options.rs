@@ -26,6 +26,15 @@ fn membership_plan_counts_servers_that_are_down() {
     assert_eq!(plans["one_at_a_time"][2]["fault_tolerance"], 1);
 }
 
+/// The simulator can remove the failed one of two voters, so the change is not impossible.
+#[test]
+fn membership_plan_requires_a_quorum_without_calling_the_change_impossible() {
+    let command = "plan quorum --voters 1,2 --to 1 --down 2";
+    let output = raftworks(&command.split(' ').collect::<Vec<_>>());
+    let verdict = "FAILED: the current voters cannot commit entries, which a plan requires";
+    assert!(stdout(&output).contains(verdict));
+}
+
 #[test]
 fn plan_quorum_uses_or_rejects_each_option() {
     for (options, code, expected) in [
@@ -55,11 +64,7 @@ fn plan_quorum_uses_or_rejects_each_option() {
         ),
         ("--to 3..3", 0, "remove 2"),
         ("--down 9 --exclude-down", 2, "server 9 is not a voter"),
-        (
-            "--quorum-sizes 1,1 --witnesses 9",
-            2,
-            "server 9 is not a voter",
-        ),
+        ("--quorum-sizes 1,1 --down 9", 2, "server 9 is not a voter"),
         ("--weights 1=2,1=3", 2, "listed twice"),
     ] {
         assert_outcome(
@@ -71,7 +76,6 @@ fn plan_quorum_uses_or_rejects_each_option() {
     }
     for unused in [
         "--outgoing 2..4",
-        "--witnesses 1",
         "--quorum-sizes 3,1",
         "--failure-probability 0.1",
         "--site 1:0.1",
@@ -104,23 +108,6 @@ fn plan_leader_applies_initial_faults_and_fails_without_a_candidate() {
     let leaders = json(&["plan", "leader", &passive, "--json"]);
     assert_eq!(leaders.as_array().unwrap().len(), 1);
     assert_eq!(leaders[0]["leader"], 2);
-}
-
-#[test]
-fn trace_reports_actions_that_do_not_happen_as_written() {
-    for (actions, code, expected) in [
-        (
-            "9_at_1s_crash_1 --action 8_at_1s_crash_2",
-            2,
-            "must increase",
-        ),
-        ("9999_at_1s_crash_1", 2, "the trace ends after"),
-        ("0_at_900ms_crash_1", 0, "to make it event 0"),
-        ("0_at_0s_restart_1", 0, "is skipped"),
-    ] {
-        let command = format!("trace FILE --action {actions}");
-        assert_outcome(&command, "servers 3\nuntil 1s\n", code, expected);
-    }
 }
 
 #[test]

@@ -16,8 +16,8 @@ fn renders_stills_and_animations() {
     let range = ["--from", "900ms", "--to", "1s"];
     let animation = render(&range);
     assert!(animation.contains("@keyframes") && animation.contains(">leader<"));
-    let german = render(&[&range[..], &["--lang", "de", "--theme", "dark"]].concat());
-    assert!(german.contains(">Leader<") && german.contains("data-theme=\"dark\""));
+    let dark = render(&[&range[..], &["--theme", "dark"]].concat());
+    assert!(dark.contains("data-theme=\"dark\""));
 }
 
 #[test]

@@ -285,17 +285,16 @@ fn closed_pipe_does_not_panic() {
 }
 
 #[test]
-fn explain_prints_a_timeline_with_suggestions() {
+fn explain_prints_a_timeline() {
     let text = "servers 5\nuntil 3s\n\nat 1s say \"Three will go.\"\nthen crash 1\nthen crash 3\n\
                 then crash 4\nthen write x = 9\n";
     let path = file("told.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", "--explain", &path]));
     let parts = [
-        "   0.000 s  There is no leader. An election will follow.\n",
+        "   0.000 s  There is no leader.\n",
         "   1.000 s  \u{201c}Three will go.\u{201d}\n",
-        "   1.000 s  Three of five voters are down. ",
+        "   1.000 s  Servers 1, 3 and 4 are down. ",
         "Your write x = 9 has been waiting since 1.000 s.\n",
-        "\u{2192} Restart servers 1, 3 and 4: restart 1 3 4\n",
     ];
     for part in parts {
         assert!(output.contains(part), "{part:?} in {output}");
@@ -314,7 +313,6 @@ fn explain_prints_a_timeline_with_suggestions() {
             .as_str()
             .is_some_and(|expected| expected.contains("x = 9"))
     );
-    assert_eq!(last["help"][0]["action"], "restart 1 3 4");
     assert_eq!(
         json(&["run", "--json", &path])["story"],
         serde_json::Value::Null
@@ -326,12 +324,7 @@ fn explain_prints_a_timeline_with_suggestions() {
 #[test]
 fn output_that_cannot_be_written_is_an_error() {
     let path = scenario("clean-election");
-    for arguments in [
-        &["run", &path][..],
-        &["check", &path],
-        &["trace", &path],
-        &["fmt", "-"],
-    ] {
+    for arguments in [&["run", &path][..], &["check", &path], &["fmt", "-"]] {
         let full = std::fs::File::options().write(true).open("/dev/full");
         let output = Command::new(env!("CARGO_BIN_EXE_raftworks"))
             .args(arguments)
@@ -378,7 +371,7 @@ fn recording_is_not_mistaken_for_a_scenario() {
         env!("CARGO_MANIFEST_DIR"),
         "/../docs/recordings/noraft-0.4.0.raftrec"
     );
-    for command in ["run", "trace", "link"] {
+    for command in ["run", "link"] {
         let output = raftworks(&[command, path]);
         assert_eq!(output.status.code(), Some(2));
         assert!(stderr(&output).contains("is a recording"), "{command}");
@@ -402,15 +395,6 @@ fn healed_quorum_that_does_not_recover_fails() {
 }
 
 #[test]
-fn explains_a_missing_leader() {
-    let text = "servers 3\nuntil 3s\nat 1s crash 2\nat 1s crash 3\nat 2s write x=1\n\
-                expect leader by 900ms\nexpect always leader from 2500ms to 3s\n";
-    let path = file("nobody-leads.raft", text.as_bytes());
-    let output = stdout(&raftworks(&["run", &path]));
-    assert!(output.contains("cause: "), "{output}");
-}
-
-#[test]
 fn reports_downtime_for_each_action() {
     let result = json(&["run", &scenario("leader-crash"), "--reports", "--json"]);
     let reports = result["reports"].as_array().unwrap();
@@ -418,6 +402,18 @@ fn reports_downtime_for_each_action() {
     assert!(reports[0]["without_writes_us"].as_u64() > Some(50_000));
     assert_eq!(reports[1]["without_writes_us"], 0);
     assert!(reports[1]["caught_up_us"].is_u64());
+}
+
+#[test]
+fn member_that_keeps_lagging_is_not_called_caught_up() {
+    let text = "servers 3\nuntil 10s\noption pre-vote on\noption batch 4\noption window 2\n\
+                client every 10ms outstanding 8\nat 10ms timeout 1\nat 500ms crash 3\n\
+                at 4s set 1 -> 3 latency 40ms\nthen restart 3\n";
+    let path = file("lagging.raft", text.as_bytes());
+    let output = stdout(&raftworks(&["run", &path, "--reports"]));
+    let report = output.split("restart 3\n").last().unwrap();
+    assert!(report.contains("server 3 lacks committed"), "{output}");
+    assert!(!report.contains("caught up after"), "{output}");
 }
 
 #[test]

@@ -1,15 +1,14 @@
-//! Tests `check-trace` on the ordinary logs of etcd and raft-rs, and the playback of these logs.
+//! Tests `check-trace` on the ordinary logs of etcd and raft-rs, and the estimate of clock skew.
 //!
 //! The etcd logs in `logs/` are from etcd 3.4.16, without the lines of `rafthttp`. The leader is
 //! killed and restarted, the next leader is paused, and a fourth member joins as a learner and is
 //! promoted. The raft-rs logs are from the `logs` example of the raft-rs adapter.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
-use raftworks_sim::trace::json::{ImportResult, TraceImporter};
-use raftworks_sim::trace::playback::TracePlayback;
-use raftworks_sim::trace::{InvariantResult, InvariantStatus, ObservedRole};
-use raftworks_sim::{AbortReason, MarkKind, Run, Scenario, ServerId, Time};
+use raftworks_sim::trace::{
+    ClockSkew, ImportResult, InvariantResult, InvariantStatus, ObservedRole, TraceImporter,
+};
 
 use crate::common::{file, json, raftworks, stderr, stdout};
 
@@ -111,34 +110,25 @@ impl Logs {
         }
     }
 
-    /// Plays the logs to their end.
-    fn play(&self) -> Run {
-        let scenario: Scenario = TracePlayback::scenario_for(self.import()).expect("playable");
-        let mut run = Run::new(Arc::new(scenario), 1);
-        run.seek(u64::MAX);
-        let world = run.world();
-        assert_eq!(world.node_error(), None);
-        assert_eq!(world.abort_reason(), Some(&AbortReason::EndOfRecording));
-        assert_eq!(
-            (world.now(), world.violations()),
-            (playback(&run).end, &[][..])
-        );
-        run
+    fn skew(&self) -> ClockSkew {
+        ClockSkew::estimate(&self.import().observed)
     }
 }
 
-fn playback(run: &Run) -> &TracePlayback {
-    TracePlayback::of(run.scenario()).expect("a trace")
-}
-
-/// Returns the term and the leader of each election on the player's timeline.
+/// Returns each term that had a leader, and that leader.
 pub(crate) fn leaders(logs: &Logs) -> Vec<(u64, String)> {
-    let run = logs.play();
-    let marks = run.marks().filter(|mark| mark.kind == MarkKind::Leader);
-    let name = |id: ServerId| playback(&run).servers[id.0 as usize - 1].name.to_string();
-    marks
-        .map(|it| (it.term.0, name(it.server.expect("a leader"))))
-        .collect()
+    let mut leaders = BTreeSet::new();
+    for imported in logs.import().observed {
+        let observation = imported.observation;
+        let leader = match observation.role {
+            Some(ObservedRole::Leader) => Some(observation.server),
+            _ => observation.leader,
+        };
+        if let (Some(term), Some(leader)) = (observation.term, leader) {
+            leaders.insert((term, leader.to_string()));
+        }
+    }
+    leaders.into_iter().collect()
 }
 
 /// A linear congruential generator.
@@ -203,8 +193,8 @@ fn rotated(logs: &Logs, random: &mut Random) -> Logs {
     Logs(parts)
 }
 
-/// Asserts that neither skew nor rotation causes a false alarm, and that the playback of skewed
-/// logs has the same elections and respects causality.
+/// Asserts that neither skew nor rotation causes a false alarm, and that skewed logs have the
+/// same elections.
 pub(crate) fn assert_robust(logs: &Logs, rounds: u64) {
     let (results, elections) = (logs.import().results, leaders(logs));
     assert!(logs.import().passed(), "{results:#?}");
@@ -213,39 +203,12 @@ pub(crate) fn assert_robust(logs: &Logs, rounds: u64) {
         let skewed = skewed(logs, &mut random);
         assert_eq!(skewed.import().results, results, "seed {seed}");
         assert_eq!(leaders(&skewed), elections, "seed {seed}");
-        assert_causal(&skewed.play());
         let partial = rotated(&skewed, &mut random);
         if !partial.0.is_empty() {
             let results = partial.import().results;
             let violation = results.iter().flat_map(InvariantResult::violations).next();
             assert_eq!(violation, None, "seed {seed}");
-            partial.play();
-        }
-    }
-}
-
-/// Asserts that the player shows each observed state, and no vote or leader before its cause.
-fn assert_causal(run: &Run) {
-    let (trace, mut cursor) = (playback(run), run.fork());
-    for (index, step) in trace.steps.iter().enumerate() {
-        let observation = &step.source.observation;
-        cursor.seek_time(step.time);
-        let host = cursor.world().host(step.server).expect("a host");
-        assert!(host.is_up() && observation.term.is_none_or(|it| it == host.node().term().0));
-        let earlier = trace.steps[..index].iter().map(|it| &it.source.observation);
-        let mut earlier = earlier.filter(|it| it.term == observation.term);
-        if let Some(leader) = &observation.leader {
-            let role = Some(ObservedRole::Leader);
-            assert!(
-                earlier.any(|it| it.server == *leader && it.role == role),
-                "{step:?}"
-            );
-        } else if let Some(voter) = &observation.vote_from {
-            let vote = Some(Some(observation.server.clone()));
-            assert!(
-                earlier.any(|it| it.server == *voter && it.voted_for == vote),
-                "{step:?}"
-            );
+            partial.skew();
         }
     }
 }
@@ -264,9 +227,7 @@ fn healthy_logs_pass_and_list_what_cannot_be_checked() {
             "Elected by a Majority: passed",
             "One Vote per Term: passed",
             "Terms Never Decrease: passed",
-            "Log Matching: not checked (needs",
-            "Committed by a Majority: not checked (needs",
-            "State Machine Safety: not checked (needs",
+            "Leader Completeness: not checked (needs",
         ];
         Logs::fixture(fixture).assert_output(0, &parts);
     }
@@ -414,8 +375,127 @@ fn a_leader_needs_a_majority_and_the_committed_entries() {
     ];
     Logs::of(&[leader, &others]).assert_output(1, &parts);
     // A missing file proves nothing.
-    let unknown = "the trace does not show whether a, b voted for d in term 5";
+    let unknown = "the logs do not show whether a, b voted for d in term 5";
     Logs::of(&[leader]).assert_output(0, &[unknown]);
+}
+
+/// Returns the line that `server` logs when it starts.
+fn starts(server: &str, commit: u64, applied: u64, (last_index, last_term): (u64, u64)) -> String {
+    format!(
+        "newRaft {server} [peers: [], term: 4, commit: {commit}, applied: {applied}, \
+         lastindex: {last_index}, lastterm: {last_term}]\n"
+    )
+}
+
+#[test]
+fn indexes_that_are_out_of_order_are_reported() {
+    Logs::of(&[&starts("a", 3, 3, (3, 1))]).assert_output(0, &["Indices in Order: passed"]);
+    Logs::of(&[&starts("a", 4, 0, (3, 1))])
+        .assert_output(1, &["server a has commit index 4, but its log ends at 3"]);
+    Logs::of(&[&starts("a", 2, 3, (3, 1))])
+        .assert_output(1, &["server a applied entry 3, but its commit index is 2"]);
+    // The commit index is volatile.
+    Logs::of(&[&(starts("a", 3, 3, (3, 1)) + &starts("a", 0, 0, (3, 1)))]).assert_output(0, &[]);
+}
+
+#[test]
+fn different_entries_at_one_index_are_a_violation_only_if_both_are_committed() {
+    let first = starts("a", 3, 0, (3, 1));
+    Logs::of(&[&first, &starts("b", 3, 0, (3, 1))]).assert_output(0, &["Commits Agree: passed"]);
+    Logs::of(&[&first, &starts("b", 2, 0, (3, 2))])
+        .assert_output(0, &["Commits Agree: not checked"]);
+    let snapshot = "b became follower at term 5\n\
+        b [commit: 3] restored snapshot [index: 3, term: 2]\n";
+    let expected = "b.log:2: server b committed entry 3 of term 2, but server a committed an \
+        entry of term 1";
+    Logs::of(&[&first, snapshot]).assert_output(1, &[expected]);
+}
+
+#[test]
+fn only_a_leader_must_keep_its_entries() {
+    let rejects = |last_index: u64| {
+        format!(
+            "a [logterm: 5, index: {last_index}, vote: a] rejected MsgVote from b \
+             [logterm: 1, index: 3] at term 5\n"
+        )
+    };
+    let log = |role: &str, last_index: u64| {
+        let became = format!("a became {role} at term 5\n");
+        Logs::of(&[&[became, rejects(5), rejects(last_index)].concat()])
+    };
+    log("leader", 6).assert_output(0, &["Leader Append-Only: passed"]);
+    log("leader", 4).assert_output(
+        1,
+        &["line 3: server a, leader of term 5, removed its entry 5"],
+    );
+    log("follower", 4).assert_output(0, &["Leader Append-Only: not checked"]);
+}
+
+#[test]
+fn a_leader_need_not_have_an_entry_committed_in_its_own_term_or_later() {
+    let leader = "d [logterm: 1, index: 2] sent MsgVote request to a at term 4\n\
+        d became leader at term 4\n";
+    Logs::of(&[&starts("a", 3, 0, (3, 4)), leader]).assert_output(0, &[]);
+}
+
+#[test]
+fn a_joint_configuration_needs_both_majorities_to_elect() {
+    let election = |supporters: [&str; 2], opponents: [&str; 2]| {
+        let mut lines = vec![
+            "1 switched to configuration voters=(1 2 3)&&(1 4 5)\n".to_owned(),
+            "1 became candidate at term 5\n".to_owned(),
+        ];
+        lines.extend(supporters.map(|id| format!("1 received MsgVoteResp from {id} at term 5\n")));
+        lines.push("1 became leader at term 5\n".to_owned());
+        lines.extend(opponents.map(|id| format!("{id} became candidate at term 5\n")));
+        Logs::of(&[&lines.concat()])
+    };
+    election(["2", "4"], ["3", "5"]).assert_output(0, &["Elected by a Majority: passed"]);
+    election(["2", "3"], ["4", "5"]).assert_output(1, &["without the votes of 4, 5"]);
+    election(["4", "5"], ["2", "3"]).assert_output(1, &["without the votes of 2, 3"]);
+}
+
+#[test]
+fn an_election_without_a_known_configuration_is_inconclusive() {
+    let leads = "a became leader at term 5\n";
+    let reason = ["inconclusive: the logs do not list the voters"];
+    Logs::of(&[leads]).assert_output(0, &reason);
+    let empty = "a switched to configuration voters=()\n";
+    Logs::of(&[&[empty, leads].concat()]).assert_output(0, &reason);
+}
+
+#[test]
+fn extreme_terms_and_indexes_do_not_overflow() {
+    let max = (1 << 62) - 1;
+    let leader = format!(
+        "b [logterm: {max}, index: 0] sent MsgVote request to a at term {max}\n\
+         b became leader at term {max}\n"
+    );
+    Logs::of(&[&starts("a", max, max, (max, max)), &leader])
+        .assert_output(1, &["Leader Completeness: violated"]);
+}
+
+#[test]
+fn every_json_field_and_property_is_documented() {
+    let path = file(
+        "a.log",
+        b"a became leader at term 5\nb became leader at term 5\n",
+    );
+    let outcome = json(&["check-trace", "--json", &path]);
+    let properties = outcome["properties"].as_array().expect("properties");
+    let violation = &properties[0]["violations"][0];
+    let inconclusive = &properties[1]["inconclusive"];
+    let fields = include_str!("../../docs/json.md");
+    for object in [&outcome, &properties[0], violation, inconclusive] {
+        for key in object.as_object().expect("an object").keys() {
+            assert!(fields.contains(&format!("`{key}`")), "{key}");
+        }
+    }
+    let guide = include_str!("../../docs/check-logs.md");
+    for property in properties {
+        let name = property["property"].as_str().expect("a name");
+        assert!(guide.contains(name), "{name}");
+    }
 }
 
 /// The layouts of other etcd versions and of the programs that collect logs.
@@ -501,37 +581,6 @@ fn logs_of_several_raft_groups_are_refused() {
 }
 
 #[test]
-fn tla_traces_may_have_unrelated_lines_and_skewed_files() {
-    let event = |ts: u64,
-                 nid: u64,
-                 name: &str,
-                 role: &str,
-                 (term, vote, commit): (u64, u64, u64)| {
-        let log = term;
-        format!(
-            r#"{{"ts":{},"tag":"trace","event":{{"name":"{name}","nid":"{nid}","state":{{"term":{term},"vote":"{vote}","commit":{commit}}},"role":"State{role}","log":{log},"conf":[["1","2"],[]]}}}}"#,
-            1_700_000_000 + ts
-        ) + "\n"
-    };
-    let leader = "{\"tag\":\"config\"}\n=== RUN TestRaft\n".to_owned()
-        + &event(1, 1, "InitState", "Follower", (0, 0, 0))
-        + &event(3, 1, "BecomeLeader", "Leader", (1, 1, 0))
-        + &event(4, 1, "Commit", "Leader", (1, 1, 1))
-        + "{\"event\":{\"nid\":\"1\",\"state\":{\"te";
-    let follower = event(0, 2, "InitState", "Follower", (0, 0, 0))
-        + &event(99, 2, "Ready", "Follower", (1, 1, 0));
-    let parts = [
-        "5 observations, format: etcd-tla",
-        "Elected by a Majority: passed",
-    ];
-    Logs::of(&[&leader, &follower]).assert_output(0, &parts);
-    assert_eq!(
-        leaders(&Logs::of(&[&leader, &follower])),
-        [(1, "1".to_owned())]
-    );
-}
-
-#[test]
 fn an_unknown_file_gets_the_list_of_formats() {
     for (text, hint) in [
         ("Dear diary\n", ""),
@@ -540,14 +589,7 @@ fn an_unknown_file_gets_the_list_of_formats() {
             "{\"format\": \"raftworks-recording\"}",
             "this is a recording",
         ),
-        (
-            "[{:process 0, :type :invoke, :f :read}]",
-            "raftworks check-history",
-        ),
-        (
-            "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n",
-            "raftworks check-history",
-        ),
+        ("{\"server\": 1, \"term\": 1}\n", ""),
         (
             "2025-01-01 12:00:00 GET /index.html\n",
             "no election messages",
@@ -559,77 +601,100 @@ fn an_unknown_file_gets_the_list_of_formats() {
             hint,
             "etcd-log",
             "raft-rs-log",
-            "etcd-tla",
-            "observations",
         ];
         Logs::of(&[text]).assert_output(2, &parts);
     }
     let leads = "1a became leader at term 2\n";
     let skipped = ["warning: skipping a.log: unknown file format"];
     Logs::of(&["Dear diary", leads]).assert_output(0, &skipped);
-    let rejected = ["error: a.log: unknown file format"];
-    Logs::of(&["Dear diary", "{\"server\": 1}"]).assert_output(2, &rejected);
     let banner = "[WARNING] Deprecated '--logger=capnslog' flag is set\n2026-12-25 21:31:";
     Logs::of(&[banner, leads]).assert_output(0, &["warning: a.log has no Raft events"]);
-    Logs::of(&[leads, "{\"server\": 1}"]).assert_output(2, &["b.log: the format is observations"]);
+    let raft_rs = "became leader at term 2, raft_id: 1\n";
+    Logs::of(&[leads, raft_rs]).assert_output(2, &["b.log: the format is raft-rs-log"]);
+    Logs::of(&["\n"]).assert_output(2, &["a.log: the log is empty"]);
+    Logs::of(&[&"x".repeat(3 << 20)]).assert_output(2, &["the line is longer than 1 MiB"]);
     // Rotation leaves files without an election.
     let quiet = "2025-01-01 12:00:00.000000 I | mvcc: finished scheduled compaction\n";
     Logs::of(&["", quiet, leads]).assert_output(0, &["warning: b.log has no Raft events"]);
 }
 
 #[test]
-fn playback_shows_the_elections_and_the_crash() {
+fn the_elections_are_read_from_any_members_file() {
     let logs = Logs::fixture("etcd-text");
     let expected = [(2, M1), (3, M2), (4, M1)].map(|(term, id)| (term, id.to_owned()));
     assert_eq!(leaders(&logs), expected);
-    let mut run = logs.play();
-    assert_eq!(playback(&run).corrections, []);
-    let is_fault = |kind| matches!(kind, MarkKind::Crash | MarkKind::Restart);
-    let faults = run
-        .marks()
-        .filter(|it| is_fault(it.kind))
-        .map(|it| (it.kind, it.server));
-    let m1 = Some(ServerId(1));
-    assert_eq!(
-        faults.collect::<Vec<_>>(),
-        [(MarkKind::Crash, m1), (MarkKind::Restart, m1)]
-    );
-    // The killed leader is down when its successor is elected, and the fourth member is unknown.
-    let elected = playback(&run).steps[playback(&run).elections[1].step].time;
-    run.seek_time(elected);
-    let host = &run.world().hosts()[0];
-    assert_eq!((host.is_up(), host.node().term().0), (false, 2));
-    assert!(!playback(&run).is_known(ServerId(4), elected));
-
-    // One file is enough to see who led.
     assert_eq!(leaders(&Logs(logs.0[2..3].to_vec())), expected);
 }
 
 #[test]
-fn playback_corrects_a_skewed_clock() {
+fn clocks_that_agree_have_no_skew() {
+    for fixture in FIXTURES {
+        let logs = Logs::fixture(fixture);
+        assert_eq!(logs.skew(), ClockSkew::default(), "{fixture}");
+    }
+}
+
+#[test]
+fn a_skewed_clock_is_found() {
     let logs = Logs::fixture("etcd-json");
-    let length = playback(&logs.play()).end.0;
     for (skewed, by_seconds) in [(0, 7_200), (1, 7_200), (2, 30)] {
         for is_ahead in [true, false] {
             let logs = logs.map_lines(|index, line| {
-                shift(
-                    line,
-                    if (index == skewed) == is_ahead {
-                        by_seconds
-                    } else {
-                        0
-                    },
-                )
+                let is_shifted = (index == skewed) == is_ahead;
+                shift(line, if is_shifted { by_seconds } else { 0 })
             });
-            let run = logs.play();
-            let [correction] = playback(&run).corrections[..] else {
-                panic!("{:?}", playback(&run).corrections);
+            let skew = logs.skew();
+            let [correction] = &skew.corrections[..] else {
+                panic!("{skew:?}");
             };
-            assert_eq!(playback(&run).files.index_of(correction.line), skewed);
+            assert_eq!(logs.import().files.index_of(correction.line), skewed);
             assert_eq!(correction.by_us < 0, is_ahead);
-            assert!(playback(&run).end.0.abs_diff(length) < 200_000);
+            assert!(
+                error_us(correction.by_us, by_seconds) < 1_000_000,
+                "{skew:?}"
+            );
+            let direction = if is_ahead { " s ahead" } else { " s behind" };
+            logs.assert_output(0, &["warning: the clock of server", direction]);
         }
     }
+}
+
+/// Returns the difference between the size of a correction and the true skew.
+fn error_us(by_us: i64, skew_seconds: usize) -> u64 {
+    let skew_us = skew_seconds as u64 * 1_000_000;
+    by_us.unsigned_abs().abs_diff(skew_us)
+}
+
+/// Returns the logs of a leader that is elected twice in 3 s, and of a voter with these times.
+fn two_elections(vote_times: [&str; 2]) -> Logs {
+    let line = |time: &str, text: &str, term: u64| {
+        format!("2025-01-01 {time} I | raft: {text} at term {term}\n")
+    };
+    let mut leader = String::new();
+    let mut voter = line(vote_times[0], "b2 became follower", 1);
+    let elections = [(2, "12:00:00"), (3, "12:00:03")];
+    for ((term, time), vote_time) in elections.into_iter().zip(vote_times) {
+        leader += &line(time, "a1 became candidate", term);
+        leader += &line(time, "a1 received MsgVoteResp from b2", term);
+        leader += &line(time, "a1 became leader", term);
+        let vote = "b2 [logterm: 1, index: 3, vote: 0] cast MsgVote for a1 [logterm: 1, index: 3]";
+        voter += &line(vote_time, vote, term);
+    }
+    Logs::of(&[&leader, &voter])
+}
+
+#[test]
+fn a_correction_is_claimed_only_if_it_fits() {
+    let jump = "the clock of server b2 seems to jump by about 3600.000 s before b.log:3";
+    two_elections(["11:00:00", "12:00:03"]).assert_output(0, &[jump]);
+    let drift = two_elections(["11:59:55", "12:00:03"]);
+    drift.assert_output(0, &["the timestamps contradict the order of events"]);
+    assert_eq!(drift.skew().corrections, []);
+}
+
+#[test]
+fn a_file_without_timestamps_has_no_skew() {
+    assert_eq!(two_elections(["", ""]).skew(), ClockSkew::default());
 }
 
 /// Splits each file into three at random lines.
@@ -647,43 +712,38 @@ fn split(logs: &Logs, random: &mut Random) -> Logs {
 }
 
 #[test]
-fn playback_gives_rotated_files_one_clock() {
+fn rotated_files_have_one_clock() {
     for (fixture, seed) in ["etcd-text", "etcd-json"].into_iter().cycle().zip(0..40) {
         let logs = Logs::fixture(fixture);
-        let length = playback(&logs.play()).end.0;
+        let server = Logs(logs.0[1..2].to_vec())
+            .import()
+            .observed
+            .remove(0)
+            .observation
+            .server;
         let logs = logs.map_lines(|index, line| shift(line, if index == 1 { 3_600 } else { 0 }));
-        let run = split(&logs, &mut Random(seed)).play();
-        let trace = playback(&run);
-        let [correction] = trace.corrections[..] else {
-            panic!(
-                "{seed}: {:?} {:?}",
-                trace.corrections, trace.contradiction_us
-            );
+        let skew = split(&logs, &mut Random(seed)).skew();
+        let [correction] = &skew.corrections[..] else {
+            panic!("{seed}: {skew:?}");
         };
-        assert_eq!(
-            (correction.server, correction.is_jump),
-            (ServerId(2), false)
-        );
-        assert!(trace.end.0.abs_diff(length) < 2_000_000, "{seed}");
+        assert_eq!((&correction.server, correction.is_jump), (&server, false));
+        assert!(error_us(correction.by_us, 3_600) < 2_000_000, "{seed}");
     }
 }
 
 #[test]
-fn playback_of_overlapping_files_needs_no_correction() {
+fn overlapping_files_need_no_correction() {
     for (fixture, seed) in FIXTURES.into_iter().cycle().zip(0..40) {
         let mut logs = Logs::fixture(fixture);
         let copies = split(&logs, &mut Random(seed));
         logs.0.extend(copies.0);
-        let run = logs.play();
-        assert_eq!(playback(&run).corrections, [], "{seed}");
-        assert_eq!(playback(&run).contradiction_us, None, "{seed}");
+        assert_eq!(logs.skew(), ClockSkew::default(), "{seed}");
     }
 }
 
 #[test]
-fn playback_corrects_a_clock_that_jumps_forward() {
+fn a_clock_that_jumps_forward_is_found() {
     let logs = Logs::fixture("etcd-json");
-    let length = playback(&logs.play()).end.0;
     // The first member only votes, and the second also leads.
     for (skewed, others) in [(0, 3_600), (1, 3_600), (1, 0)] {
         let mut has_jumped = false;
@@ -694,33 +754,19 @@ fn playback_corrects_a_clock_that_jumps_forward() {
             has_jumped |= line.contains("at term 3");
             shift(line, if has_jumped { 3_600 } else { 0 })
         });
-        let run = logs.play();
-        let trace = playback(&run);
-        let [correction] = trace.corrections[..] else {
-            panic!("{:?} {:?}", trace.corrections, trace.contradiction_us);
+        let skew = logs.skew();
+        let [correction] = &skew.corrections[..] else {
+            panic!("{skew:?}");
         };
-        assert_eq!(trace.files.index_of(correction.line), skewed);
-        assert!(correction.is_jump && trace.end.0.abs_diff(length) < 200_000);
+        assert_eq!(logs.import().files.index_of(correction.line), skewed);
+        assert!(correction.is_jump, "{skew:?}");
+        assert!(error_us(correction.by_us, 3_600) < 1_000_000, "{skew:?}");
     }
-}
-
-#[test]
-fn playback_of_days_takes_few_events() {
-    let line = |term: usize| {
-        let message = format!(
-            "2025-01-01 00:00:00 I | raft: {} became leader at term {term}\n",
-            1 + term % 3
-        );
-        shift(&message, term * 3_600)
-    };
-    let run = Logs::of(&[&(1..=100).map(line).collect::<String>()]).play();
-    assert_eq!(playback(&run).elections.len(), 100);
-    assert!(run.frontier() < 200 && run.frontier_time() > Time(99 * 3_600_000_000));
 }
 
 /// Corrupted logs may be refused or reported as violations, but must not cause a panic.
 #[test]
-fn corrupted_logs_are_checked_and_played() {
+fn corrupted_logs_cause_no_panic() {
     for (fixture, seed) in FIXTURES.into_iter().cycle().zip(0..400) {
         let mut random = Random(seed);
         let logs = Logs::fixture(fixture).map_lines(|_, line| {
@@ -734,6 +780,6 @@ fn corrupted_logs_are_checked_and_played() {
                 _ => line.to_owned(),
             }
         });
-        logs.play();
+        logs.skew();
     }
 }

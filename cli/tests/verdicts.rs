@@ -7,8 +7,7 @@ use crate::common::{file, raftworks, raftworks_with_stdin, stderr, stdout, temp_
 
 const PASSING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\n";
 const FAILING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n";
-const TWO_LEADERS: &str = "{\"server\": 1, \"role\": \"leader\", \"term\": 1}\n\
-                           {\"server\": 2, \"role\": \"leader\", \"term\": 1}\n";
+const TWO_LEADERS: &str = "a1 became leader at term 1\nb2 became leader at term 1\n";
 
 /// Checks the exit code and the last line. With `--json`, the exit code must be the same and the
 /// output must be nothing but JSON.
@@ -124,31 +123,21 @@ fn coverage_is_printed_only_on_request() {
 
 #[test]
 fn check_trace_counts_properties() {
-    let trace = temp_path("run.jsonl");
-    raftworks(&[
-        "trace",
-        &crate::common::scenario("leader-crash"),
-        "-o",
-        &trace,
-    ]);
+    let one_leader = file("one.log", b"a1 became leader at term 1\n");
     assert_verdict(
-        &["check-trace", &trace],
+        &["check-trace", &one_leader],
         0,
-        "PASSED: 12 of 12 properties checked, no violations",
+        "PASSED: 1 of 8 properties checked, no violations",
     );
-    let text = std::fs::read_to_string(&trace).expect("the trace");
-    let header = file(
-        "header.jsonl",
-        text.lines().next().expect("a header").as_bytes(),
-    );
+    let follower = file("follower.log", b"a1 became follower at term 1\n");
     assert_verdict(
-        &["check-trace", &header],
+        &["check-trace", &follower],
         1,
-        "FAILED: the replay differs from the trace",
+        "FAILED: the logs have too little data to check any property",
     );
-    let violated = "FAILED: 1 of 12 properties violated";
+    let violated = "FAILED: 1 of 8 properties violated";
     assert_verdict(
-        &["check-trace", &file("two.jsonl", TWO_LEADERS.as_bytes())],
+        &["check-trace", &file("two.log", TWO_LEADERS.as_bytes())],
         1,
         violated,
     );
@@ -177,25 +166,11 @@ error: unknown action \"crsh\"
 
 #[test]
 fn errors_give_their_position_once_and_offer_help() {
-    let good = file("good.raft", PASSING);
-    let header = stdout(&raftworks(&["trace", &good]));
-    let header = header.lines().next().expect("a header");
-    let typo = file(
-        "typo.jsonl",
-        header.replace("until 1s", "untill 1s").as_bytes(),
-    );
-    let action = header.replace("\"actions\":[]", "\"actions\":[\"1 at 1ms crsh 2\"]");
-    let action = file("action.jsonl", action.as_bytes());
-    let syntax = file("syntax.jsonl", b"{\"server\": 1}\n{\"server\" 1}\n");
+    let syntax = file("syntax.jsonl", b"\n{\"server\" 1}\n");
     let unclosed = file("unclosed.jsonl", b"{\"server\": 1\n");
-    let value = file("value.jsonl", b"{\"server\": 1, \"term\": -1}\n");
     let short = file("short.raft", b"servers");
     for (arguments, position) in [
         (&["run", &short][..], "short.raft:1:8"),
-        (
-            &["trace", &good, "--action", "1 at 1ms crsh 2"],
-            "--action:1:10",
-        ),
         (
             &["run", "--link", "#v=2&text=servers+3%0Aseed+x"],
             "--link (scenario):2:6",
@@ -208,11 +183,8 @@ fn errors_give_their_position_once_and_offer_help() {
             &["run", "--link", "#v=2&scenario=welcome&at=soon"],
             "--link:1:23",
         ),
-        (&["check-trace", &syntax], "syntax.jsonl:2:11"),
-        (&["check-trace", &unclosed], "unclosed.jsonl:1:13"),
-        (&["check-trace", &value], "value.jsonl:1:15"),
-        (&["check-trace", &typo], "typo.jsonl (scenario):2:1"),
-        (&["check-trace", &action], "action.jsonl (action):1:10"),
+        (&["merge", &syntax], "syntax.jsonl:2:11"),
+        (&["merge", &unclosed], "unclosed.jsonl:1:13"),
     ] {
         let output = raftworks(arguments);
         let message = stderr(&output);
@@ -240,8 +212,7 @@ fn other_errors_start_with_the_same_prefix() {
         &["fuzz", "--seeds", "3..1"],
         &["merge", "missing.jsonl"],
         &["shrink", "missing.raft"],
-        &["trace", &good, "-o", &good],
-        &["check-trace", "missing.jsonl"],
+        &["check-trace", "missing.log"],
         &["link", &good, "--at", "9s"],
         &["man", "missing"],
     ] {

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use indicatif::ProgressBar;
 use raftworks_harness::Pool;
 use raftworks_sim::Coverage;
-use raftworks_sim::trace::engine_digest;
+use raftworks_sim::replay::fingerprint::engine_digest;
 
 use super::result_file::FuzzRecord;
 use super::run_seed::{FuzzSource, SeedResult};

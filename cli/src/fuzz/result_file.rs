@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use raftworks_sim::Property;
-use raftworks_sim::trace::engine_digest;
+use raftworks_sim::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 

@@ -15,15 +15,15 @@ use raftworks_labs::security::view::{
     describe_not_applicable, run_attack, run_with_crypto, score_alerts, view, with_protection,
 };
 use raftworks_sim::scenario::{Directive, DisplayMicros};
-use raftworks_sim::{Action, PROTECTIONS, Property, Protection, Run, Scenario, Setting};
+use raftworks_sim::{Action, PROTECTIONS, Property, Protection, Scenario, Setting};
 use raftworks_view::describe;
 use serde_json::{Value, json};
 
 use super::table::{cell, cells, table};
 use crate::check::counted;
 use crate::diagnostic::with_help;
+use crate::input;
 use crate::output::{FAILURE, SUCCESS, error, print, print_data, verdict, warning};
-use crate::{input, time_argument};
 
 /// Maximum number of bytes read from an evidence file.
 const MAX_EVIDENCE_BYTES: u64 = 1 << 20;
@@ -49,14 +49,8 @@ pub(crate) struct AttackArguments {
     /// Run a custom attack from a scenario file
     #[arg(long, value_name = "FILE", conflicts_with = "attack")]
     scenario: Option<PathBuf>,
-    /// Attack the cluster described in a scenario file
-    #[arg(long, value_name = "FILE", conflicts_with = "scenario")]
-    cluster: Option<PathBuf>,
-    /// Time at which the attack starts [default: the end of the scenario]
-    #[arg(long, value_name = "TIME", requires = "cluster")]
-    at: Option<String>,
     /// Measure the recall and precision of intrusion alerts, with N seeds per attack
-    #[arg(long, value_name = "N", conflicts_with_all = ["attack", "protection", "seed", "scenario", "cluster", "print_scenario", "evidence"],
+    #[arg(long, value_name = "N", conflicts_with_all = ["attack", "protection", "seed", "scenario", "print_scenario", "evidence"],
         value_parser = clap::value_parser!(u64).range(1..=10_000))]
     alerts: Option<u64>,
     /// Save two signed messages that prove a server equivocated
@@ -71,8 +65,7 @@ pub(crate) struct AttackArguments {
 struct AttackRow {
     /// `None` for a custom attack.
     threat: Option<Threat>,
-    /// `None` where the attack does not apply to the user's cluster.
-    scenarios: Vec<Option<Arc<Scenario>>>,
+    scenarios: Vec<Arc<Scenario>>,
     results: Vec<AttackResult>,
 }
 
@@ -95,24 +88,18 @@ pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
     let levels = arguments
         .protection
         .map_or(PROTECTIONS.to_vec(), |it| vec![it]);
-    let rows = match &arguments.cluster {
-        Some(path) => attack_cluster(arguments, path)?,
-        None => run_scenarios(arguments)?,
-    };
+    let rows = run_scenarios(arguments)?;
     if arguments.print_scenario || arguments.evidence.is_some() {
         return export(arguments, &rows[0]);
     }
-    let is_own_cluster = arguments.cluster.is_some();
     if arguments.json {
         for row in &rows {
             for level in &levels {
-                print(&format!("{}\n", as_json(row, *level, is_own_cluster)))?;
+                print(&format!("{}\n", as_json(row, *level)))?;
             }
         }
     } else if is_single {
         print(&format_details(&rows[0], &levels))?;
-    } else if is_own_cluster {
-        print(&(format_matrix(&rows, &levels) + &format_skipped(&rows, &levels)))?;
     } else {
         let lesson = raftworks_labs::t!("security-lesson");
         print(&format!("{}\n{lesson}\n", format_matrix(&rows, &levels)))?;
@@ -131,47 +118,11 @@ fn export(arguments: &AttackArguments, row: &AttackRow) -> Result<u8, String> {
         Some(_) => Protection::Signatures,
         None => Protection::Off,
     });
-    match (&row.scenarios[level as usize], &arguments.evidence) {
-        (Some(scenario), Some(path)) => evidence(scenario, path),
-        (Some(scenario), None) => print_data(&scenario.to_string()).map(|()| SUCCESS),
-        (None, _) => {
-            let reason = skip_reason(row, level).unwrap_or_default();
-            error(&format!("the attack is not applicable. {reason}"));
-            Ok(FAILURE)
-        }
+    let scenario = &row.scenarios[level as usize];
+    match &arguments.evidence {
+        Some(path) => evidence(scenario, path),
+        None => print_data(&scenario.to_string()).map(|()| SUCCESS),
     }
-}
-
-/// Runs the `--cluster` scenario up to the start of the attack, and then the selected attacks.
-fn attack_cluster(arguments: &AttackArguments, path: &Path) -> Result<Vec<AttackRow>, String> {
-    let scenario = Arc::new(input::scenario(path)?);
-    let seed = arguments.seed.unwrap_or(scenario.seed);
-    let mut run = Run::new(Arc::clone(&scenario), seed);
-    let start = match &arguments.at {
-        Some(at) => time_argument::resolve_time_option(&mut run, scenario.until, "at", at)?,
-        None => scenario.until,
-    };
-    run.seek_time(start);
-    warn_about_protection(run.world().settings().options.protection);
-    if run.world().has_script() {
-        warning("the scenario's steps after the start of the attack are not used");
-    }
-    if !scenario.expectations.is_empty() {
-        warning("the scenario's expectations are not checked");
-    }
-    let row = |threat: Threat| {
-        let attack = |level| match threat.adapt_to(&run, start, level) {
-            Ok(attack) => (Some(attack.scenario), attack.result),
-            Err(reason) => (None, reason.into()),
-        };
-        let (scenarios, results) = PROTECTIONS.into_iter().map(attack).unzip();
-        AttackRow {
-            threat: Some(threat),
-            scenarios,
-            results,
-        }
-    };
-    Ok(selected_threats(arguments).map(row).collect())
 }
 
 fn warn_about_protection(protection: Protection) {
@@ -198,7 +149,7 @@ fn run_scenarios(arguments: &AttackArguments) -> Result<Vec<AttackRow>, String> 
         AttackRow {
             threat,
             results: scenarios.iter().map(|it| run_attack(it, it.seed)).collect(),
-            scenarios: scenarios.map(Some).into(),
+            scenarios: scenarios.into(),
         }
     };
     if let Some(path) = &arguments.scenario {
@@ -227,24 +178,6 @@ fn skip_reason(row: &AttackRow, level: Protection) -> Option<String> {
         AttackOutcome::NotApplicable(reason) => Some(describe_not_applicable(reason)),
         _ => None,
     }
-}
-
-/// Lists the reasons for the cells of the matrix that are not applicable.
-fn format_skipped(rows: &[AttackRow], levels: &[Protection]) -> String {
-    let mut out = String::new();
-    for row in rows {
-        let reasons = levels.iter().filter_map(|level| skip_reason(row, *level));
-        let mut reasons: Vec<String> = reasons.collect();
-        reasons.dedup();
-        for reason in reasons {
-            let name = row.threat.map_or("", Threat::name);
-            let _ = writeln!(out, "  {name}: {reason}");
-        }
-    }
-    if out.is_empty() {
-        return out;
-    }
-    format!("\nNot applicable (n/a):\n{out}")
 }
 
 /// Formats the outcome of every attack at every protection level.
@@ -282,10 +215,9 @@ fn format_matrix(rows: &[AttackRow], levels: &[Protection]) -> String {
 /// Formats one attack, with the reason for its outcome at each protection level.
 fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
     let mut out = String::new();
-    let built_in = row.threat.and_then(|it| it.scenario(Protection::Off).ok());
-    let scenario = built_in.as_ref().or(row.scenarios[0].as_ref());
-    let texts = scenario.iter().flat_map(|it| [&it.title, &it.description]);
-    for text in texts.filter(|text| !text.is_empty()) {
+    let scenario = &row.scenarios[0];
+    let texts = [&scenario.title, &scenario.description];
+    for text in texts.into_iter().filter(|text| !text.is_empty()) {
         let _ = writeln!(out, "{text}");
     }
     let mut lines = vec![cells(["Protection", "Outcome", "Reason"])];
@@ -326,7 +258,7 @@ fn describe_evidence(result: &AttackResult) -> String {
     }
 }
 
-fn as_json(row: &AttackRow, protection: Protection, is_own_cluster: bool) -> Value {
+fn as_json(row: &AttackRow, protection: Protection) -> Value {
     let result = &row.results[protection as usize];
     let [forged, replayed, expired, rate_limited] = result.rejected;
     let equivocators = result.proofs.iter().map(|proof| proof.culprit.0);
@@ -335,12 +267,12 @@ fn as_json(row: &AttackRow, protection: Protection, is_own_cluster: bool) -> Val
         "protection": protection.name(),
         "outcome": result.outcome.name(),
         "reason": skip_reason(row, protection),
-        "expected": row.threat.filter(|_| !is_own_cluster).map(|threat| threat.expected()[protection as usize].name()),
+        "expected": row.threat.map(|threat| threat.expected()[protection as usize].name()),
         "violated": result.violated.map(Property::key),
         "rejected": { "forged": forged, "replayed": replayed, "expired": expired, "rate_limited": rate_limited },
         "commands_read": result.commands_read,
         "equivocators": equivocators.collect::<Vec<_>>(),
-        "digest": result.digest.map(|digest| digest.to_string()),
+        "digest": result.digest.to_string(),
     })
 }
 

@@ -145,14 +145,9 @@ fn unused_settings(scenario: &Scenario) -> Vec<&'static str> {
             "non-voting servers",
         ),
         (
-            members.is_some_and(|it| !it.witnesses.is_empty()),
-            "witness roles",
-        ),
-        (
             members.is_some_and(|it| it.quorums.is_some()),
             "quorum sizes",
         ),
-        (!options.priorities.is_empty(), "priorities"),
         (!options.overrides.is_empty(), "per-server settings"),
         (!options.rules.disabled().is_empty(), "disabled rules"),
         (!cluster.logs.is_empty(), "initial logs"),

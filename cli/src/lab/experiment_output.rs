@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use super::reproduce_hint;
 use super::table::{cell, table};
 use crate::output;
-use crate::output::{print, print_data, print_json, success_if};
+use crate::output::{print, print_data, success_if};
 use crate::shell::this_command;
 
 /// The heading for the cells of [`format_ratio`].
@@ -50,8 +50,6 @@ pub(super) struct TextReport {
 #[derive(Clone, Copy)]
 pub(super) enum ReportFormat {
     Text,
-    /// Indented JSON, for a report with one record.
-    Json,
     JsonLines,
     /// The scalar fields of the records.
     Csv,
@@ -94,7 +92,6 @@ pub(super) fn print_report(
                 None => print(&reproduce_hint())?,
             }
         }
-        ReportFormat::Json => records().iter().try_for_each(print_json)?,
         ReportFormat::JsonLines => {
             print_data(
                 &records()

@@ -1,5 +1,5 @@
-//! The commands that run experiments on Raft clusters or help to plan one: `bench`, `tune`,
-//! `load-test`, `plan`, `attack` and `crdt`.
+//! The commands that run experiments on Raft clusters or help to plan one: `bench`, `plan`,
+//! `attack` and `crdt`.
 //!
 //! The computations are in `raftworks-labs`. These modules parse arguments and format results.
 
@@ -8,10 +8,8 @@ pub(crate) mod bench;
 pub(crate) mod crdt;
 mod experiment_output;
 mod experiment_runner;
-pub(crate) mod load_test;
 pub(crate) mod plan;
 pub(crate) mod table;
-pub(crate) mod tune;
 
 use std::fmt::Display;
 

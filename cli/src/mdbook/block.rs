@@ -14,9 +14,9 @@ use crate::{input, recording_file};
 /// The options that the preprocessor handles itself.
 pub(super) const PREPROCESSOR_OPTIONS: [&str; 3] = ["play", "file", "text"];
 /// The options that become attributes of the element.
-const ATTRIBUTES: [&str; 13] = [
+const ATTRIBUTES: [&str; 12] = [
     "start", "end", "views", "controls", "autoplay", "loop", "together", "speed", "seed", "theme",
-    "lang", "loading", "title",
+    "loading", "title",
 ];
 
 /// A chapter's source file and Markdown.

@@ -1,12 +1,12 @@
 //! The only functions that write to standard output and standard error.
 //!
-//! Scenarios, links, traces and file names are untrusted, so all text is escaped here before it can
+//! Scenarios, links, logs and file names are untrusted, so all text is escaped here before it can
 //! reach a terminal.
 
 mod exit_code;
 
 use std::io;
-use std::io::{BufWriter, IsTerminal as _, Write};
+use std::io::{IsTerminal as _, Write};
 
 pub(crate) use exit_code::{ERROR, FAILURE, SUCCESS, exit_code, success_if};
 use raftworks_view::markup::escape;
@@ -24,7 +24,7 @@ pub(crate) fn print(text: &str) -> Result<(), String> {
     write_stdout(&escape::terminal(text))
 }
 
-/// Prints data, such as a scenario, a trace or an SVG, to standard output. A pipe or a file
+/// Prints data, such as a scenario or an SVG, to standard output. A pipe or a file
 /// receives it unchanged; a terminal receives it escaped.
 pub(crate) fn print_data(data: &str) -> Result<(), String> {
     if io::stdout().is_terminal() {
@@ -32,19 +32,6 @@ pub(crate) fn print_data(data: &str) -> Result<(), String> {
     } else {
         write_stdout(data)
     }
-}
-
-/// Like [`print_data`], for data that `write` produces piece by piece.
-pub(crate) fn stream_data(
-    write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
-) -> Result<(), String> {
-    let mut out = BufWriter::new(io::stdout().lock());
-    let result = if io::stdout().is_terminal() {
-        write(&mut Escaped(&mut out))
-    } else {
-        write(&mut out)
-    };
-    ignore_closed_pipe(result.and_then(|()| out.flush()))
 }
 
 /// Prints a value to standard output as indented JSON.
@@ -73,27 +60,12 @@ fn write_stdout(text: &str) -> Result<(), String> {
     ignore_closed_pipe(out.write_all(text.as_bytes()).and_then(|()| out.flush()))
 }
 
-/// A closed pipe, as in `raftworks trace … | head`, is not an error.
+/// A closed pipe, as in `raftworks run … | head`, is not an error.
 fn ignore_closed_pipe(result: io::Result<()>) -> Result<(), String> {
     match result {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(format!("cannot write to standard output: {error}"))
         }
         _ => Ok(()),
-    }
-}
-
-/// A writer that escapes text for a terminal. Each write must consist of whole characters.
-struct Escaped<W>(W);
-
-impl<W: Write> Write for Escaped<W> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let text = String::from_utf8_lossy(bytes);
-        self.0.write_all(escape::terminal(&text).as_bytes())?;
-        Ok(bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.0.flush()
     }
 }

@@ -1,5 +1,5 @@
 //! `raftworks run --explain`: prints a timeline of a run. It lists the scenario's captions (its
-//! narration), changes in the cluster's status, and the cause of each prolonged outage.
+//! narration), changes in the cluster's status, and the state at the end of each prolonged outage.
 //!
 //! The text comes from [`cluster_status`], so it matches what the playground shows.
 
@@ -7,10 +7,9 @@ use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::analysis::diagnosis::Diagnoser;
-use raftworks_sim::{Run, Time};
+use raftworks_sim::{Run, Time, World};
 use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
-use raftworks_view::explain::status::{ClusterStatus, cluster_status};
+use raftworks_view::explain::status::{Claim, cluster_status};
 use raftworks_view::i18n;
 use raftworks_view::markup::emphasis;
 use serde::Serialize;
@@ -25,10 +24,9 @@ pub(crate) struct TimelineEntry {
     time_us: u64,
     kind: TimelineEntryKind,
     text: String,
-    /// Explanation of a prolonged outage or a stalled request. For the step that caused a
+    /// The state at the end of a prolonged outage or of an overdue request. For the step that caused a
     /// violation, the rule that it broke.
     why: Option<String>,
-    help: Vec<Suggestion>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -38,33 +36,48 @@ enum TimelineEntryKind {
     Text,
     /// The cluster's status from this time on.
     Situation,
+    /// An assumption of Raft that the run broke before a violation. These come first.
+    Assumption,
     /// A step that led to a violation.
     Cause,
-}
-
-/// A suggested action to restore service.
-#[derive(Serialize)]
-struct Suggestion {
-    text: String,
-    /// The actions in the scenario language, separated by commas.
-    action: String,
 }
 
 /// Observes a run and builds its timeline.
 #[derive(Default)]
 pub(crate) struct RunExplainer {
-    diagnoser: Diagnoser,
     last_caption_number: u32,
     /// Captions, each with the number of statuses that preceded it and its time.
     captions: Vec<(usize, Time, String)>,
-    statuses: Vec<(Time, ClusterStatus)>,
+    statuses: Vec<(Time, Status)>,
+}
+
+/// The cluster's status, divided for the timeline.
+struct Status {
+    /// The active faults and who leads. A change in these starts a new entry.
+    line: Vec<Claim>,
+    /// The other claims, which are printed only for a prolonged outage.
+    details: Vec<Claim>,
+    is_serving: bool,
+}
+
+impl Status {
+    fn new(world: &World) -> Status {
+        let status = cluster_status(world);
+        let claims = status.claims.into_iter();
+        let (line, details) = claims.partition(Claim::is_fault_or_leadership);
+        Status {
+            line,
+            details,
+            is_serving: status.is_serving,
+        }
+    }
 }
 
 impl RunExplainer {
     /// Records the current state. Call this before the first event and after every event.
     pub(crate) fn observe(&mut self, run: &Run) {
         let world = run.world();
-        let status = cluster_status(world, self.diagnoser.diagnose(world));
+        let status = Status::new(world);
         if let Some(caption) = world
             .caption()
             .filter(|it| it.number > self.last_caption_number)
@@ -75,10 +88,8 @@ impl RunExplainer {
             self.captions.push((before, world.now(), text));
         }
         match self.statuses.last_mut() {
-            // Overwrite the last status if its headline is unchanged or it lasted no time.
-            Some((since, latest))
-                if latest.headline == status.headline || *since == world.now() =>
-            {
+            // Overwrite the last status if its line is unchanged or it lasted no time.
+            Some((since, latest)) if latest.line == status.line || *since == world.now() => {
                 *latest = status;
             }
             _ => self.statuses.push((world.now(), status)),
@@ -102,18 +113,18 @@ impl RunExplainer {
             let needs_explanation = is_prolonged && !status.is_serving;
             entries.push(TimelineEntry::status(
                 time..until,
-                status,
+                &status,
                 needs_explanation,
             ));
         }
         entries.extend(captions.map(|(_, time, text)| TimelineEntry::caption(time, text)));
         entries.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
-        entries.sort_by_key(|it| it.time_us);
+        entries.sort_by_key(|entry| (entry.kind != TimelineEntryKind::Assumption, entry.time_us));
         entries
     }
 }
 
-/// Returns the steps that led to a violation, as the playground describes them.
+/// Returns the broken assumptions and the steps that led to a violation, as the playground describes them.
 fn causes(run: &Run) -> Vec<TimelineEntry> {
     if run.world().violations().is_empty() {
         return Vec::new();
@@ -125,15 +136,21 @@ fn causes(run: &Run) -> Vec<TimelineEntry> {
     );
     let mut replay = replay.with_event_index();
     replay.seek(run.moment());
-    let steps = find_counterexample(&replay)
-        .into_iter()
-        .flat_map(|it| it.steps);
+    let Some(counterexample) = find_counterexample(&replay) else {
+        return Vec::new();
+    };
+    let assumptions = counterexample.assumptions.iter();
+    let assumptions = assumptions.map(|assumption| TimelineEntry {
+        kind: TimelineEntryKind::Assumption,
+        ..TimelineEntry::caption(Time(0), assumption.text())
+    });
     let to_entry = |step: CounterexampleStep| TimelineEntry {
         kind: TimelineEntryKind::Cause,
         why: step.objection,
         ..TimelineEntry::caption(Time(step.time_us), step.sentence)
     };
-    steps.map(to_entry).collect()
+    let steps = counterexample.steps.into_iter().map(to_entry);
+    assumptions.chain(steps).collect()
 }
 
 impl TimelineEntry {
@@ -143,28 +160,22 @@ impl TimelineEntry {
             kind: TimelineEntryKind::Text,
             text,
             why: None,
-            help: Vec::new(),
         }
     }
 
-    fn status(
-        period: Range<Time>,
-        status: ClusterStatus,
-        needs_explanation: bool,
-    ) -> TimelineEntry {
-        let help = status.suggestions.into_iter().filter(|_| needs_explanation);
-        let help = help.map(|suggestion| Suggestion {
-            text: suggestion.label,
-            action: i18n::join(&suggestion.actions, ", "),
-        });
+    fn status(period: Range<Time>, status: &Status, needs_explanation: bool) -> TimelineEntry {
+        let text = |claims: &[Claim]| i18n::join(claims.iter().map(Claim::text), " ");
+        let mut why = None;
+        if needs_explanation && !status.details.is_empty() {
+            // The details describe the end of the period.
+            let end = i18n::time(period.end.0);
+            why = Some(format!("By {end}: {}", text(&status.details)));
+        }
         TimelineEntry {
             time_us: period.start.0,
             kind: TimelineEntryKind::Situation,
-            text: status.headline,
-            // The details describe the end of the period.
-            why: (needs_explanation && !status.details.is_empty())
-                .then(|| format!("By {}: {}", i18n::time(period.end.0), status.details)),
-            help: help.collect(),
+            text: text(&status.line),
+            why,
         }
     }
 }
@@ -176,14 +187,12 @@ pub(crate) fn text(timeline: &[TimelineEntry]) -> String {
         let time = i18n::time(entry.time_us);
         let _ = match entry.kind {
             TimelineEntryKind::Text => writeln!(out, "{time:>10}  \u{201c}{}\u{201d}", entry.text),
+            TimelineEntryKind::Assumption => writeln!(out, "{:12}! {}", "", entry.text),
             TimelineEntryKind::Cause => writeln!(out, "{time:>10}  ! {}", entry.text),
             TimelineEntryKind::Situation => writeln!(out, "{time:>10}  {}", entry.text),
         };
         if let Some(why) = &entry.why {
             let _ = writeln!(out, "{:12}{why}", "");
-        }
-        for help in &entry.help {
-            let _ = writeln!(out, "{:12}\u{2192} {}: {}", "", help.text, help.action);
         }
     }
     out.push('\n');

@@ -3,12 +3,12 @@
 //!
 //! - `report`: the result, as text or JSON.
 //! - `explain`: the timeline that `--explain` prints.
-//! - `failure_causes`: why an expectation failed.
+//! - `events`: the lines that `--events` writes.
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
 
+mod events;
 mod explain;
-mod failure_causes;
 mod program;
 mod report;
 mod skipped_steps;
@@ -24,12 +24,12 @@ use raftworks_labs::crdt::comparison::{self, ExampleApp};
 use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult, parse_time};
-use raftworks_sim::trace::json::{caption_count, json_line};
 use raftworks_sim::{Run, Scenario, Time, World};
 
 use crate::input::{STANDARD_INPUT, io_error};
 use crate::output::{print, print_json, status, success_if, verdict};
 use crate::program::{ProgramArguments, check_supported};
+use crate::run::events::{caption_count, json_line};
 use crate::run::explain::{RunExplainer, TimelineEntry};
 use crate::run::program::{ProgramMonitor, ProgramResult};
 use crate::run::skipped_steps::SkippedStep;
@@ -217,7 +217,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
 }
 
 /// Returns whether both paths refer to the same existing file.
-pub(crate) fn is_same_file(one: &Path, other: &Path) -> bool {
+fn is_same_file(one: &Path, other: &Path) -> bool {
     let canonical = |path: &Path| path.canonicalize().ok();
     canonical(one).is_some() && canonical(one) == canonical(other)
 }

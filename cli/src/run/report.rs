@@ -14,7 +14,6 @@ use serde::Serialize;
 
 use crate::check::counted;
 use crate::run::explain::TimelineEntry;
-use crate::run::failure_causes::failure_causes;
 use crate::run::program::ProgramResult;
 use crate::run::skipped_steps::SkippedStep;
 use crate::run::{RunResult, explain, skipped_steps};
@@ -88,6 +87,7 @@ struct ActionReport<'a> {
     time_us: u64,
     action: &'a str,
     without_writes_us: u64,
+    without_writes_before_us: u64,
     still_unavailable: bool,
     caught_up_us: Option<u64>,
     servers_agree: bool,
@@ -104,6 +104,7 @@ impl<'a> From<&'a (String, ImpactReport)> for ActionReport<'a> {
             time_us: report.at.0,
             action,
             without_writes_us: report.downtime_us,
+            without_writes_before_us: report.earlier_downtime_us,
             still_unavailable: report.is_unavailable,
             caught_up_us: report.caught_up_us,
             servers_agree: report.replicas.all_agree(),
@@ -121,12 +122,20 @@ fn add_reports(out: &mut String, result: &RunResult) {
     for (action, report) in result.reports.iter().flatten() {
         let _ = writeln!(out, "{} ms: {action}", ms(report.at.0));
         let downtime = match report.downtime_us {
+            us if report.earlier_downtime_us > 0 => format!(
+                "writes unavailable for {} ms, in addition to {} ms before",
+                ms(us),
+                ms(report.earlier_downtime_us)
+            ),
             0 if !report.is_unavailable => "no downtime".to_owned(),
             us => format!("writes unavailable for {} ms", ms(us)),
         };
         let recovery = match report.caught_up_us {
             _ if report.is_unavailable => "still unavailable at the end".to_owned(),
-            Some(us) => format!("running members caught up after {} ms", ms(us)),
+            Some(us) => format!(
+                "running members within an election timeout of the leader after {} ms",
+                ms(us)
+            ),
             None => "not all running members had caught up".to_owned(),
         };
         let _ = writeln!(out, "  {downtime}; {recovery}");
@@ -333,10 +342,6 @@ pub(crate) fn text(result: &RunResult) -> String {
         }
     }
     add_recovery(&mut out, result);
-    for (index, reason) in failure_causes(result).iter().enumerate() {
-        let lead = if index == 0 { "\ncause: " } else { "       " };
-        let _ = writeln!(out, "{lead}{reason}");
-    }
     add_steps(&mut out, result);
     out.push('\n');
     for violation in world.violations() {

@@ -1,4 +1,4 @@
-"""One Raft server that passes all eight stages. It follows stages/js/8-solution.js."""
+"""One Raft server that passes all eight stages. It follows stages/js/solution.js."""
 
 from dataclasses import dataclass
 

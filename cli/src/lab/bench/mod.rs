@@ -1,23 +1,25 @@
 //! `raftworks bench` simulates a scenario with many random seeds and reports statistics for one
 //! metric. It can repeat the measurement with different settings to compare them.
 
+mod load;
 mod preset;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use clap::builder::PossibleValuesParser;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use raftworks_labs::experiment::charts::ChartSize;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
 use raftworks_labs::experiment::variant::{
-    OverrideError, ScenarioVariant, SweepParameter, sets_seed, sweep,
+    OverrideError, ScenarioVariant, SweepParameter, sets_seed,
 };
 use raftworks_labs::experiment::{self, Experiment, ExperimentReport};
 use raftworks_labs::failover::presets::FailoverPreset;
 use raftworks_labs::failover::reproduction::ReproductionLab;
-use raftworks_labs::performance;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
+use raftworks_labs::performance::load_test::LoadTest;
+use raftworks_labs::performance::{self, PerformanceGoal};
 use raftworks_sim::{Scenario, Setting};
 use serde_json::Value;
 
@@ -25,7 +27,7 @@ use super::experiment_output::{
     PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
     nothing_measured, print_report, rounded, sample_headings, sample_record, sample_row,
 };
-use super::experiment_runner::{CacheArgument, MetricArgument, run_experiment};
+use super::experiment_runner::run_experiment;
 use crate::check::counted;
 use crate::diagnostic::{parse_error, with_help};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
@@ -36,6 +38,8 @@ use crate::shell::this_command;
 const CHART_SIZE: ChartSize = (800.0, 500.0);
 
 const DEFAULT_SEEDS: SeedRange = SeedRange { from: 0, to: 1_000 };
+/// The default for `--metric load`, whose runs take much longer.
+const DEFAULT_LOAD_SEEDS: SeedRange = SeedRange { from: 0, to: 10 };
 
 /// Arguments of `raftworks bench`.
 #[derive(Args)]
@@ -44,25 +48,24 @@ pub(crate) struct BenchArguments {
     #[arg(conflicts_with = "preset", required_unless_present = "preset")]
     file: Option<PathBuf>,
     /// Reproduce a published experiment, and fail if the results differ
-    #[arg(long, value_parser = PossibleValuesParser::new(FailoverPreset::ALL.map(FailoverPreset::name)), conflicts_with_all = ["metric", "cache", "compared", "swept"])]
+    #[arg(long, value_parser = PossibleValuesParser::new(FailoverPreset::ALL.map(FailoverPreset::name)), conflicts_with_all = ["metric", "compared", "swept"])]
     preset: Option<String>,
-    #[command(flatten)]
-    measured: MetricArgument,
-    /// Seed range, end exclusive; each seed is one run [default: 0..1000, or set by the preset]
+    /// Metric to measure; "load" is the highest request rate that the cluster sustains
+    #[arg(long, value_parser = metric_parser(), default_value = "failover")]
+    metric: PerformanceGoal,
+    /// Seed range, end exclusive; each seed is one run [default: 0..1000, 0..10 for load, or set by the preset]
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
-    #[command(flatten)]
-    cache: CacheArgument,
     /// Compare with other settings, given as scenario lines separated by semicolons (repeatable)
     #[arg(long = "compare", value_name = "SETTINGS", requires = "file")]
     compared: Vec<String>,
-    /// Measure each value of a setting, e.g. "latency 1ms,5ms,20ms" (use twice for a grid)
+    /// Measure each value of a setting, e.g. "latency 1ms,5ms,20ms"
     #[arg(long = "sweep", value_name = "SETTING", value_parser = parse_sweep, requires = "file", conflicts_with = "compared")]
-    swept: Vec<SweepParameter>,
+    swept: Option<SweepParameter>,
     /// Write a chart of the results to an SVG file
     #[arg(short, long, value_name = "FILE.svg", value_parser = parse_svg_path)]
     output: Option<PathBuf>,
-    /// Print the results as JSON, one line per setting
+    /// Print the results as JSON, one line per setting or request rate
     #[arg(long)]
     json: bool,
     /// Print the results as CSV
@@ -70,8 +73,14 @@ pub(crate) struct BenchArguments {
     csv: bool,
 }
 
+fn metric_parser() -> impl TypedValueParser<Value = PerformanceGoal> {
+    let find = |name: String| PerformanceGoal::all().find(|goal| goal.name() == name);
+    PossibleValuesParser::new(PerformanceGoal::all().map(PerformanceGoal::name))
+        .try_map(move |name| find(name).ok_or("unknown metric"))
+}
+
 /// Parses a setting with a list of values.
-pub(super) fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
+fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
     let expected =
         "expected a setting with one comma-separated list of values, such as \"latency 1ms,5ms\"";
     SweepParameter::parse(text).ok_or_else(|| expected.to_owned())
@@ -86,8 +95,11 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     let Some(file) = &arguments.file else {
         return Err("expected a scenario file or --preset".to_owned());
     };
+    let PerformanceGoal::Metric(metric) = arguments.metric else {
+        return run_and_print(&load_test(file, arguments)?, arguments);
+    };
     let benchmark = Benchmark {
-        metric: arguments.measured.metric,
+        metric,
         variants: variants(file, arguments)?,
         swept: arguments.swept.clone(),
         seeds: arguments.seeds.unwrap_or(DEFAULT_SEEDS).range(),
@@ -96,11 +108,25 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     run_and_print(&benchmark, arguments)
 }
 
+fn load_test(file: &Path, arguments: &BenchArguments) -> Result<LoadTest, String> {
+    if !arguments.compared.is_empty() || arguments.swept.is_some() {
+        return Err(with_help(
+            "--metric load cannot be used with --compare or --sweep",
+            "change the setting in the scenario file, and run the command again",
+        ));
+    }
+    Ok(LoadTest {
+        scenario: Arc::new(input::scenario(file)?),
+        seeds: arguments.seeds.unwrap_or(DEFAULT_LOAD_SEEDS).range(),
+        finds_bottleneck: false,
+    })
+}
+
 fn run_and_print<E>(experiment: &E, arguments: &BenchArguments) -> Result<u8, String>
 where
     E: Experiment<Report: PrintableReport + ExperimentReport>,
 {
-    let report = run_experiment(experiment, &arguments.cache)?;
+    let report = run_experiment(experiment)?;
     let format = if arguments.csv {
         ReportFormat::Csv
     } else {
@@ -117,7 +143,7 @@ where
 }
 
 /// Formats an error in the overrides that `option` applies to the scenario `text`.
-pub(super) fn override_error(option: &str, text: &str, invalid: &OverrideError) -> String {
+fn override_error(option: &str, text: &str, invalid: &OverrideError) -> String {
     // The overrides are parsed as extra lines after the scenario's own.
     let (overrides, mut error) = (&invalid.overrides, *invalid.error.clone());
     error.line = error.line.saturating_sub(text.lines().count() as u32);
@@ -129,7 +155,7 @@ pub(super) fn override_error(option: &str, text: &str, invalid: &OverrideError) 
 }
 
 /// Rejects overrides of the seed, which would have no effect.
-pub(super) fn reject_seed(
+fn reject_seed(
     option: &str,
     overrides: impl IntoIterator<Item = impl AsRef<str>>,
 ) -> Result<(), String> {
@@ -141,7 +167,7 @@ pub(super) fn reject_seed(
 }
 
 /// Warns about per-server settings that take precedence over the cluster-wide ones in `overrides`.
-pub(super) fn warn_about_shadowing(scenario: &Scenario, overrides: impl Iterator<Item = String>) {
+fn warn_about_shadowing(scenario: &Scenario, overrides: impl Iterator<Item = String>) {
     let lines = overrides.collect::<Vec<_>>().join(";");
     for &(id, custom) in &scenario.cluster.options.overrides {
         let setting = Setting::Override(id, custom).to_string();
@@ -166,25 +192,19 @@ fn variants(file: &Path, arguments: &BenchArguments) -> Result<Vec<ScenarioVaria
     )?;
     let swept = arguments.swept.iter().flat_map(SweepParameter::lines);
     warn_about_shadowing(&scenario, swept.chain(arguments.compared.iter().cloned()));
-    match arguments.swept.len() {
-        0 => {
-            let baseline = ScenarioVariant {
-                name: "baseline".to_owned(),
-                assignments: Vec::new(),
-                scenario: Arc::new(scenario),
-            };
-            let compared = arguments
-                .compared
-                .iter()
-                .map(|it| ScenarioVariant::new(&text, it));
-            let variants: Result<_, _> = std::iter::once(Ok(baseline)).chain(compared).collect();
-            variants.map_err(|error| override_error("--compare", &text, &error))
-        }
-        1 | 2 => {
-            sweep(&text, &arguments.swept).map_err(|error| override_error("--sweep", &text, &error))
-        }
-        _ => Err("--sweep can be used at most twice".to_owned()),
+    if let Some(parameter) = &arguments.swept {
+        let variants = parameter.variants(&text);
+        return variants.map_err(|error| override_error("--sweep", &text, &error));
     }
+    let mut variants = vec![ScenarioVariant {
+        name: "baseline".to_owned(),
+        scenario: Arc::new(scenario),
+    }];
+    for overrides in &arguments.compared {
+        let variant = ScenarioVariant::new(&text, overrides);
+        variants.push(variant.map_err(|error| override_error("--compare", &text, &error))?);
+    }
+    Ok(variants)
 }
 
 impl PrintableReport for BenchmarkReport {
@@ -260,8 +280,8 @@ impl PrintableReport for BenchmarkReport {
             record["runs"] = sample.run_count().into();
             record["samples"] = sample.values().len().into();
             record["settings"] = variant.name.as_str().into();
-            for (parameter, value) in &variant.assignments {
-                record[parameter] = value.as_str().into();
+            if let Some(parameter) = &self.benchmark.swept {
+                record[parameter.name()] = parameter.values[index].as_str().into();
             }
             if self.failures.iter().any(Option::is_some) {
                 record["not_measured"] = self.failures[index].map(NoMeasurement::describe).into();

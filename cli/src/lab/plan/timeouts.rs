@@ -21,7 +21,7 @@ use crate::input;
 use crate::lab::experiment_output::{
     PrintableReport, ReportFormat, TextReport, print_report, sample_record,
 };
-use crate::lab::experiment_runner::{CacheArgument, run_experiment};
+use crate::lab::experiment_runner::run_experiment;
 use crate::lab::table::{cell, cells};
 use crate::output::warning;
 use crate::run::parse_duration;
@@ -113,7 +113,7 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
         for_etcd,
         crashes: CRASHES,
     };
-    let report = run_experiment(&search, &CacheArgument::default())?;
+    let report = run_experiment(&search)?;
     let format = ReportFormat::JsonLines.or_text_unless(arguments.json);
     let written = written.unwrap_or_else(|| search.cluster.clone());
     print_report(
@@ -199,7 +199,7 @@ fn read_cluster(file: &std::path::Path) -> Result<Cluster, String> {
     if omits_steps || !scenario.cluster.clients.is_empty() || !scenario.cluster.logs.is_empty() {
         warning(&with_help(
             "the scenario's clients, initial logs and faults are not simulated",
-            "to compare timeouts with them, use \"raftworks tune\"",
+            "to compare timeouts with them, use \"raftworks bench --compare\"",
         ));
     }
     Ok(cluster)

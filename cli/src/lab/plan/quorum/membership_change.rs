@@ -35,7 +35,7 @@ struct PlanStep {
     is_joint: bool,
 }
 
-/// Prints both plans, or the reason that the servers that are down prevent the change.
+/// Prints both plans, or the reason that the servers that are down rule out a plan.
 pub(super) fn run(
     from: &Configuration,
     to: &[ServerId],
@@ -50,7 +50,7 @@ pub(super) fn run(
         }
         Err(error) => {
             let reason = error.to_string();
-            return conclude(json, &json!({ "impossible": reason }), "", false, &reason);
+            return conclude(json, &json!({ "no_plan": reason }), "", false, &reason);
         }
     };
     let one_at_a_time = match steps(ChangeStrategy::SingleServer) {

@@ -29,9 +29,6 @@ pub(crate) struct QuorumArguments {
     /// Voters of the old configuration, during joint consensus
     #[arg(long, value_name = "SERVERS", value_parser = voters)]
     outgoing: Option<ServerList>,
-    /// Voters that store no commands and cannot become leader
-    #[arg(long, value_name = "SERVERS", value_parser = servers)]
-    witnesses: Option<ServerList>,
     /// IDs of the servers that are already down
     #[arg(long, value_name = "SERVERS", value_parser = servers)]
     down: Option<ServerList>,
@@ -50,10 +47,10 @@ pub(crate) struct QuorumArguments {
     #[arg(long = "site", value_name = "SERVERS:FRACTION", value_parser = site)]
     sites: Vec<Site>,
     /// Count majorities among the running servers only (shows why this is unsafe)
-    #[arg(long, requires = "down", conflicts_with_all = ["outgoing", "witnesses", "quorums", "failure_probability", "sites", "weights", "to"])]
+    #[arg(long, requires = "down", conflicts_with_all = ["outgoing", "quorums", "failure_probability", "sites", "weights", "to"])]
     exclude_down: bool,
     /// Vote weights, e.g. 1=3,2=2; other servers have weight 1
-    #[arg(long, value_name = "SERVER=WEIGHT", value_delimiter = ',', num_args = 1, value_parser = weight, conflicts_with_all = ["outgoing", "witnesses", "quorums", "to"])]
+    #[arg(long, value_name = "SERVER=WEIGHT", value_delimiter = ',', num_args = 1, value_parser = weight, conflicts_with_all = ["outgoing", "quorums", "to"])]
     weights: Vec<(ServerId, u32)>,
     /// Plan a membership change to these voters
     #[arg(long, value_name = "SERVERS", value_parser = voters, conflicts_with = "sites")]
@@ -187,10 +184,8 @@ fn check_servers(arguments: &QuorumArguments) -> Result<(), String> {
     ];
     let is_voter = |id| lists.iter().flatten().any(|list| list.0.contains(id));
     let sites = arguments.sites.iter().flat_map(|site| &site.0);
-    let witnesses = arguments.witnesses.iter().flat_map(|list| &list.0);
-    let mut named = (sites.map(|id| ("--site", id)))
-        .chain(witnesses.map(|id| ("--witnesses", id)))
-        .chain(arguments.down().iter().map(|id| ("--down", id)));
+    let mut named =
+        (sites.map(|id| ("--site", id))).chain(arguments.down().iter().map(|id| ("--down", id)));
     match named.find(|(_, id)| !is_voter(*id)) {
         Some((option, id)) => Err(format!("{option}: server {id} is not a voter")),
         None => Ok(()),
@@ -258,7 +253,6 @@ fn availability_with_extra_voter(
     sites: &[(Vec<ServerId>, f64)],
 ) -> Option<f64> {
     let is_plain = arguments.outgoing.is_none()
-        && arguments.witnesses.is_none()
         && arguments.sites.is_empty()
         && arguments.quorums.is_empty()
         && arguments.weights.is_empty();
@@ -294,11 +288,6 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
         move |error: raftworks_sim::ConfigurationError| format!("{option}: {error}")
     };
     let mut members = Members::new(arguments.voters.0.clone()).map_err(option_error("--voters"))?;
-    if let Some(ServerList(witnesses)) = arguments.witnesses.clone() {
-        members = members
-            .with_witnesses(witnesses)
-            .map_err(option_error("--witnesses"))?;
-    }
     if let Some(sizes) = sizes(arguments)? {
         members = members
             .with_quorums(sizes)

@@ -1,46 +1,14 @@
-//! `raftworks load-test`: finds the highest request rate that a cluster sustains.
+//! Formats the report of `raftworks bench --metric load`, which finds the highest request rate that
+//! a cluster sustains.
 
-use std::path::PathBuf;
-use std::sync::Arc;
-
-use clap::Args;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::statistics::Statistic;
-use raftworks_labs::performance::load_test::{LoadReport, LoadTest, MIN_RATE, Saturation};
-use serde_json::{Value, json};
+use raftworks_labs::performance::load_test::{LoadLevel, LoadReport, MIN_RATE, Saturation};
+use serde_json::Value;
 
-use super::experiment_output::{
-    PrintableReport, ReportFormat, TextReport, nothing_measured, print_report, sample_headings,
-    sample_record, sample_row,
+use crate::lab::experiment_output::{
+    PrintableReport, TextReport, nothing_measured, sample_headings, sample_record, sample_row,
 };
-use super::experiment_runner::{CacheArgument, run_experiment};
-use crate::fuzz::seeds::{SeedRange, parse_seeds};
-use crate::input;
-
-/// Arguments of `raftworks load-test`.
-#[derive(Args)]
-pub(crate) struct LoadArguments {
-    /// Scenario file; its first client, if it has one, generates the load
-    file: PathBuf,
-    /// Seed range, end exclusive; each seed is one run
-    #[arg(long, value_name = "A..B", value_parser = parse_seeds, default_value = "0..10")]
-    seeds: SeedRange,
-    #[command(flatten)]
-    cache: CacheArgument,
-    /// Print the results as JSON
-    #[arg(long)]
-    json: bool,
-}
-
-pub(crate) fn run(arguments: &LoadArguments) -> Result<u8, String> {
-    let test = LoadTest {
-        scenario: Arc::new(input::scenario(&arguments.file)?),
-        seeds: arguments.seeds.range(),
-        finds_bottleneck: false,
-    };
-    let report = run_experiment(&test, &arguments.cache)?;
-    print_report(&report, ReportFormat::Json.or_text_unless(arguments.json))
-}
 
 impl PrintableReport for LoadReport {
     fn text(&self) -> TextReport {
@@ -77,16 +45,15 @@ impl PrintableReport for LoadReport {
     }
 
     fn records(&self) -> Vec<Value> {
-        let tried = self.levels.iter().map(|level| {
+        let record = |level: &LoadLevel| {
             let mut record = sample_record(&level.latency_ms, Statistic::MEDIAN);
+            record["runs"] = level.latency_ms.run_count().into();
+            record["samples"] = level.latency_ms.values().len().into();
             record["requests_per_second"] = level.rate.into();
             record["sustained"] = level.is_sustained().into();
+            record["max_requests_per_second"] = self.max_sustained_rate().into();
             record
-        });
-        vec![json!({
-            "max_requests_per_second": self.max_sustained_rate(),
-            "saturates": self.saturation().is_some(),
-            "tried": tried.collect::<Vec<Value>>(),
-        })]
+        };
+        self.levels.iter().map(record).collect()
     }
 }
