@@ -173,14 +173,6 @@ impl<'a> Browser<'a> {
             .ok_or_else(|| format!("no element matches {selector}").into())
     }
 
-    /// Selects a file in a file input.
-    pub(crate) fn choose_file(&self, selector: &str, path: &std::path::Path) -> TestResult {
-        let element = self.find(selector)?;
-        let body = json!({ "text": path.display().to_string() });
-        self.post(&format!("/element/{element}/value"), &body)
-            .map(drop)
-    }
-
     /// Clicks an element, or taps it on a touchscreen.
     pub(crate) fn click(&self, selector: &str) -> TestResult {
         let position = self.center_of(selector)?;

@@ -1,9 +1,7 @@
 //! Files that a learner might write in the Build tab, and the script that opens the tab on one.
 
-/// The solution of stage 1.
-pub(crate) const ELECTION: &str = include_str!("../../../stages/js/1-solution.js");
-/// The solution of stage 3.
-pub(crate) const REPLICATION: &str = include_str!("../../../stages/js/3-solution.js");
+use raftworks_stages::Stage;
+
 /// The line with the bug of [`truncating`].
 pub(crate) const TRUNCATION: &str = "log.length = prevLogIndex + 1;";
 
@@ -19,8 +17,9 @@ const build = (stage, code) => {
 
 /// Returns code for stage 3 whose followers lose entries when an old request arrives.
 pub(crate) fn truncating() -> String {
-    let append = REPLICATION.find("  entries.forEach(");
-    let (before, after) = REPLICATION.split_at(append.expect("the solution appends entries"));
+    let solution = Stage::Replication.solution();
+    let append = solution.find("  entries.forEach(");
+    let (before, after) = solution.split_at(append.expect("the solution appends entries"));
     let before = before.rsplit_once("\n\n").map_or(before, |it| it.0);
     let print = r#"console.log("keep", prevLogIndex, "add", entries.length);"#;
     format!("{before}\n\n  {print}\n  {TRUNCATION}\n{after}")

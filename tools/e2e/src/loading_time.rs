@@ -19,10 +19,9 @@ const BYTES_PER_SECOND: u32 = 1_600_000 / 8;
 const ROUND_TRIP_MS: u32 = 150;
 const RUNS: usize = 3;
 
-const VISITS: [(&str, &str); 4] = [
+const VISITS: [(&str, &str); 3] = [
     ("first visit", "index.html"),
     ("share link", "index.html#v=2&scenario=leader-crash&at=224"),
-    ("German", "index.html?lang=de"),
     ("embed", "article.html"),
 ];
 

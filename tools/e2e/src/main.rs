@@ -55,14 +55,11 @@ enum Command {
         /// Capture only the views whose name contains FILTER
         #[arg(long, default_value = "")]
         filter: String,
-        /// Language code, e.g. de
-        #[arg(long)]
-        lang: Option<String>,
         /// Capture only this viewport width, in CSS pixels
         #[arg(long)]
         width: Option<u32>,
         /// Regenerate the README's screenshots in docs/pictures instead
-        #[arg(long, conflicts_with_all = ["into", "filter", "lang", "width"])]
+        #[arg(long, conflicts_with_all = ["into", "filter", "width"])]
         readme: bool,
     },
     /// Run the browser benchmarks
@@ -87,13 +84,9 @@ fn main() -> ExitCode {
         Command::Shots {
             into,
             filter,
-            lang,
             width,
             ..
-        } => {
-            let language = lang.as_deref();
-            screenshots::take(&arguments.dist, into, filter, language, *width)
-        }
+        } => screenshots::take(&arguments.dist, into, filter, *width),
         Command::Figures { stepping } => benchmarks::print(&arguments.dist, stepping.as_deref()),
         Command::BuildTab => build_tab::print_benchmarks(&arguments.dist),
     };

@@ -37,7 +37,7 @@ fn readme_file(view: &str, extension: &str) -> PathBuf {
 /// Shows a view, and returns its visible text and control names.
 fn show(browser: &Browser<'_>, server: &TestServer, name: &str) -> TestResult<String> {
     let view = VIEWS.iter().find(|view| view.name == name);
-    view.ok_or("no such view")?.show(browser, server, None)?;
+    view.ok_or("no such view")?.show(browser, server)?;
     browser.wait(
         "downloads to finish",
         "return !document.querySelector('.status-bar p')",
@@ -93,13 +93,7 @@ fn save(browser: &Browser<'_>, file: &Path) -> TestResult {
 
 /// Takes screenshots of the views whose name contains `filter`, at every width or only at
 /// `only_width`.
-pub(crate) fn take(
-    dist: &Path,
-    into: &Path,
-    filter: &str,
-    language: Option<&str>,
-    only_width: Option<u32>,
-) -> TestResult {
+pub(crate) fn take(dist: &Path, into: &Path, filter: &str, only_width: Option<u32>) -> TestResult {
     std::fs::create_dir_all(into).map_err(|error| error.to_string())?;
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
@@ -116,7 +110,7 @@ pub(crate) fn take(
             };
             let browser = Browser::open(&driver, device)?;
             for view in VIEWS.iter().filter(|view| view.name.contains(filter)) {
-                view.show(&browser, &server, language)?;
+                view.show(&browser, &server)?;
                 let theme = if dark { "dark" } else { "light" };
                 let file = into.join(format!("{}-{width}-{theme}.png", view.name));
                 save(&browser, &file)?;

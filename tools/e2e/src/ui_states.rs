@@ -1,10 +1,11 @@
 //! Catalog of the playground's UI states, used for screenshots and accessibility tests. To cover a
 //! new state, add it to [`VIEWS`].
 
+use raftworks_stages::Stage;
 use serde_json::json;
 
 use crate::browser::{Browser, TestResult};
-use crate::learner_code::{ELECTION, OPEN_BUILD, truncating};
+use crate::learner_code::{OPEN_BUILD, truncating};
 use crate::server::TestServer;
 
 /// A UI state of the playground, and the steps to reach it.
@@ -25,7 +26,7 @@ const there = async selector => { await until(() => document.querySelector(selec
 const press = async selector => (await there(selector)).click();
 const key = name => document.body.dispatchEvent(new KeyboardEvent('keydown', { key: name, bubbles: true }));
 const type = async (selector, text) => { const field = await there(selector); field.value = text; field.dispatchEvent(new InputEvent('input', { bubbles: true })); };
-const find = async (english, german) => { const words = document.documentElement.lang === 'de' ? german : english; key('/'); await type('[data-part=find] input', words); await until(() => document.querySelector('[data-part=find] [aria-selected=true]')?.innerText.toLowerCase().includes(words)); await press('[data-part=find] [aria-selected=true]'); };
+const find = async words => { key('/'); await type('[data-part=find] input', words); await until(() => document.querySelector('[data-part=find] [aria-selected=true]')?.innerText.toLowerCase().includes(words)); await press('[data-part=find] [aria-selected=true]'); };
 const select = async what => {
   await until(() => document.querySelector('.cluster').clientWidth);
   const { left, top, width, height } = (await there(`[data-key=${what}] :is(.body, .line, .person)`)).getBoundingClientRect();
@@ -41,29 +42,19 @@ const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) ra
 ";
 
 impl PageView {
-    /// Loads the view in the given language, or in the browser's default.
-    pub(crate) fn show(
-        &self,
-        browser: &Browser<'_>,
-        server: &TestServer,
-        language: Option<&str>,
-    ) -> TestResult {
-        let shown = self.load(browser, server, language);
+    /// Loads the view.
+    pub(crate) fn show(&self, browser: &Browser<'_>, server: &TestServer) -> TestResult {
+        let shown = self.load(browser, server);
         shown.map_err(|error| error.context(self.name))
     }
 
-    fn load(
-        &self,
-        browser: &Browser<'_>,
-        server: &TestServer,
-        language: Option<&str>,
-    ) -> TestResult {
+    fn load(&self, browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.navigate("about:blank")?;
-        browser.navigate(&server.url(&with_language(self.path, language)))?;
+        browser.navigate(&server.url(self.path))?;
         browser.wait_ready()?;
         let (script, code) = (
             self.script,
-            json!({ "election": ELECTION, "truncating": truncating() }),
+            json!({ "election": Stage::Election.solution(), "truncating": truncating() }),
         );
         let script = format!("{OPEN_BUILD}{HELPERS}return (async () => {{ {script} }})()");
         browser.run_with(&script, &json!([code]))?;
@@ -72,16 +63,6 @@ impl PageView {
         browser.wait("the panel to load", is_loaded)?;
         browser.wait_for_render()
     }
-}
-
-/// Adds the `lang` parameter to a URL.
-fn with_language(path: &str, language: Option<&str>) -> String {
-    let Some(code) = language else {
-        return path.to_owned();
-    };
-    let (page, fragment) = path.split_once('#').unwrap_or((path, ""));
-    let separator = if page.contains('?') { '&' } else { '?' };
-    format!("{page}{separator}lang={code}#{fragment}")
 }
 
 const fn view(name: &'static str, path: &'static str, script: &'static str) -> PageView {
@@ -138,7 +119,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "why",
         RUN,
-        "await press('[data-question] button'); await there('[data-part=answer] li')",
+        "await press('[data-part=why] > button'); await there('[data-part=answer] li')",
     ),
     view(
         "events",
@@ -148,7 +129,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "events-found",
         RUN,
-        "await press('[data-tab=events]'); await type('[data-part=search]', 'kind:vote'); await until(() => /^\\d+ /.test(document.querySelector('.search-status').innerText.trim()))",
+        "await press('[data-tab=events]'); await type('[data-filter=text]', 'vote'); await until(() => /^\\d+ /.test(document.querySelector('[data-part=filter-status]').innerText.trim()))",
     ),
     view(
         "values",
@@ -166,11 +147,6 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await press('[data-tab=next]'); await there('[data-part=coming] li')",
     ),
     view(
-        "metrics",
-        RUN,
-        "await press('[data-tab=metrics]'); await there('.metrics-chart path')",
-    ),
-    view(
         "controls",
         RUN,
         "key('2'); await there('[data-key=server-2].chosen'); key('Enter'); await there('[data-group=disk]'); for (const d of document.querySelectorAll('.inspector details')) d.open = true",
@@ -179,7 +155,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "members",
         RUN,
-        "await find('change membership', 'mitgliedschaft ändern'); await there('[data-part=members]')",
+        "await find('change membership'); await there('[data-part=members]')",
     ),
     view(
         "options",
@@ -201,11 +177,6 @@ pub(crate) const VIEWS: &[PageView] = &[
         "sequence",
         RUN,
         "key('v'); await there('[data-part=diagram] canvas')",
-    ),
-    view(
-        "compare",
-        RUN,
-        "await find('compare', 'zwei branches vergleichen'); await press('[data-action=vary-pre-vote-on]'); await there('.differences table')",
     ),
     view(
         "presentation",
@@ -243,9 +214,9 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await lab('security'); await there('[data-outcome=caught]'); await press('[data-outcome=caught]'); await there('[data-command=proof]'); await press('[data-command=proof]'); await there('.proof')",
     ),
     view(
-        "gate",
+        "health-note",
         RUN,
-        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await press('.on.commands button'); await there('.gate .pill')",
+        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await there('.health-note')",
     ),
     view(
         "find",
@@ -255,12 +226,12 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "contents",
         RUN,
-        "await find('all chapters', 'alle kapitel'); await there('[data-part=contents]')",
+        "await find('all chapters'); await there('[data-part=contents]')",
     ),
     view(
         "recap",
         RUN,
-        "await find('recap', 'zusammenfassung'); await there('[data-part=recap]')",
+        "await find('recap'); await there('[data-part=recap]')",
     ),
     view("help", RUN, "key('?'); await there('dialog .legend')"),
     view(
@@ -274,24 +245,9 @@ pub(crate) const VIEWS: &[PageView] = &[
         "key('e'); await until(() => document.querySelector('[data-part=scenario-text]')?.value); await type('[data-part=scenario-text]', 'servers 3\\nat 1s crsh leader\\n'); await there('[data-part=editor-errors] button')",
     ),
     view(
-        "traces",
-        RUN,
-        "await find('trace', 'trace'); (await there('[data-part=trace-text]')).value = 'Dear diary'; await press('[data-action=read-trace]'); await there('[data-part=trace-formats]')",
-    ),
-    view(
-        "logs-elections",
-        RUN,
-        "await find('trace', 'trace'); (await there('[data-part=trace-text]')).value = [1, 2, 3, 1].map((id, n) => `Mar 1 12:0${n}:00.000 INFO became leader at term ${n + 2}, raft_id: ${id}`).join('\\n'); await press('[data-action=read-trace]'); await press('[data-part=elections] li:nth-child(2) button')",
-    ),
-    view(
-        "logs-violation",
-        RUN,
-        "await find('trace', 'trace'); (await there('[data-part=trace-text]')).value = ['anna', 'bert'].map(server => JSON.stringify({ server, started: true, role: 'leader', term: 1, voted_for: server })).join('\\n'); await press('[data-action=read-trace]'); await there('[data-verdict=violated].is-bad')",
-    ),
-    view(
         "open-recording",
         RUN,
-        "await find('open a recording', 'aufzeichnung öffnen'); await there('[data-recording]')",
+        "await find('open a recording'); await there('[data-recording]')",
     ),
     view(
         "recording",
@@ -321,7 +277,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "two-leaders",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await until(() => /my cluster|meinem Cluster/.test(document.querySelector('[data-command=another-failure]')?.innerText))",
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await there('[data-part=broken]')",
     ),
     view(
         "two-rules",

@@ -38,8 +38,6 @@ enum Command {
     Size,
     /// Run the benchmarks of the simulator and the playground
     Bench(measure::bench::BenchArguments),
-    /// Build the CLI with profile-guided optimization for this CPU, and measure it
-    Optimize,
     /// Run bounded model checking on a three-server cluster
     ModelCheck(measure::model_check::ModelCheckArguments),
     /// Run mutation testing on the core, and list the mutants that survive
@@ -61,7 +59,6 @@ fn main() -> ExitCode {
         Command::Campaign(arguments) => measure::campaign::run(&arguments),
         Command::Size => build::playground::build().and_then(|()| build::size::print()),
         Command::Bench(arguments) => measure::bench::run(&arguments),
-        Command::Optimize => measure::pgo::build_cli().map(drop),
         Command::ModelCheck(arguments) => measure::model_check::run(&arguments),
         Command::Mutants(arguments) => measure::mutants::run(&arguments),
         Command::Shots(arguments) => build::screenshots::run(&arguments),

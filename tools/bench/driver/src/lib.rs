@@ -54,7 +54,7 @@ pub extern "C" fn step(operation: u32, server: u32, value: u64) -> u64 {
             let change = match operation % 4 {
                 0 => Change::AddLearner(other),
                 1 => Change::Remove(other),
-                2 => Change::AddWitness(other),
+                2 => Change::AddVoter(other),
                 _ => match voters {
                     Ok(members) => Change::Replace {
                         members,

@@ -21,7 +21,7 @@ const MINIMAL: Bounds = Bounds::MINIMAL;
 const REMOVE_THIRD: &[Change] = &[Change::Remove(ServerId(3))];
 const REMOVE_AND_ADD_THIRD: &[Change] =
     &[Change::Remove(ServerId(3)), Change::AddVoter(ServerId(3))];
-const REMOVE_WITNESS: &[Change] = &[Change::Remove(ServerId(2))];
+const REMOVE_SECOND: &[Change] = &[Change::Remove(ServerId(2))];
 
 /// Returns all cases, the small ones first.
 pub fn cases() -> Vec<Case> {
@@ -84,20 +84,18 @@ pub fn cases() -> Vec<Case> {
             },
         ),
         small(
-            "one of three is a witness, and a server crashes; checks recoverability",
+            "one of three servers crashes; checks recoverability",
             Bounds {
-                witness: true,
                 crashes: 1,
                 recoverable: Some(RecoverableStates::default()),
                 ..MINIMAL
             },
         ),
         small(
-            "one of two is a witness and is removed, and a server crashes; checks recoverability",
+            "one of two is removed, and a server crashes; checks recoverability",
             Bounds {
                 servers: 2,
-                witness: true,
-                changes: REMOVE_WITNESS,
+                changes: REMOVE_SECOND,
                 crashes: 1,
                 recoverable: Some(RecoverableStates::default()),
                 ..MINIMAL

@@ -2,9 +2,9 @@
 //!
 //! Visits every reachable state of a cluster of up to three servers. Crashes lose pending disk
 //! writes, and the network loses, duplicates and reorders messages. Five safety properties are
-//! checked in each state. Cases with membership changes or a witness also check that a leader can
-//! still be elected. `--all` adds the larger cases, some of which are limited to a maximum number
-//! of steps.
+//! checked in each state. Some cases, such as those with membership changes, also check that a
+//! leader can still be elected. `--all` adds the larger cases, some of which are limited to a
+//! maximum number of steps.
 //!
 //! The transitions run the production code, so there is no separate specification of Raft.
 

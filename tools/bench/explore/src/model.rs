@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex};
 
-use raftworks_core::{Change, Config, Configuration, Entry, Members, Role, ServerId, Time};
+use raftworks_core::{Change, Config, Configuration, Entry, Role, ServerId, Time};
 use stateright::{Model, Property};
 
 use crate::node::{Command, DiskMode, Effects, Node, RaftMessage, fingerprint_of};
@@ -33,8 +33,6 @@ pub struct Bounds {
     pub commands: u8,
     /// Membership changes, in the order in which they are proposed.
     pub changes: &'static [Change],
-    /// Whether the last server is a witness.
-    pub witness: bool,
     /// If set, checks in every state that a leader could be elected and commit its log once the
     /// faults stop.
     pub recoverable: Option<RecoverableStates>,
@@ -62,7 +60,6 @@ impl Bounds {
         terms: 2,
         commands: 0,
         changes: &[],
-        witness: false,
         recoverable: None,
         crashes: 0,
         heartbeats: 0,
@@ -85,10 +82,7 @@ impl Bounds {
     /// Returns the initial configuration.
     pub(crate) fn members(&self) -> Configuration {
         let all: Vec<ServerId> = (1..=self.servers).map(ServerId).collect();
-        let witnesses = all.last().filter(|_| self.witness).copied();
-        let members = Members::new(all).expect("voters");
-        let members = members.with_witnesses(witnesses.into_iter().collect());
-        Configuration::from(members.expect("not every voter is a witness"))
+        Configuration::new(all).expect("voters")
     }
 
     /// Returns whether every message must be valid, which is not the case if disks lie or a rule is

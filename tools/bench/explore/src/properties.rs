@@ -4,10 +4,10 @@
 
 use std::sync::Arc;
 
-use raftworks_core::{Configuration, Entry, Payload, Position, ServerId};
+use raftworks_core::{Configuration, Entry, Position, ServerId};
 
 use crate::model::{Bounds, Cluster};
-use crate::node::{Command, Node};
+use crate::node::Node;
 
 fn positions(node: &Node) -> Vec<Position> {
     let log = node.server.log();
@@ -26,16 +26,11 @@ pub(crate) fn log_matching(state: &Cluster) -> bool {
             let right: Vec<_> = b.range(first, b.last().index).collect();
             let mut pairs = left.iter().zip(&right);
             let last_match = pairs.rposition(|(a, b)| a.term == b.term);
-            // A witness stores entries without their commands.
-            let is_same = |(a, b): (&&Entry<Command>, &&Entry<Command>)| {
-                let is_omitted = |entry: &Entry<Command>| entry.payload == Payload::Omitted;
-                a.position() == b.position() && (a == b || is_omitted(a) || is_omitted(b))
-            };
             last_match.is_none_or(|last_match| {
                 left[..=last_match]
                     .iter()
                     .zip(&right[..=last_match])
-                    .all(is_same)
+                    .all(|(a, b)| a == b)
             })
         })
     })

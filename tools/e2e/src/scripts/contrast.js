@@ -26,7 +26,7 @@ const addSample = (classes, inner, parent = cluster) => {
   parent.append(sample);
   return sample;
 };
-const states = ["server", "server paused", "server down", "server learner", "server witness", "server outside", "message", "message reply", "message doomed"];
+const states = ["server", "server paused", "server down", "server learner", "server outside", "message", "message reply", "message doomed"];
 for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
   for (const state of states) {
     const texts = state.startsWith("message") ? ["sign"] : ["name", "term"];

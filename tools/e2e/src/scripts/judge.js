@@ -21,7 +21,7 @@ for (let text = walker.nextNode(); text; text = walker.nextNode()) {
 // Overlapping labels in the cluster view and the timeline. Moving messages and open menus may cover
 // them.
 const labels = [];
-for (const element of document.querySelectorAll(".cluster text, .chart.comparison text, .bar text, .stage > .on:not(.commands, .gate)")) {
+for (const element of document.querySelectorAll(".cluster text, .chart.comparison text, .bar text, .stage > .on:not(.commands)")) {
   if (!isShown(element) || element.closest(".message, .crowd")) continue;
   const { left, top, right, bottom } = element.getBoundingClientRect();
   // The bounding box of SVG text is taller than its glyphs.

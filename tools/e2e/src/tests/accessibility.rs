@@ -1,12 +1,8 @@
-//! Accessibility and layout tests: every view in each size and theme, both languages, keyboard
-//! navigation, screen reader labels and printing.
+//! Accessibility and layout tests: every view in each size and theme, keyboard navigation,
+//! screen reader labels and printing.
 
-use raftworks_sim::check::liveness;
-use raftworks_sim::trace::{INVARIANTS, Invariant};
-use raftworks_sim::{PROPERTIES, Property};
 use serde_json::{Value, json};
 
-use super::reachability::run_command;
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::driver::BrowserKind;
@@ -37,7 +33,7 @@ const MAIN_VIEWS: [&str; 18] = [
     "find",
     "contents",
     "presentation",
-    "gate",
+    "health-note",
     "labs",
     "fault-tolerance",
     "performance",
@@ -60,17 +56,17 @@ pub(super) const TESTS: &[BrowserTest] = &[
     all_views_test(
         "every_view_is_accessible_on_a_laptop",
         DeviceProfile::DESKTOP,
-        in_english,
+        in_all_views,
     ),
     all_views_test(
         "every_view_is_accessible_on_a_phone",
         DeviceProfile::PHONE,
-        in_english,
+        in_all_views,
     ),
     all_views_test(
-        "every_view_is_accessible_on_a_tablet_in_german",
+        "every_view_is_accessible_on_a_tablet",
         DeviceProfile::TABLET,
-        in_german,
+        in_all_views,
     ),
     main_views_test(
         "main_views_are_accessible_on_a_laptop",
@@ -101,11 +97,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "servers_and_messages_have_accessible_names",
         "index.html#v=2&scenario=leader-crash&at=224",
         accessible_names,
-    ),
-    test(
-        "switching_the_language_preserves_the_run",
-        "index.html#v=2&scenario=leader-crash&at=224",
-        language,
     ),
     chromium_only(BrowserTest {
         device: DeviceProfile {
@@ -140,30 +131,14 @@ fn texts(value: &Value) -> Vec<String> {
         .collect()
 }
 
-/// Returns the English strings on a German page, apart from the names of properties.
-fn find_english(browser: &Browser<'_>) -> TestResult<Value> {
-    let names = [
-        &PROPERTIES.map(Property::name)[..],
-        &INVARIANTS.map(Invariant::name),
-        &[liveness::NAME],
-    ];
-    let script = include_str!("../scripts/english.js");
-    browser.run_with(script, &json!(names.concat()))
-}
-
-fn in_english(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    audit_views(browser, server, VIEWS.iter(), None)
-}
-
-/// German strings are longer, and no English may remain.
-fn in_german(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    audit_views(browser, server, VIEWS.iter(), Some("de"))
+fn in_all_views(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    audit_views(browser, server, VIEWS.iter())
 }
 
 fn in_main_views(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let views = VIEWS.iter().filter(|view| MAIN_VIEWS.contains(&view.name));
     check_eq("views", views.clone().count(), MAIN_VIEWS.len())?;
-    audit_views(browser, server, views, None)
+    audit_views(browser, server, views)
 }
 
 /// Audits each view in the light and dark themes, and fails with all findings.
@@ -171,27 +146,23 @@ fn audit_views<'a>(
     browser: &Browser<'_>,
     server: &TestServer,
     views: impl Iterator<Item = &'a PageView>,
-    language: Option<&str>,
 ) -> TestResult {
     // Names and roles are the same in every browser, so only Chromium checks them. Colors are
     // checked everywhere.
     let light = (browser.kind() != BrowserKind::Chromium).then_some("light");
     let mut findings = Vec::new();
     for view in views {
-        view.show(browser, server, language)?;
+        view.show(browser, server)?;
         let run_audit = |script: &str, arguments: &Value| {
             let results = browser.run_with(script, arguments);
             results.map_err(|error| error.context(view.name))
         };
         let axe = include_str!("../scripts/axe.js");
-        let mut results = vec![
+        let results = [
             run_audit(include_str!("../scripts/judge.js"), &json!([]))?,
             run_audit(axe, &json!([light]))?,
             run_audit(axe, &json!(["dark"]))?,
         ];
-        if language.is_some() {
-            results.push(find_english(browser).map_err(|error| error.context(view.name))?);
-        }
         let results = results.iter().flat_map(texts);
         findings.extend(results.map(|text| format!("{}: {text}", view.name)));
         // Discard console errors, because the crash screen's view causes a deliberate panic.
@@ -279,39 +250,6 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         aria_live,
         json!("polite"),
     )
-}
-
-fn language(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.press(&["2"])?;
-    let run_state = "const s = raftworks.state(); return [s.event, s.speed, s.playing, raftworks.digest(), document.querySelector('.server.chosen')?.dataset.key]";
-    browser.wait(
-        "server 2 to be selected",
-        "return !!document.querySelector('[data-key=server-2].chosen')",
-    )?;
-    let before = browser.run(run_state)?;
-    for (word, code) in [("deutsch", "de"), ("english", "en")] {
-        run_command(browser, word)?;
-        browser.wait(
-            "the language to change",
-            &format!("return document.documentElement.lang === '{code}'"),
-        )?;
-        browser.wait_for_render()?;
-        check_eq(
-            "the player's state",
-            browser.run(run_state)?,
-            before.clone(),
-        )?;
-        let links = format!("return raftworks.link().includes('?lang={code}#')");
-        check_eq(
-            "links include the language",
-            browser.run(&links)?,
-            json!(true),
-        )?;
-        if code == "de" {
-            check_no_findings(&texts(&find_english(browser)?))?;
-        }
-    }
-    Ok(())
 }
 
 /// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use raftworks_stages::Stage;
 use serde_json::{Value, json};
 
 use super::loading::block;
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
-use crate::learner_code::{ELECTION, OPEN_BUILD, TRUNCATION, truncating};
+use crate::learner_code::{OPEN_BUILD, TRUNCATION, truncating};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -234,7 +235,8 @@ function onElectionTimeout() {
 
 fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Each start takes long, but stays within the limit.
-    let slow = format!("{ELECTION}\nfor (let n = 0; n < 500000; n++) Math.sqrt(n);");
+    let election = Stage::Election.solution();
+    let slow = format!("{election}\nfor (let n = 0; n < 500000; n++) Math.sqrt(n);");
     open(browser, 1, &slow)?;
     browser.run("document.querySelector('[data-command=run-tests]').focus()")?;
     browser.press(&["Enter"])?;

@@ -32,9 +32,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
         files,
     ),
     test(
-        "the_editor_hides_translations_and_wraps_lines",
+        "the_editor_wraps_lines",
         "index.html#v=2&scenario=clean-election",
-        translations,
+        wrapping,
     ),
     chromium_only(test(
         "a_run_can_be_exported_as_a_scenario_and_a_test",
@@ -111,24 +111,12 @@ fn errors(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )
 }
 
-fn translations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let shows = |text: &str, is_shown: bool| {
-        let script = format!(
-            "const f = {FIELD}; return f?.value.length > 0 && f.value.includes('{text}') === {is_shown} && f.scrollWidth <= f.clientWidth + 1 && f.scrollHeight <= f.clientHeight + 1 && f.clientWidth < innerWidth"
-        );
-        browser.wait(text, &script).map(drop)
-    };
+fn wrapping(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.press(&["e"])?;
-    shows("in de", false)?;
-    browser.click("[data-action=translations]")?;
-    shows("in de", true)?;
-    browser.click("[data-action=translations]")?;
-    shows("in de", false)?;
-    browser.click("[data-action=run-text]")?;
-    let has_translations = "return raftworks.link().includes('%0Ain+de+')";
-    browser
-        .wait("the run to keep its translations", has_translations)
-        .map(drop)
+    let fits = format!(
+        "const f = {FIELD}; return f?.value.length > 0 && f.scrollWidth <= f.clientWidth + 1 && f.scrollHeight <= f.clientHeight + 1 && f.clientWidth < innerWidth"
+    );
+    browser.wait("the text to fit", &fits).map(drop)
 }
 
 fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {

@@ -232,10 +232,10 @@ fn harmless(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const warnings = [];
         console.warn = (message) => warnings.push(message);
-        const [player] = mount("<raft-playground scenario=leader-crash lang=fr controls name=a alt=b poster=c data-x=d></raft-playground>");
+        const [player] = mount("<raft-playground scenario=leader-crash lang=fr theme=blue controls name=a alt=b poster=c data-x=d></raft-playground>");
         await player.state();
         same("the controls", isShown(inside(player, "[data-command=play]")), true);
-        same("the warnings", warnings.map((it) => /"(.*?)"/.exec(it)[1]).sort(), ["alt", "fr", "name", "poster"]);"#;
+        same("the warnings", warnings.map((it) => /"(.*?)"/.exec(it)[1]).sort(), ["alt", "blue", "name", "poster"]);"#;
     script(browser, body).map(drop)
 }
 

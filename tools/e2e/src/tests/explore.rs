@@ -395,7 +395,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "[...document.querySelectorAll('.event-row')].filter(it => isInside(it.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.sidebar'))",
     )?;
     browser.run("raftworks.act('crash 1'); raftworks.act('crash 1'); raftworks.act('crash all'); raftworks.play()")?;
-    holds("a suggested repair", "!!document.querySelector('.remedy')")?;
+    holds("a suggested repair", "!!document.querySelector('.repair')")?;
     check_eq("the top of the tabs", browser.run(&tabs_top)?, top)?;
     browser.click("[data-command=partition]")?;
     holds(
@@ -407,7 +407,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
     browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.play()")?;
-    let is_long = "return document.querySelector('.sentence').innerText.includes('stopped waiting') && !!document.querySelector('.remedy')";
+    let is_long = "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting') && !!document.querySelector('.repair')";
     browser.wait("a long caption with a suggestion", is_long)?;
     let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
     check_eq(

@@ -1,5 +1,5 @@
 //! Tests for script and markup injection. The malicious strings in `view/tests/hostile.json` are
-//! placed in scenarios, share links and traces, and must not take effect when a browser displays
+//! placed in scenarios and share links, and must not take effect when a browser displays
 //! them.
 //!
 //! Pages are served without a Content Security Policy, so that only escaping protects them. A
@@ -27,11 +27,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "hostile_settings_cannot_inject_markup",
         PLAYGROUND,
         settings,
-    )),
-    chromium_only(test(
-        "hostile_traces_cannot_inject_markup",
-        PLAYGROUND,
-        traces,
     )),
     chromium_only(test(
         "hostile_scenarios_cannot_inject_markup_into_mdbook",
@@ -157,36 +152,6 @@ fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             SCRIPT,
             &json!([scenario, index]),
         )?;
-    }
-    Ok(())
-}
-
-/// Opens a trace whose server names and values are hostile, and a file that is not a trace.
-fn traces(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    const SCRIPT: &str = "
-        const [text] = arguments;
-        const choose = async (contents) => {
-            const transfer = new DataTransfer();
-            transfer.items.add(new File([contents], text));
-            document.body.dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: transfer }));
-        };
-        await choose(JSON.stringify({ server: 1, role: text }));
-        await until(() => $('[data-part=trace-error]'));
-        let found = injected(document);
-        // Names are limited to 64 bytes.
-        const name = text.slice(-64);
-        await choose([name, 'b'].map(server => JSON.stringify({
-            server, role: 'leader', term: 1, voted_for: name, applied: [{ index: 1, value: server }],
-        })).join('\\n'));
-        await until(() => !$('dialog[open]') && $('[data-part=trace-panels]'));
-        for (const tab of ['properties', 'elections', 'servers']) {
-            $(`[data-tab=${tab}]`).click();
-            await frame();
-            found ??= injected(document);
-        }
-        return found;";
-    for (text, _) in cases()? {
-        assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text]))?;
     }
     Ok(())
 }

@@ -20,7 +20,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         fault_tolerance,
     )),
     test(
-        "the_performance_lab_compares_and_applies_settings",
+        "the_performance_lab_sweeps_a_setting_and_plays_the_best_value",
         "index.html",
         performance,
     ),
@@ -176,6 +176,8 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_caption(browser, "Three steps remaining.")?;
     let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('no gain from an even number')";
     browser.wait("the warning about an even number of voters", warned)?;
+    // Each step waits for the previous one to commit.
+    browser.run("raftworks.play()")?;
     for (left, action) in [
         ("Two steps remaining.", "learners 4 5"),
         ("One step remaining.", "add voter 4"),
@@ -222,6 +224,8 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-command=apply]")?;
     let down = "return !raftworks.state().servers[2].up && !raftworks.state().servers[4].up";
     browser.wait("both servers to crash", down)?;
+    check_eq("playing", &browser.state()?["playing"], &json!(false))?;
+    browser.run("raftworks.play()")?;
     expect_caption("Two servers are down. One more failure would stop the cluster.")?;
     browser.click("[data-key=server-1] .body")?;
     expect_caption("The cluster is unavailable.")?;
@@ -234,8 +238,8 @@ fn fault_tolerance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the crashes to be undone", undone).map(drop)
 }
 
-/// Benchmarks the user's scenario with its baseline and alternative settings, then applies the best
-/// ones.
+/// Benchmarks the user's scenario with its baseline and alternative settings, then plays the best
+/// ones in the lab and in Explore.
 fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     analyze(
         browser,
@@ -263,15 +267,13 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return document.querySelector('.lab-form [role=alert]')?.innerText.includes('latency')";
     browser.wait("the validation error", error_shown)?;
     enter("latency 5ms,1ms")?;
-    browser.click("[data-command=find-better]")?;
-    expect_text("% better")?;
+    expect_text("for latency 1ms, the best of 2")?;
     check_controls_did_not_move(browser)?;
-    browser.click("[data-command=apply]")?;
+    browser.click("[data-command=play-run]")?;
+    browser.click("[data-command=open-in-explore]")?;
     let used =
         "return location.hash.includes('tab=explore') && location.hash.includes('latency+1ms')";
-    browser
-        .wait("the best settings to be applied", used)
-        .map(drop)
+    browser.wait("the best settings in Explore", used).map(drop)
 }
 
 fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -470,25 +472,12 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let signed = "return document.querySelectorAll('.proof blockquote').length === 2";
     browser.wait("two signed messages", signed)?;
     let violation = "return document.body.innerText.includes('Election Safety is violated')";
-    // Run the attack on the built-in cluster and on Explore's. Both end up with two leaders.
-    for (source, servers, until_us) in [("Example", 3, 1_000_000), ("Your cluster", 5, 3_000_000)] {
-        if servers == 5 {
-            browser.click("[data-command=use-my-cluster]")?;
-            wait_for_source(browser, source)?;
-            browser.click("[data-outcome=caught]")?;
-        }
-        outcome("caught")?;
-        browser.click("[data-command=play-attack]")?;
-        browser.run(&format!(
-            "raftworks.pause(); raftworks.seekTime({until_us})"
-        ))?;
-        browser.wait("two leaders", violation)?;
-        let count = browser.run("return raftworks.state().servers.length")?;
-        check_eq("the number of servers", count, json!(servers))?;
-        // The lab remembers the cluster and the selected attack.
-        browser.click("[data-command=lab-back]")?;
-        wait_for_source(browser, source)?;
-        outcome("caught")?;
-    }
-    Ok(())
+    outcome("caught")?;
+    browser.click("[data-command=play-attack]")?;
+    browser.run("raftworks.pause(); raftworks.seekTime(1000000)")?;
+    browser.wait("two leaders", violation)?;
+    // The lab remembers the selected attack.
+    browser.click("[data-command=lab-back]")?;
+    wait_for_source(browser, "Example")?;
+    outcome("caught")
 }

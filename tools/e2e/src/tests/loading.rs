@@ -25,9 +25,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
         caption_link,
     ),
     test(
-        "a_trace_can_be_dropped_before_the_lazy_module_loads",
+        "a_recording_can_be_dropped_before_the_lazy_module_loads",
         "index.html",
-        dropped_trace,
+        dropped_recording,
     ),
     network(
         "the_first_animation_plays_and_the_main_module_is_retried",
@@ -48,11 +48,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "a_lost_connection_keeps_the_cluster_and_is_retried",
         "index.html",
         lost_connection,
-    ),
-    network(
-        "german_is_retried_after_starting_in_english",
-        "host.html",
-        lost_language,
     ),
 ];
 
@@ -239,22 +234,6 @@ fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     )
 }
 
-fn lost_language(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    block(browser, &["*translations-*"])?;
-    visit(browser, server, "index.html?lang=de")?;
-    browser.wait_ready()?;
-    wait_for(browser, "[data-part=download-failed]")?;
-    check_eq(
-        "the tab",
-        browser.text("[data-nav=learn]")?.as_str(),
-        "Learn",
-    )?;
-    block(browser, &[])?;
-    let german = "return document.querySelector('[data-nav=learn]').innerText === 'Lernen' && document.documentElement.lang === 'de'";
-    browser.wait("German", german)?;
-    browser.take_console_errors().map(drop)
-}
-
 fn distant_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let text = "text=servers%203%0Aat%200s%20every%201us%20write%20x%3D1%0A&seed=1";
     let link = format!("index.html#v=2&{text}&at=1999999&time=36000000000");
@@ -330,13 +309,13 @@ fn caption_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait("the next event's caption", event).map(drop)
 }
 
-fn dropped_trace(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+fn dropped_recording(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check(
         "the module is not loaded yet",
         !is_loaded(browser, "lazy-")?,
     )?;
-    let drop_file = "const data = new DataTransfer(); data.items.add(new File([arguments[0]], 'a.jsonl')); document.querySelector('.cluster').dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }))";
-    let trace = json!(["{\"server\": 1, \"term\": 1, \"last_index\": 1}\n"]);
-    browser.run_with(drop_file, &trace)?;
-    wait_for(browser, "[data-part=trace-panels]")
+    let drop_file = "const data = new DataTransfer(); data.items.add(new File([arguments[0]], 'a.raftrec')); document.querySelector('.cluster').dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }))";
+    let recording = include_str!("../../../../docs/recordings/noraft-0.4.0.raftrec");
+    browser.run_with(drop_file, &json!([recording]))?;
+    wait_for(browser, "[data-part=verdicts]")
 }

@@ -26,7 +26,6 @@ mod recordings;
 mod sandbox;
 mod share;
 mod steps;
-mod traces;
 
 use std::path::Path;
 use std::sync::Mutex;
@@ -99,7 +98,6 @@ const TOPICS: &[&[BrowserTest]] = &[
     questions::TESTS,
     editor::TESTS,
     code::TESTS,
-    traces::TESTS,
     recordings::TESTS,
     share::TESTS,
     element::TESTS,

@@ -27,11 +27,11 @@ fn import(browser: &Browser<'_>, url: &str) -> TestResult {
     script(browser, &body).map(drop)
 }
 
-/// German and the logs view are in modules that the frame downloads later.
+/// The logs view is in a module that the frame downloads later.
 fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
-        const [player] = mount("<raft-playground src=/element-test.raft views='cluster logs' lang=de start=1s></raft-playground>");
+        const [player] = mount("<raft-playground src=/element-test.raft views='cluster logs' start=1s></raft-playground>");
         const { servers, time_us } = await player.state();
         same("the run", [servers.length, time_us], [6, 1e6]);
         same("access to the frame", frameOf(player).contentDocument, null);
@@ -44,7 +44,7 @@ fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.switch_to_player_frame("raft-playground")?;
     let body = r#"
         await until(() => document.querySelectorAll(".logs tbody tr").length === 6);
-        same("the origin and language", [origin, document.documentElement.lang], ["null", "de"]);
+        same("the origin", origin, "null");
         return isShown(document.querySelector("[data-part=open-page]"));"#;
     let has_link = script(browser, body)?;
     browser.switch_to_frame(None)?;
@@ -130,7 +130,7 @@ fn hostile(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             return outline(new DOMParser().parseFromString(srcdoc, "text/html"));
         };
         const expected = await frameOutline(create({ scenario: "x", loading: "eager" }));
-        const passed = ["seed", "start", "end", "speed", "views", "controls", "theme", "lang", "title", "width", "height"];
+        const passed = ["seed", "start", "end", "speed", "views", "controls", "theme", "title", "width", "height"];
         for (const value of strings) {
             for (const name of ["player", "src"]) {
                 const player = create(name === "src" ? { src: value } : { scenario: "leader-crash", player: value });

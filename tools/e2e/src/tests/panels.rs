@@ -1,5 +1,4 @@
-//! Tests the side panels: event list and search, upcoming events, sequence diagram, branch
-//! comparison and forms.
+//! Tests the side panels: event list and filter, upcoming events, sequence diagram and forms.
 
 use serde_json::{Value, json};
 
@@ -9,6 +8,7 @@ use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
+const FILTER_STATUS: &str = "[data-part=filter-status]";
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test(
@@ -17,12 +17,12 @@ pub(super) const TESTS: &[BrowserTest] = &[
         add_server,
     ),
     test(
-        "the_event_list_follows_the_playhead_and_is_searchable",
+        "the_event_list_follows_the_playhead_and_can_be_filtered",
         RUN,
         events,
     ),
     test("the_context_menu_appears_in_place", RUN, menu_in_place),
-    chromium_only(test("a_long_search_can_be_stopped", RUN, long_search)),
+    chromium_only(test("a_long_run_is_filtered_in_slices", RUN, long_search)),
     chromium_only(test(
         "pending_messages_can_be_delivered_held_and_released",
         RUN,
@@ -46,11 +46,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
             sequence_by_touch,
         )
     },
-    chromium_only(test(
-        "two_branches_can_be_compared_side_by_side",
-        RUN,
-        branch_comparison,
-    )),
     test(
         "a_network_link_can_be_configured_by_slider_and_text",
         RUN,
@@ -72,17 +67,18 @@ pub(super) const TESTS: &[BrowserTest] = &[
         requests,
     )),
     test(
-        "a_crash_that_would_lose_quorum_needs_confirmation",
+        "a_crash_that_leaves_no_majority_has_a_note",
         RUN,
-        preflight_confirmation,
+        health_note,
     ),
+    test("acting_never_resumes_playback", RUN, acting_while_paused),
     chromium_only(test(
         "a_run_fails_only_while_a_rule_is_disabled",
         "index.html",
         disable_rule,
     )),
     chromium_only(test(
-        "linearizability_refinement_and_recovery_can_be_checked",
+        "linearizability_and_recovery_can_be_checked",
         RUN,
         verdicts,
     )),
@@ -138,22 +134,35 @@ fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the playhead to move to the clicked event",
         &format!("return raftworks.state().event === {number} + 1"),
     )?;
-    let search = "[data-part=search]";
-    set_field(browser, search, "kind:vote sevrer:3")?;
-    wait_for_text(browser, ".search-status", "Column 11")?;
-    set_field(browser, search, "kind:leader")?;
-    wait_for_text(browser, ".search-status", "found")?;
-    browser.run("raftworks.seek(0)")?;
-    browser.click("[data-action=match-next]")?;
-    browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.headline').innerText.includes('becomes leader')")?;
-    // The query survives switching tabs.
+    event_filter(browser)
+}
+
+fn event_filter(browser: &Browser<'_>) -> TestResult {
+    let wait_for_rows = |what: &str, condition: &str| {
+        let script = format!(
+            "const rows = [...document.querySelectorAll('[data-part=events] [data-event]')].map(row => row.textContent); return rows.length > 0 && rows.every(text => {condition})"
+        );
+        browser.wait(what, &script).map(drop)
+    };
+    set_field(browser, "[data-filter=text]", "Becomes LEADER")?;
+    wait_for_rows("only elections won", "text.includes('becomes leader')")?;
+    set_field(browser, "[data-filter=kind]", "Disk writes")?;
+    wait_for_text(browser, FILTER_STATUS, "0 events found")?;
+    set_field(browser, "[data-filter=text]", "")?;
+    set_field(browser, "[data-filter=server]", "2")?;
+    wait_for_rows("only the events of server 2", "text.includes('S2')")?;
+    // The filter survives switching tabs.
     browser.click("[data-tab=logs]")?;
     browser.click("[data-tab=events]")?;
-    let line = browser.wait(
-        "the restored search query",
-        "return document.querySelector('[data-part=search]')?.value",
+    let values = browser.wait(
+        "the restored filter",
+        "const fields = [...document.querySelectorAll('[data-filter]')]; return fields.length > 0 && fields.map(field => field.value)",
     )?;
-    check_eq("the restored search query", line, json!("kind:leader"))
+    check_eq(
+        "the restored filter",
+        values,
+        json!(["", "2", "Disk writes"]),
+    )
 }
 
 /// With 300,000 events, only the visible rows are rendered and searching does not block the UI.
@@ -164,16 +173,14 @@ fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "a virtualized list of rows",
         "const n = document.querySelectorAll('[data-event]').length; return n > 3 && n < 60",
     )?;
-    set_field(browser, "[data-part=search]", "nothing says this")?;
+    set_field(browser, "[data-filter=text]", "nothing says this")?;
     browser.wait(
         "search progress",
-        "return /[1-9]\\d?% searched/.test(document.querySelector('.search-status').innerText)",
+        "return /[1-9]\\d?% searched/.test(document.querySelector('[data-part=filter-status]').innerText)",
     )?;
-    browser.click("[data-action=search-stop]")?;
-    browser.click("[data-action=search-go-on]")?;
-    wait_for_text(browser, ".search-status", "0 events found")?;
-    // An empty result suggests what to try.
-    wait_for_text(browser, "[data-part=nothing-found]", "Remove a filter")
+    // Clearing the text ends the search at once.
+    set_field(browser, "[data-filter=text]", "")?;
+    wait_for_text(browser, FILTER_STATUS, "Showing all events")
 }
 
 fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -295,16 +302,11 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, "[data-part=about]", "Server 2")?;
     browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
     browser.click("[data-action=diagram-save]")?;
-    for (index, action) in ["save-svg", "save-shiviz"].into_iter().enumerate() {
-        browser.click(&format!("[data-action={action}]"))?;
-        browser.wait(action, &format!("return window.saved.length > {index}"))?;
-    }
-    let texts = browser.run("return Promise.all(window.saved.map(b => b.text()))")?;
-    let begins = |n: usize, with: &str| texts[n].as_str().is_some_and(|it| it.starts_with(with));
-    check(
-        "the exports are an SVG and a ShiViz log",
-        begins(0, "<svg") && begins(1, "(?<event>"),
-    )
+    browser.click("[data-action=save-svg]")?;
+    browser.wait("the export", "return window.saved.length > 0")?;
+    let text = browser.run("return window.saved[0].text()")?;
+    let is_svg = text.as_str().is_some_and(|text| text.starts_with("<svg"));
+    check("the export is an SVG", is_svg)
 }
 
 fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -321,32 +323,6 @@ fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             &format!("return raftworks.state().event !== {event}"),
         )
         .map(drop)
-}
-
-fn branch_comparison(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    run_command(browser, "compare two branches")?;
-    browser.click("[data-action=vary-pre-vote-on]")?;
-    browser.wait(
-        "two cluster views",
-        "return document.querySelectorAll('[data-part=compare] .cluster .server').length === 10",
-    )?;
-    browser.wait(
-        "the list of differences",
-        "return document.querySelector('[data-part=differences]').innerText.length > 20",
-    )?;
-    browser.click("[data-action=first-difference]")?;
-    browser.wait(
-        "the playhead to move to the first difference",
-        "const s = raftworks.state(); return s.time_us < 500000 && s.event > 0",
-    )?;
-    // Both branches play on the same clock.
-    browser.run("raftworks.speed(0.5)")?;
-    browser.wait(
-        "playback to advance, across any captions",
-        "if (!raftworks.state().playing) raftworks.play(); return raftworks.state().time_us > 700000",
-    )?;
-    browser.run("raftworks.pause()")?;
-    browser.wait("a leader in the other branch", "return document.querySelectorAll('[data-part=compare-there] .server path.body').length === 1").map(drop)
 }
 
 fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -367,11 +343,6 @@ fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait_for_render()?;
     set_field(browser, "[data-setting=latency]", "80ms..120ms")?;
     wait_for_action(browser, "set 2 -> 1 latency 80ms..120ms")?;
-    wait_for_text(
-        browser,
-        "[data-description=latency]",
-        "more than half the minimum election timeout",
-    )?;
     set_field(browser, "[data-setting=jitter]", "soon")?;
     browser
         .wait(
@@ -448,16 +419,11 @@ fn options(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_text(browser, ".sidebar", "did you mean \u{201c}drift\u{201d}?")?;
     check_eq("events", &browser.state()?["events"], &events)?;
     set_field(browser, "[data-setting=heartbeat]", "140ms")?;
-    wait_for_text(
-        browser,
-        "[data-part=timer-warning]",
-        "Fewer than two heartbeats",
-    )?;
-    // An option that is applied from the start opens a second run for comparison.
-    browser.click("[data-action=switch-beside]")?;
+    wait_for_action(browser, "switch heartbeat 140ms")?;
+    // An option that is applied from the start creates a branch.
+    browser.click("[data-action=switch-from-start]")?;
     browser.click("[data-setting=check-quorum]")?;
-    let both = "return !!document.querySelector('[data-part=compare] .differences')";
-    browser.wait("both runs", both).map(drop)
+    wait_for_text(browser, "[data-action=branches]", "check-quorum")
 }
 
 fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -508,7 +474,8 @@ fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// On a slow machine, Yew yields between rendering the menu and the effect that positions it.
 fn menu_in_place(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.wait("the lazy module", "return !!document.querySelector('.why')")?;
+    let is_loaded = "return !!document.querySelector('.selection > *')";
+    browser.wait("the lazy module", is_loaded)?;
     browser.run(include_str!("../scripts/slow_menu.js"))?;
     browser.click("[data-key=server-2] .body")?;
     let placed = "return !!document.querySelector('[data-part=verbs][data-placed]')";
@@ -520,35 +487,43 @@ fn menu_in_place(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("the number of positions", positions, json!(1))
 }
 
-/// A crash that would make the cluster unavailable asks for confirmation and offers a safe
-/// alternative.
-fn preflight_confirmation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+const SERVERS_UP: &str = "return raftworks.state().servers.filter(server => server.up).length";
+
+/// The note appears in the context menu without resizing it, and in the palette.
+fn health_note(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open(browser, "servers 5\nat 1s crash 5\n", 2_000)?;
+    browser.click("[data-key=server-2] .body")?;
+    let crash = "[data-part=verbs] [data-command=Crash]";
+    wait_for_text(browser, crash, "Crash")?;
+    let notes = "return document.querySelectorAll('[data-part=health-note]').length";
+    check_eq("the number of notes", browser.run(notes)?, json!(0))?;
+    let size = format!(
+        "const button = document.querySelector({crash:?}); return [button.offsetWidth, button.offsetHeight]"
+    );
+    let size_before = browser.run(&size)?;
+    browser.run("raftworks.act('crash 4')")?;
+    wait_for_text(browser, crash, "Leaves no majority")?;
+    check_eq("the size of the button", browser.run(&size)?, size_before)?;
+
+    browser.press(&["/"])?;
+    wait_for_text(browser, "[data-part=find] li", "Leaves no majority")
+}
+
+/// Every way of acting performs the action at once, even if it leaves no majority.
+fn acting_while_paused(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let check_paused = |servers_up: u32| {
+        browser.wait("the action", &format!("{SERVERS_UP} === {servers_up}"))?;
+        browser.wait_for_render()?;
+        check_eq("playing", &browser.state()?["playing"], &json!(false))
+    };
     open(browser, "servers 5\nat 1s crash 4\nat 1s crash 5\n", 2_000)?;
-    let up = "return raftworks.state().servers.filter(server => server.up).length";
     browser.click("[data-key=server-2] .body")?;
     browser.click("[data-part=verbs] button")?;
-    wait_for_text(browser, "[data-part=gate]", "This would stop all writes.")?;
-    check_eq(
-        "running servers before confirmation",
-        browser.run(up)?,
-        3.into(),
-    )?;
-    let inside = "const [a, b] = ['.gate', '.stage'].map(it => document.querySelector(it).getBoundingClientRect()); return a.left >= b.left && a.right <= b.right && a.bottom <= b.bottom";
-    browser.wait("the confirmation to fit inside the cluster view", inside)?;
-    browser.press(&["Escape"])?;
-    browser.wait(
-        "the confirmation to close",
-        "return !document.querySelector('.gate')",
-    )?;
-    browser.click("[data-part=verbs] button")?;
-    browser.click("[data-command=safe-first]")?;
-    browser.wait("the servers to restart", &format!("{up} === 5"))?;
-    // The cluster now tolerates failures, so no confirmation is needed.
-    browser.click("[data-key=server-3] .body")?;
-    browser.click("[data-part=verbs] button")?;
-    browser
-        .wait("the server to crash", &format!("{up} === 4"))
-        .map(drop)
+    check_paused(2)?;
+    browser.press(&["c"])?;
+    check_paused(3)?;
+    run_command(browser, "crash 3")?;
+    check_paused(2)
 }
 
 /// The same run violates a property with the rule disabled and passes with it enabled.
@@ -560,11 +535,6 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-nav=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     expect_part("broken")?;
-    // Meanwhile, web workers fuzz the user's own cluster.
-    wait_for_text(browser, ".narration", "Reproduce in my cluster")?;
-    browser.click("[data-command=another-failure]")?;
-    let found = "return document.body.innerText.includes('found by fuzzing your cluster')";
-    browser.wait("a counterexample in the user's cluster", found)?;
     browser.click("[data-command=enable-rule]")?;
     expect_part("with-the-rule")?;
     // With the rule disabled, there would be two leaders by this time.

@@ -1,13 +1,12 @@
 //! Tests "Play with your cluster", which runs the learner's code in Explore.
 
+use raftworks_stages::Stage;
 use serde_json::{Value, json};
 
 use super::build::{RUN, open, wait_for, wait_for_text};
-use super::sandbox::SOLUTION;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::build_tab::run_tests;
-use crate::learner_code::REPLICATION;
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -25,7 +24,8 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let handler = "function onClientRequest(command) {";
     let trap = format!("{handler} if (me === 5 && role === 'leader') null.x;");
     browser.click("[data-nav=build]")?;
-    let result = run_tests(browser, 3, &REPLICATION.replace(handler, &trap))?;
+    let code = Stage::Replication.solution().replace(handler, &trap);
+    let result = run_tests(browser, 3, &code)?;
     check_eq("the result", &result["kind"], &json!("pass"))?;
     browser.click("[data-command=play-with-cluster]")?;
     wait_for_text(browser, CAPTION, "Your code, stage 3")?;
@@ -48,7 +48,7 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn reads(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open(browser, 8, SOLUTION)?;
+    open(browser, 8, Stage::Reads.solution())?;
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=play-with-cluster]")?;
     browser.click(".toolbar [data-command=read]")?;

@@ -125,10 +125,8 @@ const ROUTES: &[Route] = &[
     route("find a chapter by keyword", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").changing_layout(),
     // The "More" menu.
     route("switch the theme", &[MORE, "[data-command='Switch theme']"], &["/", ">switch theme"], "!!document.documentElement.dataset.theme"),
-    route("switch the language", &[MORE, "[data-command=Deutsch]"], &["/", ">deutsch"], "document.documentElement.lang === 'de'"),
     route("the help and legend", &[MORE, "[data-command='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
     route("presentation mode", &[MORE, "[data-command='Presentation mode']"], &["f"], "!!document.querySelector('.player.presenting')").changing_layout(),
-    route("the trace dialog", &[MORE, "[data-command='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
     route("the recordings dialog", &[MORE, "[data-command='Open a recording']"], &["/", ">open a recording"], "!!document.querySelector('dialog[open] [data-recording]')"),
     route("export the cluster view as SVG", &[MORE, "[data-command='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
     route("export the cluster view as PNG", &[MORE, "[data-command='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
@@ -136,15 +134,13 @@ const ROUTES: &[Route] = &[
     route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[MORE, "[data-command='Share this run']"]),
     // Views of the run.
     route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[MORE, "[data-command='Show sequence diagram']"]).changing_layout(),
-    route("compare two branches", &[FIND, ">compare"], &["/", ">compare"], "!!document.querySelector('[data-part=compare]')").changing_layout(),
     // Panels.
     route("events", &["[data-tab=events]"], &["/", ">events"], "!!document.querySelector('[data-part=events] .now')").on_a_phone(&[PANELS, "[data-tab=events]"]),
     route("values", &["[data-tab=values]"], &["/", ">state machine"], "!!document.querySelector('[data-part=state]')").on_a_phone(&[PANELS, "[data-tab=values]"]),
     route("requests", &["[data-tab=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, "[data-tab=requests]"]),
     route("pending events", &["[data-tab=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, "[data-tab=next]"]),
-    route("metrics", &["[data-tab=metrics]"], &["/", ">metrics"], "!!document.querySelector('[data-part=metrics]')").on_a_phone(&[PANELS, "[data-tab=metrics]"]),
     route("properties and check results", &["[data-command=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[MORE, "[data-command=Properties]"]),
-    route("explain an event", &["[data-question] button"], &["/", ">why did this"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-question] button"]),
+    route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-part=why] > button"]),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
     route("the request form", &[YOU, "[data-command='Write a value']"], &["w"], "!!document.querySelector('form[data-part=write] select')"),

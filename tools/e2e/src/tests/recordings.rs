@@ -40,7 +40,7 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let headline = browser.text("[data-part=recording] .headline")?;
     check(
         &headline,
-        headline.starts_with("The new leader is missing entry"),
+        headline.starts_with("The new leader is missing committed entry"),
     )?;
     let verdicts = browser.text("[data-part=verdicts]")?;
     for count in [

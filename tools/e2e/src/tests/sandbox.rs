@@ -7,6 +7,7 @@ mod cases;
 use std::process::Command;
 
 use cases::Outcome;
+use raftworks_stages::Stage;
 use serde_json::{Value, json};
 
 use super::hostile::raftworks;
@@ -36,8 +37,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("sandbox_retries_a_failed_download", BUILD, lost_connection),
     test("sandbox_says_that_it_is_not_bundled", BUILD, not_bundled),
 ];
-
-pub(super) const SOLUTION: &str = include_str!("../../../../stages/js/8-solution.js");
 
 /// The headline after the watchdog has terminated a worker.
 const UNRESPONSIVE: &str = "A test stopped responding.";
@@ -88,12 +87,17 @@ const { state } = root.querySelector('.cm-content').cmTile.view;
 const { head } = state.selection.main, { number: line, from } = state.doc.lineAt(head), column = head - from + 1;";
 
 fn digest(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../stages/js/8-solution.js");
+    let solution = Stage::Reads.solution();
     let mut command = Command::new(raftworks()?);
-    let output = command.args(["test", "--stage=8", "--json", file]).output();
+    let name = format!("raftworks-solution-{}.js", std::process::id());
+    let file = std::env::temp_dir().join(name);
+    std::fs::write(&file, solution).map_err(|error| error.to_string())?;
+    command.args(["test", "--stage=8", "--json"]).arg(&file);
+    let output = command.output();
+    let _ = std::fs::remove_file(&file);
     let output = output.map_err(|error| error.to_string())?;
     let native: Value = serde_json::from_slice(&output.stdout).map_err(|it| it.to_string())?;
-    let result = run_tests(browser, 8, SOLUTION)?;
+    let result = run_tests(browser, 8, solution)?;
     check_eq("the result", &result["headline"], &json!("Stage 8 passed."))?;
     check("the CLI prints a digest", native["digest"].is_string())?;
     check_eq("the digest", &result["digest"], &native["digest"])
@@ -137,7 +141,7 @@ fn not_bundled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     copy.remove("offline.js")?;
     let own = TestServer::start(copy.folder())?;
     visit(browser, &own.url(BUILD))?;
-    let result = run_tests(browser, 8, SOLUTION)?;
+    let result = run_tests(browser, 8, Stage::Reads.solution())?;
     let text = result["text"].to_string();
     check(&text, text.contains("built without the JavaScript engine"))?;
     let editor = browser.text("[data-part=editor-unavailable]")?;

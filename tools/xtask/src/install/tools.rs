@@ -65,7 +65,7 @@ pub(crate) fn install_crate(
     println!("Installing {name} {version}: {reason}. This one-time build takes a few minutes.");
     let mut command = cargo(&["install", name, "--version", version, "--debug", "--root"]);
     command.arg(&root).args(options);
-    // An unoptimized build takes half the time, and these tools run for only seconds either way.
+    // An unoptimized build takes half the time, and these tools do little work of their own.
     command.env("CARGO_PROFILE_DEV_DEBUG", "0");
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
     run(&mut command).map_err(|error| {

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use clap::Args;
 
-use super::mutants::mutants;
+use super::mutants;
 use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::ci::adapters;
@@ -100,11 +100,10 @@ fn time_to_detection(arguments: &[String]) -> TaskResult {
 }
 
 /// Type-checks the `tools/bench/` workspace, and checks that every hand-written mutant still
-/// applies to
-/// the core.
+/// applies to the core.
 pub(crate) fn compile() -> TaskResult {
     for suite in ["--subtle", "--unseen"] {
-        mutants(&[suite.to_owned(), "--list".to_owned()])?;
+        mutants::handwritten(&[suite.to_owned(), "--list".to_owned()])?;
     }
     let mut check = cargo(&["check", "--workspace", "--quiet"]);
     check.args(["--manifest-path", "tools/bench/Cargo.toml"]);

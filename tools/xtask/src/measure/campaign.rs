@@ -2,7 +2,6 @@
 //! fuzzing a million seeds. They take hours, and provide the evidence for claims in the
 //! documentation.
 
-use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use clap::Args;
@@ -10,7 +9,7 @@ use clap::Args;
 use crate::TaskResult;
 use crate::ci::test::{TaskStep, run_steps};
 use crate::ci::{adapters, embedding_guide, fuzz_deployment, reproducible};
-use crate::measure::{coverage, model_check, mutants, pgo};
+use crate::measure::{coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
 
 const STEPS: &[TaskStep] = &[
@@ -26,7 +25,7 @@ const STEPS: &[TaskStep] = &[
     },
     TaskStep {
         name: "seeds",
-        description: "fuzzing of a million seeds with all fault types (an hour on one CPU core)",
+        description: "fuzzing of a million seeds with all fault types (an hour or more on one CPU core)",
         run: seeds,
     },
     TaskStep {
@@ -116,7 +115,7 @@ const STEPS: &[TaskStep] = &[
     },
     TaskStep {
         name: "mutants",
-        description: "mutation testing of the core",
+        description: "mutation testing of the core with cargo-mutants",
         run: mutants,
     },
 ];
@@ -149,14 +148,15 @@ fn false_accusations() -> TaskResult {
 /// Fuzzes a million seeds and writes the results to a file whose name starts with `results`. The
 /// range depends on the date, so each day covers new seeds and a rerun on the same day resumes.
 fn fuzz_million_seeds(results: &str, options: &[&str]) -> TaskResult {
-    let program = pgo::build_cli()?;
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
-    let results = program.with_file_name(format!("{results}-{day}.jsonl"));
+    // With `CARGO_TARGET_DIR`, Cargo does not create this folder.
+    std::fs::create_dir_all("target").map_err(|error| format!("target: {error}"))?;
+    let results = format!("target/{results}-{day}.jsonl");
     let seeds = format!("{}..{}", day * 1_000_000, (day + 1) * 1_000_000);
-    let mut fuzz = Command::new(program);
-    fuzz.args(["fuzz", "--seeds", &seeds, "--resume", "--json-lines"]);
-    run_command(fuzz.arg(&results).args(options))
+    let mut fuzz = cargo(&["run", "--profile=dist", "--package", "raftworks", "--"]);
+    fuzz.args(["fuzz", "--seeds", &seeds, "--resume"]);
+    run_command(fuzz.args(["--json-lines", &results]).args(options))
 }
 
 /// Runs a test in a release build, with an environment variable that makes it run longer.
@@ -219,13 +219,13 @@ fn model_check() -> TaskResult {
 }
 
 fn handwritten_mutants() -> TaskResult {
-    mutants::mutants(&["--subtle".to_owned()])
+    mutants::handwritten(&["--subtle".to_owned()])
 }
 
 fn unseen_mutants() -> TaskResult {
-    mutants::mutants(&["--unseen".to_owned()])
+    mutants::handwritten(&["--unseen".to_owned()])
 }
 
 fn mutants() -> TaskResult {
-    mutants::mutants(&[])
+    mutants::generated(&[])
 }

@@ -4,11 +4,9 @@
 //! - [`model_check`] and [`mutants`]: model checking and mutation testing of the core.
 //! - `coverage`: line coverage of the core under the fuzzer.
 //! - [`campaign`]: the pre-release checks that take hours.
-//! - [`pgo`]: the profile-guided build of the CLI.
 
 pub(crate) mod bench;
 pub(crate) mod campaign;
 mod coverage;
 pub(crate) mod model_check;
 pub(crate) mod mutants;
-pub(crate) mod pgo;

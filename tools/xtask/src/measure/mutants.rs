@@ -1,10 +1,23 @@
 //! `cargo xtask mutants`: runs mutation testing. It introduces deliberate bugs into the core Raft
-//! library and checks that the tests catch them.
+//! library, and checks that they are caught.
+//!
+//! `cargo-mutants` generates mutants for the core's own tests, as configured in
+//! `.cargo/mutants.toml`. `tools/bench/mutants` has hand-written ones for the fuzzer.
+
+use std::process::Command;
 
 use clap::Args;
 
 use super::bench::run_package;
 use crate::TaskResult;
+use crate::install::tools;
+use crate::process::format_command;
+
+const CARGO_MUTANTS: &str = "27.1.0";
+/// Exit code of `cargo-mutants` if a mutant passed the tests.
+const EXIT_MISSED: i32 = 2;
+/// Exit code of `cargo-mutants` if a mutant made the tests time out.
+const EXIT_TIMEOUT: i32 = 3;
 
 /// Options of `cargo xtask mutants`.
 #[derive(Args)]
@@ -22,12 +35,19 @@ pub(crate) struct MutantsArguments {
     /// List the hand-written mutants
     #[arg(long, requires = "handwritten")]
     list: bool,
-    /// Modules of core/src or lines (e.g. read:70), or names of hand-written mutants [default: all]
+    /// Names of hand-written mutants [default: all]
+    #[arg(requires = "handwritten")]
     names: Vec<String>,
+    /// Options for cargo-mutants, e.g. --file read.rs
+    #[arg(last = true, conflicts_with = "handwritten")]
+    options: Vec<String>,
 }
 
 /// Runs `cargo xtask mutants`.
 pub(crate) fn run(arguments: &MutantsArguments) -> TaskResult {
+    if !arguments.subtle && !arguments.unseen {
+        return generated(&arguments.options);
+    }
     let flags = [
         ("--subtle", arguments.subtle),
         ("--unseen", arguments.unseen),
@@ -37,10 +57,33 @@ pub(crate) fn run(arguments: &MutantsArguments) -> TaskResult {
     let flags = flags.into_iter().filter(|&(_, is_set)| is_set);
     let mut forwarded: Vec<String> = flags.map(|(flag, _)| flag.to_owned()).collect();
     forwarded.extend_from_slice(&arguments.names);
-    mutants(&forwarded)
+    handwritten(&forwarded)
 }
 
-/// Runs the mutation testing tool with the given command-line arguments.
-pub(crate) fn mutants(arguments: &[String]) -> TaskResult {
+/// Runs `cargo-mutants` on the core, with additional command-line `options`.
+pub(crate) fn generated(options: &[String]) -> TaskResult {
+    let name = "cargo-mutants";
+    let reason = "needed for mutation testing";
+    let folder = tools::install_crate(name, CARGO_MUTANTS, name, reason, &["--locked"])?;
+    let mut command = Command::new(folder.join(name));
+    command.args(["mutants", "--package", "raftworks-core"]);
+    command.args(options);
+    let line = format_command(&command);
+    println!("$ {line}");
+    let status = command.status();
+    let status = status.map_err(|error| format!("cannot run {line}: {error}"))?;
+    match status.code() {
+        Some(0) => Ok(()),
+        // Some mutants do not change behavior, so a survivor needs a review and is no failure.
+        Some(EXIT_MISSED | EXIT_TIMEOUT) => {
+            println!("Compare target/mutants.out/missed.txt with core/tests/MUTANTS.md.");
+            Ok(())
+        }
+        _ => Err(format!("failed: {line}")),
+    }
+}
+
+/// Runs `tools/bench/mutants` with the given command-line arguments.
+pub(crate) fn handwritten(arguments: &[String]) -> TaskResult {
     run_package("mutants", arguments)
 }

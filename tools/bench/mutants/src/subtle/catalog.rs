@@ -16,7 +16,7 @@ pub struct HandwrittenMutant {
 }
 
 /// All handwritten mutants. A mutant's ID is its position in this list, starting from 1.
-pub const MUTANTS: [HandwrittenMutant; 32] = [
+pub const MUTANTS: [HandwrittenMutant; 30] = [
     HandwrittenMutant {
         name: "read-joins-earlier-round",
         description: "A read joins a confirmation round that started before the read arrived.",
@@ -179,13 +179,6 @@ pub const MUTANTS: [HandwrittenMutant; 32] = [
         replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
     },
     HandwrittenMutant {
-        name: "witness-runs-ahead",
-        description: "A witness receives entries that no full member has persisted.",
-        file: "replication",
-        original: "return self.durability.stable()",
-        replacement: "return self.log.last().index",
-    },
-    HandwrittenMutant {
         name: "uncommitted-bytes-leak",
         description: "Committed entries still count toward the uncommitted limit.",
         file: "replication",
@@ -226,13 +219,6 @@ pub const MUTANTS: [HandwrittenMutant; 32] = [
         file: "durability",
         original: "Some(self.unwritten.map_or(first, |other| other.min(first)))",
         replacement: "Some(first)",
-    },
-    HandwrittenMutant {
-        name: "check-quorum-hides-check-disk",
-        description: "With CheckQuorum, a leader whose disk has stalled never steps down.",
-        file: "replication",
-        original: "self.disk_has_stalled()",
-        replacement: "!self.config.check_quorum && self.disk_has_stalled()",
     },
     HandwrittenMutant {
         name: "second-transfer-returns-lease",

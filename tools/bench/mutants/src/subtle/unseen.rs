@@ -16,13 +16,6 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         replacement: "()",
     },
     HandwrittenMutant {
-        name: "ineligible-voter-keeps-priority",
-        description: "A voter that may not campaign still refuses candidates with a lower priority.",
-        file: "election",
-        original: "self.may_campaign && !self.has_campaigned",
-        replacement: "!self.has_campaigned",
-    },
-    HandwrittenMutant {
         name: "requested-election-is-a-transfer",
         description: "An election that the application requests overrides leader stickiness and leases.",
         file: "election",
@@ -185,13 +178,6 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         replacement: "()",
     },
     HandwrittenMutant {
-        name: "former-witness-takes-full-snapshot",
-        description: "A former witness that lacks commands does not mark its snapshot as omitted.",
-        file: "snapshot",
-        original: "!self.has_commands()",
-        replacement: "self.configuration().is_witness(self.config.id)",
-    },
-    HandwrittenMutant {
         name: "first-truncated-configuration-stays",
         description: "A configuration stays in effect if its entry is the first one that is truncated.",
         file: "membership",
@@ -269,25 +255,11 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         replacement: "members.count(&has) > members.voters.len() / 2",
     },
     HandwrittenMutant {
-        name: "last-complete-voter-removed",
-        description: "A membership change treats a former witness that lacks commands as able to lead.",
-        file: "membership",
-        original: "!members.witnesses().contains(id) && !lacks(*id)",
-        replacement: "!members.witnesses().contains(id)",
-    },
-    HandwrittenMutant {
         name: "installed-reply-credits-newest-snapshot",
         description: "The leader credits a follower with its newest snapshot instead of the one that the follower installed.",
         file: "snapshot",
         original: "self.update_match_index(from, last.index)",
         replacement: "let newest = self.snapshot.as_ref().map_or(last, |snapshot| snapshot.last); self.update_match_index(from, newest.index)",
-    },
-    HandwrittenMutant {
-        name: "priority-outlasts-failed-campaign",
-        description: "A server that cannot win keeps refusing candidates with a lower priority after it has campaigned.",
-        file: "election",
-        original: "self.has_campaigned = true",
-        replacement: "()",
     },
     // A third set.
     HandwrittenMutant {
@@ -317,13 +289,6 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         file: "append",
         original: "previous.index < self.log.base().index",
         replacement: "false",
-    },
-    HandwrittenMutant {
-        name: "departing-leader-feeds-witness",
-        description: "A leader that is being removed sends witnesses entries that no remaining full voter has.",
-        file: "replication",
-        original: "can_lead(self.config.id)",
-        replacement: "true",
     },
     HandwrittenMutant {
         name: "large-quorum-needs-one-more",
@@ -396,25 +361,11 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         replacement: "replies.push((follower, read, self.commit))",
     },
     HandwrittenMutant {
-        name: "new-witness-serves-pending-read",
-        description: "A server that becomes a witness still serves the reads that it accepted earlier.",
-        file: "read",
-        original: "!self.reads.is_empty() && !self.has_commands()",
-        replacement: "false",
-    },
-    HandwrittenMutant {
         name: "aborted-transfer-stays-joint",
         description: "A joint configuration that was committed during a leadership transfer is not left when the transfer times out.",
         file: "transfer",
         original: "self.check_configuration_committed()",
         replacement: "()",
-    },
-    HandwrittenMutant {
-        name: "restart-forgets-omitted-snapshot",
-        description: "After a restart, a former witness looks for missing commands only in its log and not in its snapshot.",
-        file: "server",
-        original: "snapshot.as_ref().is_some_and(|snapshot| snapshot.omitted)",
-        replacement: "false",
     },
     HandwrittenMutant {
         name: "campaigns-not-switched-back-on",
