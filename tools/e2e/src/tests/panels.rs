@@ -122,8 +122,8 @@ pub(super) fn wait_for_action(browser: &Browser<'_>, action: &str) -> TestResult
 
 fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
-    // The list follows the playhead, and its current row matches the caption while stepping.
-    let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-text').innerText === document.querySelector('.headline').innerText";
+    // The list follows the playhead, and its current row is the event that "Why?" asks about.
+    let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && document.body.innerText.includes(`Why did event ${row.dataset.event} happen?`)";
     browser.wait("the row at the playhead", same)?;
     browser.run("raftworks.seekTime(600000); raftworks.seek(raftworks.state().event)")?;
     browser.wait("the current row to follow a seek", same)?;
