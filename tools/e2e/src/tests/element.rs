@@ -302,7 +302,8 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
         Object.assign(player, { views: "logs", width: 740 });
         await player.state();
-        await until(() => inside(player, ".logs") && player.offsetHeight < 420);
+        // The caption's font decides the exact height. An element that ignores it is at least 480 px high.
+        await until(() => inside(player, ".logs") && player.offsetHeight < 480);
         player.height = 250;
         await player.state();
         same("a height set by the author", [player.offsetHeight, frameOf(player).offsetHeight], [250, 250]);"#;
