@@ -211,9 +211,13 @@ fn is_outcome_true(report: &SignificantEvent, before: &World, after: &World) -> 
             missed,
         } => is_stale(read, *server, missed, (before, after)),
         SignificantEvent::TransferTimedOut { leader, target } => {
+            // A target that was cut off may still lead an earlier term, which is not a takeover.
+            let successor = node(after, *target);
+            let took_over =
+                successor.is_leader() && successor.term() > node(before, *leader).term();
             node(before, *leader).transfer_target() == Some(*target)
                 && node(after, *leader).transfer_target() != Some(*target)
-                && !node(after, *target).is_leader()
+                && !took_over
         }
         SignificantEvent::DataErased(servers, loss) => servers.iter().all(|&id| {
             let host = after.host(id).unwrap();
