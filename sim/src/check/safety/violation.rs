@@ -560,8 +560,8 @@ fn fmt_election(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Re
             write!(f, "server {leader} became leader of term {term} with ")?;
             let mut voters = (0..128_u32).filter(|bit| votes >> bit & 1 == 1);
             match voters.next() {
-                None => return f.write_str("no votes"),
-                Some(first) => write!(f, "the votes of {}", first + 1)?,
+                None => return f.write_str("no valid votes"),
+                Some(first) => write!(f, "valid votes from {}", first + 1)?,
             }
             voters.try_for_each(|bit| write!(f, ", {}", bit + 1))?;
             f.write_str(" only")
