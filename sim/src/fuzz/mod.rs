@@ -8,3 +8,6 @@
 pub mod external;
 pub mod shrink;
 pub mod swarm;
+mod verdict;
+
+pub use verdict::{Verdict, VerdictCounts};
