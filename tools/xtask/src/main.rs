@@ -7,6 +7,7 @@ mod ci;
 mod install;
 mod measure;
 mod process;
+mod suite;
 
 use std::process::ExitCode;
 
@@ -31,9 +32,9 @@ enum Command {
     /// Check formatting, lints and repository hygiene
     Check,
     /// Run the test suite
-    Test(ci::test::TestArguments),
+    Test(suite::test::TestArguments),
     /// Run the long-running pre-release checks
-    Campaign(measure::campaign::CampaignArguments),
+    Campaign(suite::campaign::CampaignArguments),
     /// Print download sizes and check their limits
     Size,
     /// Run the benchmarks of the simulator and the playground
@@ -55,8 +56,8 @@ fn main() -> ExitCode {
         Command::Build => build::playground::build(),
         Command::Site(arguments) => build::site::run(&arguments),
         Command::Check => ci::static_checks::all(),
-        Command::Test(arguments) => ci::test::run(&arguments),
-        Command::Campaign(arguments) => measure::campaign::run(&arguments),
+        Command::Test(arguments) => suite::test::run(&arguments),
+        Command::Campaign(arguments) => suite::campaign::run(&arguments),
         Command::Size => build::playground::build().and_then(|()| build::size::print()),
         Command::Bench(arguments) => measure::bench::run(&arguments),
         Command::ModelCheck(arguments) => measure::model_check::run(&arguments),

@@ -2,7 +2,6 @@
 //!
 //! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
 //!   imports ([`layers`]).
-//! - [`test`](mod@test): the test suite as a list of steps.
 //! - [`adapters`]: the adapters for other Raft libraries.
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
@@ -15,5 +14,4 @@ mod layers;
 pub(crate) mod release;
 pub(crate) mod reproducible;
 pub(crate) mod static_checks;
-pub(crate) mod test;
 pub(crate) mod tidy;

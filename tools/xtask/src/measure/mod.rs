@@ -2,11 +2,9 @@
 //!
 //! - [`bench`](mod@bench): benchmarks.
 //! - [`model_check`] and [`mutants`]: model checking and mutation testing of the core.
-//! - `coverage`: line coverage of the core under the fuzzer.
-//! - [`campaign`]: the pre-release checks that take hours.
+//! - [`coverage`]: line coverage of the core under the fuzzer.
 
 pub(crate) mod bench;
-pub(crate) mod campaign;
-mod coverage;
+pub(crate) mod coverage;
 pub(crate) mod model_check;
 pub(crate) mod mutants;

@@ -6,8 +6,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 
+use super::test::{TaskStep, run_steps};
 use crate::TaskResult;
-use crate::ci::test::{TaskStep, run_steps};
 use crate::ci::{adapters, embedding_guide, fuzz_deployment, reproducible};
 use crate::measure::{coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};

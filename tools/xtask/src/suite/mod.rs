@@ -1,0 +1,7 @@
+//! The commands that run a list of named steps.
+//!
+//! - [`test`](mod@test): the test suite.
+//! - [`campaign`]: the checks that take hours.
+
+pub(crate) mod campaign;
+pub(crate) mod test;
