@@ -16,23 +16,18 @@
 mod adapter;
 mod conformance;
 mod determinism;
-mod environment;
 mod harness;
-mod investigate;
-mod io;
 mod node;
 mod panics;
 mod pool;
 mod process;
 mod report;
-mod servers;
 mod trial;
 mod watchdog;
 
 pub use adapter::Adapter;
 pub use harness::Harness;
-pub use io::Io;
-pub use node::RaftNode;
+pub use node::{Io, RaftNode};
 pub use pool::{Hang, Pool};
 pub use process::{HandlerProcess, Program, ProgramCommand, StartError};
 pub use raftworks_sim::external::{

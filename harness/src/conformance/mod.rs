@@ -26,8 +26,16 @@ const NONDETERMINISM: Mistake = (
     "Failures can be shrunk and reproduced only if the node is deterministic.",
 );
 
+impl Harness {
+    /// Runs simple scenarios, one for each declared capability, to find mistakes in the adapter.
+    /// Run this before [`fuzz`](Harness::fuzz), whose findings mean little otherwise.
+    pub fn conformance(&self) -> Report {
+        self.test(run)
+    }
+}
+
 /// Runs the checks that apply to the implementation, up to the first failure.
-pub(crate) fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
+fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     let capabilities = harness.implementation.capabilities();
     if let Some((declared, needed)) = missing_prerequisite(&capabilities) {
         return Err(format!(

@@ -11,9 +11,10 @@ use raftworks_sim::external::{NodeErrorKind, Recording};
 use raftworks_sim::fuzz::external::{self, FailureKind, Outcome};
 use raftworks_sim::fuzz::shrink::Shrinker;
 
+use super::{Harness, environment};
 use crate::report::{Failure, Report};
 use crate::trial::Trial;
-use crate::{Hang, Harness, determinism, environment, watchdog};
+use crate::{Hang, determinism, watchdog};
 
 /// The number of steps above which a search looks for a failure that shrinks further.
 const SHORT_SCENARIO_STEPS: usize = 10;

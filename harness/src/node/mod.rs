@@ -1,10 +1,12 @@
 //! The trait that connects a Raft library to the simulator.
 
+mod io;
+
 use std::fmt::Debug;
 
 use raftworks_sim::external::{Capabilities, EntryInfo, Input, MessageInfo, Setup, Status};
 
-use crate::Io;
+pub use self::io::Io;
 
 /// One server of a Raft library, from its start until its crash.
 ///

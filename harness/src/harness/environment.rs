@@ -3,10 +3,10 @@
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::Harness;
+use super::Harness;
 
 /// Returns `harness` with the settings from the environment.
-pub(crate) fn apply(harness: Harness) -> Result<Harness, String> {
+pub(super) fn apply(harness: Harness) -> Result<Harness, String> {
     apply_variables(harness, |name| std::env::var(name).ok())
 }
 
@@ -54,7 +54,7 @@ fn parse_patterns(text: &str) -> Vec<String> {
 
 /// Returns the `raftworks` directory in the Cargo target directory that holds the running program,
 /// or else in `target`.
-pub(crate) fn default_output_dir() -> PathBuf {
+pub(super) fn default_output_dir() -> PathBuf {
     output_dir_of(&std::env::current_exe().unwrap_or_default())
 }
 

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use raftworks_sim::external::{MessageInfo, Opaque, Output, Setup};
 
-use crate::RaftNode;
+use super::RaftNode;
 
 /// The number of outputs in one step that is taken as an endless loop. Such a loop would exhaust
 /// the memory before it is noticed as a hang.

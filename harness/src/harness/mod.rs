@@ -1,4 +1,10 @@
 //! The entry point: the settings of a test, and the methods that run it.
+//!
+//! - `environment`: the variables that override the settings.
+//! - `investigate`: confirms, shrinks and saves a failure.
+
+mod environment;
+mod investigate;
 
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
@@ -14,7 +20,7 @@ use raftworks_sim::scenario::MAX_TEXT_BYTES;
 
 use crate::report::Report;
 use crate::trial::{SeedResult, Trial};
-use crate::{Adapter, Pool, RaftNode, conformance, environment};
+use crate::{Adapter, Pool, RaftNode};
 
 const DEFAULT_SHRINK_RUNS: u64 = 20_000;
 
@@ -187,14 +193,11 @@ impl Harness {
         })
     }
 
-    /// Runs simple scenarios, one for each declared capability, to find mistakes in the adapter.
-    /// Run this before [`fuzz`](Harness::fuzz), whose findings mean little otherwise.
-    pub fn conformance(&self) -> Report {
-        self.test(conformance::run)
-    }
-
     /// Runs `test` with the settings from the environment.
-    fn test(&self, test: impl FnOnce(&Harness, &mut Report) -> Result<(), String>) -> Report {
+    pub(crate) fn test(
+        &self,
+        test: impl FnOnce(&Harness, &mut Report) -> Result<(), String>,
+    ) -> Report {
         let start = Instant::now();
         let mut report = Report::new(&*self.implementation);
         let result = environment::apply(self.clone()).and_then(|it| test(&it, &mut report));

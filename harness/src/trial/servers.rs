@@ -6,13 +6,13 @@ use std::fmt::Write as _;
 use raftworks_sim::external::Output;
 use raftworks_sim::{Host, ServerId, World};
 
-use crate::trial::{Life, outputs};
+use super::{Life, outputs};
 
 /// The period before the failure whose messages are listed, in microseconds.
 const RECENT_US: u64 = 1_000_000;
 
 /// Returns one line per server. A cluster that is stuck shows its cause in who still sends what.
-pub(crate) fn describe(world: &World, lives: &[Life]) -> Vec<String> {
+pub(super) fn describe(world: &World, lives: &[Life]) -> Vec<String> {
     let describe = |host: &Host| {
         let id = host.id();
         if !host.is_up() {

@@ -1,12 +1,12 @@
 //! The result of one run, in a form that can leave the thread on which its nodes ran.
 
+mod servers;
+
 use std::sync::Arc;
 
 use raftworks_sim::external::{Output, Recording, Setup, TapeStep};
 use raftworks_sim::fuzz::external::{self, Outcome};
 use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, Violation, World};
-
-use crate::servers;
 
 /// The summary of one run. See [`Trial`].
 #[derive(Clone, Debug)]
