@@ -7,7 +7,7 @@ use raftworks_sim::Scenario;
 use raftworks_sim::scenario::ParseError;
 use serde::Serialize;
 
-use crate::output::{ERROR, print_json, success_if, verdict};
+use crate::output::{ERROR, counted, print_json, success_if, verdict};
 use crate::{input, output};
 
 #[derive(Args)]
@@ -85,12 +85,6 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
     } else {
         success_if(count == 0)
     })
-}
-
-/// Formats a count with a regular noun: `1 file`, `2 files`.
-pub(crate) fn counted(count: usize, noun: &str) -> String {
-    let ending = if count == 1 { "" } else { "s" };
-    format!("{count} {noun}{ending}")
 }
 
 impl ErrorReport {

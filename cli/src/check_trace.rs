@@ -13,11 +13,10 @@ use raftworks_sim::trace::{
 use raftworks_view::i18n::duration;
 use serde_json::{Value, json};
 
-use crate::check::counted;
 use crate::diagnostic::with_help;
 use crate::input;
 use crate::json_lines::LineReader;
-use crate::output::{print, print_json, success_if, verdict, warning};
+use crate::output::{counted, print, print_json, success_if, verdict, warning};
 
 #[derive(Args)]
 pub(crate) struct CheckTraceArguments {

@@ -6,10 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use raftworks_sim::scenario;
 
-use crate::check::counted;
 use crate::input::{self, STANDARD_INPUT, io_error};
 use crate::output;
-use crate::output::{ERROR, SUCCESS, print, print_data, verdict};
+use crate::output::{ERROR, SUCCESS, counted, print, print_data, verdict};
 
 #[derive(Args)]
 pub(crate) struct FmtArguments {

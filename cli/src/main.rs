@@ -16,6 +16,7 @@ mod mdbook;
 mod merge;
 mod output;
 mod program;
+mod progress;
 mod recording_file;
 mod render;
 mod run;

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::diagnostic::with_help;
 use crate::input;
-use crate::run::parse_duration;
+use crate::time_argument::parse_duration;
 
 pub(crate) const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
 

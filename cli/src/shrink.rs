@@ -12,11 +12,10 @@ use raftworks_sim::fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
 use raftworks_sim::{PROPERTIES, Property, Scenario};
 use raftworks_view::i18n::time;
 
-use crate::check::counted;
-use crate::fuzz::interrupt_flag;
 use crate::input::{self, io_error};
-use crate::output::{FAILURE, SUCCESS, print_data, status};
+use crate::output::{FAILURE, SUCCESS, counted, print_data, status};
 use crate::program::{self, ProgramArguments};
+use crate::progress::interrupt_flag;
 
 /// The default limit on the number of runs.
 pub(crate) const MAX_RUNS: u64 = 100_000;

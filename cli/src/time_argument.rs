@@ -6,6 +6,12 @@ use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 use raftworks_view::app::embedding::seek_caption;
 
+/// Parses a time that cannot be a caption.
+pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
+    parse_time(text)
+        .ok_or_else(|| "expected a time such as 150ms or 2.5s, at most 3600s".to_owned())
+}
+
 /// Parses `text` as a time, or else advances the run to the next caption that starts with it.
 pub(crate) fn resolve_time(run: &mut Run, text: &str) -> Result<Time, String> {
     let time = parse_time(text).or_else(|| seek_caption(run, text));

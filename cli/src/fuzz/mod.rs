@@ -16,19 +16,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use indicatif::{ProgressBar, ProgressStyle};
 use program::ProgramSearch;
-use raftworks_harness::{Harness, Report};
+use raftworks_harness::{Harness, Pool, Report};
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use result_file::FuzzTotals;
 use run_seed::{FuzzFailure, FuzzSource};
 use seeds::{SeedRange, parse_seeds};
 
-use crate::check::counted;
 use crate::input::io_error;
 use crate::json_lines::LineWriter;
-use crate::output::{print, print_json, status, success_if, verdict, warning};
+use crate::output::{counted, print, print_json, status, success_if, verdict, warning};
 use crate::program::ProgramArguments;
+use crate::progress::{bar, interrupt_flag};
 use crate::shrink;
 
 #[derive(Args)]
@@ -139,7 +138,9 @@ impl Fuzzer<'_> {
         let (start, before) = (Instant::now(), (totals.seeds, totals.events));
         let search = chunks::Search {
             source: &self.source,
-            threads: arguments.threads.map_or_else(cpu_count, usize::from),
+            threads: arguments
+                .threads
+                .map_or(Pool::default().threads, usize::from),
             chunk_size: arguments.chunk,
             stop: &self.stop,
             bar: &bar(seeds.count(), totals.seeds),
@@ -229,33 +230,6 @@ impl Fuzzer<'_> {
         )?;
         Ok(explained)
     }
-}
-
-/// Returns the number of CPU cores.
-pub(crate) fn cpu_count() -> usize {
-    raftworks_harness::Pool::default().threads
-}
-
-/// Returns a flag that the first Ctrl-C sets. A second Ctrl-C exits immediately.
-pub(crate) fn interrupt_flag() -> Arc<AtomicBool> {
-    let stop = Arc::new(AtomicBool::new(false));
-    let handler_flag = Arc::clone(&stop);
-    // If the handler cannot be installed, Ctrl-C keeps its default behavior.
-    let _ = ctrlc::set_handler(move || {
-        if handler_flag.swap(true, Ordering::Relaxed) {
-            std::process::exit(130);
-        }
-    });
-    stop
-}
-
-/// Creates a progress bar, which is hidden unless standard error is a terminal.
-pub(crate) fn bar(runs: u64, completed: u64) -> ProgressBar {
-    let style = "{bar:30} {pos}/{len} runs, {per_sec}, {eta} left {msg}";
-    let style = ProgressStyle::with_template(style);
-    let bar = ProgressBar::new(runs).with_position(completed);
-    bar.reset_eta();
-    bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
 }
 
 fn failure_count(count: usize) -> String {

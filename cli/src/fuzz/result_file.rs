@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 
 use super::run_seed::{EXPECTATION, FuzzFailure, SeedResult};
 use super::seeds::SeedRange;
-use crate::check::counted;
 use crate::diagnostic::with_help;
 use crate::json_lines::LineReader;
+use crate::output::counted;
 
 /// The version of the record format.
 const VERSION: u64 = 1;

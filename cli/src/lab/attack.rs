@@ -20,10 +20,9 @@ use raftworks_view::describe;
 use serde_json::{Value, json};
 
 use super::table::{cell, cells, table};
-use crate::check::counted;
 use crate::diagnostic::with_help;
 use crate::input;
-use crate::output::{FAILURE, SUCCESS, error, print, print_data, verdict, warning};
+use crate::output::{FAILURE, SUCCESS, counted, error, print, print_data, verdict, warning};
 
 /// Maximum number of bytes read from an evidence file.
 const MAX_EVIDENCE_BYTES: u64 = 1 << 20;

@@ -8,7 +8,7 @@ use raftworks_labs::experiment::{
 };
 
 use crate::diagnostic::with_help;
-use crate::fuzz::{bar, cpu_count};
+use crate::progress::bar;
 
 /// The maximum number of runs at a time. More are probably a typo.
 const MAX_RUNS: u64 = 500_000;
@@ -51,7 +51,7 @@ impl ThreadRunner {
         };
         let bar = bar(progress.total, progress.finished);
         std::thread::scope(|scope| {
-            for _ in 0..cpu_count() {
+            for _ in 0..raftworks_harness::Pool::default().threads {
                 scope.spawn(|| self.drain_queue(&bar));
             }
         });

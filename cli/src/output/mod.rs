@@ -55,6 +55,12 @@ pub(crate) fn status(line: &str) {
     let _ = writeln!(io::stderr().lock(), "{}", escape::terminal(line));
 }
 
+/// Formats a count with a regular noun: `1 file`, `2 files`.
+pub(crate) fn counted(count: usize, noun: &str) -> String {
+    let ending = if count == 1 { "" } else { "s" };
+    format!("{count} {noun}{ending}")
+}
+
 fn write_stdout(text: &str) -> Result<(), String> {
     let mut out = io::stdout().lock();
     ignore_closed_pipe(out.write_all(text.as_bytes()).and_then(|()| out.flush()))

@@ -23,7 +23,7 @@ use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
 use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
-use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult, parse_time};
+use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{Run, Scenario, Time, World};
 
 use crate::input::{STANDARD_INPUT, io_error};
@@ -34,6 +34,7 @@ use crate::run::explain::{RunExplainer, TimelineEntry};
 use crate::run::program::{ProgramMonitor, ProgramResult};
 use crate::run::skipped_steps::SkippedStep;
 use crate::scenario_or_link::RunSourceArguments;
+use crate::time_argument::parse_duration;
 
 #[derive(Args)]
 #[command(mut_arg("link", |link| link.conflicts_with("command")))]
@@ -61,11 +62,6 @@ pub(crate) struct RunArguments {
     record: bool,
     #[command(flatten)]
     program: ProgramArguments,
-}
-
-pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
-    parse_time(text)
-        .ok_or_else(|| "expected a time such as 150ms or 2.5s, at most 3600s".to_owned())
 }
 
 /// The result of a finished run.

@@ -12,7 +12,7 @@ use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::i18n::time;
 use serde::Serialize;
 
-use crate::check::counted;
+use crate::output::counted;
 use crate::run::explain::TimelineEntry;
 use crate::run::program::ProgramResult;
 use crate::run::skipped_steps::SkippedStep;

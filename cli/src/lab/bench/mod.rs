@@ -28,10 +28,10 @@ use super::experiment_output::{
     nothing_measured, print_report, rounded, sample_headings, sample_record, sample_row,
 };
 use super::experiment_runner::run_experiment;
-use crate::check::counted;
 use crate::diagnostic::{parse_error, with_help};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input::{self, io_error};
+use crate::output::counted;
 use crate::render::parse_svg_path;
 use crate::shell::this_command;
 

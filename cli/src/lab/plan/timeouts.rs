@@ -23,8 +23,8 @@ use crate::lab::experiment_output::{
 };
 use crate::lab::experiment_runner::run_experiment;
 use crate::lab::table::{cell, cells};
-use crate::output::warning;
-use crate::run::parse_duration;
+use crate::output::{counted, warning};
+use crate::time_argument::parse_duration;
 
 /// The settings that apply unless a file or an option gives others.
 const DEFAULT_SETTINGS: &str = "loss 0.1%\n";
@@ -325,7 +325,7 @@ impl PrintableReport for TimeoutPlan {
         TextReport {
             title: format!(
                 "Failover time with {} and a heartbeat every {}",
-                crate::check::counted(cluster.voters().len(), "voter"),
+                counted(cluster.voters().len(), "voter"),
                 DelayDistribution::between(min_us, max_us)
             ),
             rows,

@@ -14,8 +14,8 @@ use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_sim::{Configuration, Leave, Members, Quorums, ServerId};
 use serde::Serialize;
 
-use crate::check::counted;
 use crate::lab::{conclude, format_set, join, parse_probability, raw_ids};
+use crate::output::counted;
 
 /// The number of sets that the text output lists on one line.
 const MAX_LISTED_SETS: usize = 20;
