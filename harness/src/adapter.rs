@@ -8,6 +8,7 @@ use raftworks_sim::external::{
     Opaque, Setup, Status, StepResult,
 };
 
+use crate::report::shorten;
 use crate::{Io, RaftNode, panics, watchdog};
 
 /// The number of uncommitted entries at the end of the log that are compared after every step. A
@@ -74,7 +75,10 @@ impl<N: RaftNode> Implementation for Adapter<N> {
             let result = node.report()?;
             Ok((node as Box<dyn Node>, result))
         };
-        watchdog::watch(|| "`start`".to_owned(), || panics::catch(start)?)
+        if watchdog::is_interrupted() {
+            return Err(hang_error("`start`"));
+        }
+        watchdog::watch("start", || panics::catch(start))?
     }
 }
 
@@ -89,18 +93,16 @@ struct RunningNode<N> {
 
 impl<N: RaftNode> Node for RunningNode<N> {
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        if watchdog::is_interrupted() {
+            let input = shorten(&format!("{input:?}"));
+            return Err(hang_error(&format!("`step` for {input}")));
+        }
         self.io.now_us = now_us;
         let step = || {
             self.node.step(input.map_message(unwrap), &mut self.io);
             self.report()
         };
-        let describe = || {
-            format!(
-                "`step` for {}",
-                crate::report::shorten(&format!("{input:?}"))
-            )
-        };
-        watchdog::watch(describe, || panics::catch(step)?)
+        watchdog::watch("step", || panics::catch(step))?
     }
 }
 
@@ -167,6 +169,12 @@ impl<N: RaftNode> RunningNode<N> {
             NodeError::new(NodeErrorKind::Adapter, message)
         })
     }
+}
+
+/// Returns the error that takes the place of a `call` that hung in an earlier run.
+fn hang_error(call: &str) -> NodeError {
+    let message = format!("{call} did not return, so it probably loops or blocks forever");
+    NodeError::new(NodeErrorKind::Process, message)
 }
 
 fn unwrap<T: Clone + 'static>(value: &Opaque) -> T {

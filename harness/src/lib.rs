@@ -22,13 +22,14 @@ mod panics;
 mod pool;
 mod process;
 mod report;
+mod sync;
 mod trial;
 mod watchdog;
 
 pub use adapter::Adapter;
 pub use harness::Harness;
 pub use node::{Io, RaftNode};
-pub use pool::{Hang, Pool};
+pub use pool::{Pool, Workers};
 pub use process::{HandlerProcess, Program, ProgramCommand, StartError};
 pub use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Membership, MembershipModel, MessageInfo,
@@ -39,3 +40,4 @@ pub use raftworks_sim::fuzz::shrink::ShrinkTarget;
 pub use raftworks_sim::{Property, Scenario};
 pub use report::{Failure, FailureCount, Report};
 pub use trial::{SeedResult, Trial};
+pub use watchdog::{Hang, watch};

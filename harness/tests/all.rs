@@ -7,6 +7,7 @@ mod fixtures;
 mod guide;
 mod interrupted_step;
 mod liveness;
+mod pool;
 mod resumed_leader;
 mod rules;
 mod search;

@@ -1,10 +1,10 @@
 //! Runs the simulations of an experiment on all CPU cores.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::ops::ControlFlow;
 
-use indicatif::ProgressBar;
+use raftworks_harness::Pool;
 use raftworks_labs::experiment::{
-    Experiment, Probe, Series, SeriesResults, TrialCache, TrialSource,
+    Experiment, Probe, Series, SeriesResults, TrialBatch, TrialCache, TrialSource,
 };
 
 use crate::diagnostic::with_help;
@@ -26,7 +26,7 @@ pub(super) fn run_experiment<E: Experiment>(experiment: &E) -> Result<E::Report,
 /// A [`TrialSource`] that blocks until all requested trials have finished.
 #[derive(Default)]
 struct ThreadRunner {
-    cache: Mutex<TrialCache>,
+    cache: TrialCache,
     /// The first error. After it, no more trials run and results stay incomplete.
     error: Option<String>,
 }
@@ -36,38 +36,28 @@ impl TrialSource for ThreadRunner {
         if self.error.is_none() {
             self.error = self.run(series).err();
         }
-        lock(&self.cache).results(series)
+        self.cache.results(series)
     }
 }
 
 impl ThreadRunner {
-    fn run(&self, series: &[Series]) -> Result<(), String> {
+    fn run(&mut self, series: &[Series]) -> Result<(), String> {
         check_size(series)?;
-        let progress = {
-            let mut cache = lock(&self.cache);
-            cache.clear_requests();
-            cache.results(series);
-            cache.progress()
-        };
+        self.cache.clear_requests();
+        for series in series {
+            self.cache.request(series);
+        }
+        let progress = self.cache.progress();
         let bar = bar(progress.total, progress.finished);
-        std::thread::scope(|scope| {
-            for _ in 0..raftworks_harness::Pool::default().threads {
-                scope.spawn(|| self.drain_queue(&bar));
-            }
+        let batches: Vec<TrialBatch> = std::iter::from_fn(|| self.cache.next_batch(1)).collect();
+        let perform = |batch: TrialBatch| batch.run();
+        let finished = Pool::default().run(batches, perform, |_, results| {
+            self.cache.record(results);
+            bar.inc(1);
+            ControlFlow::Continue(())
         });
         bar.finish_and_clear();
-        Ok(())
-    }
-
-    fn drain_queue(&self, bar: &ProgressBar) {
-        loop {
-            let Some(batch) = lock(&self.cache).next_batch(1) else {
-                return;
-            };
-            let results = batch.run();
-            lock(&self.cache).record(results);
-            bar.inc(1);
-        }
+        finished.map_err(|hang| hang.to_string())
     }
 }
 
@@ -83,9 +73,4 @@ fn check_size(series: &[Series]) -> Result<(), String> {
         return Err(with_help(&problem, "use fewer --seeds"));
     }
     Ok(())
-}
-
-/// Locks a mutex. A panic in another thread is propagated when that thread is joined.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -4,15 +4,16 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Write as _};
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use raftworks_sim::Scenario;
 use raftworks_sim::external::{NodeErrorKind, Recording};
-use raftworks_sim::fuzz::external::{self, FailureKind, Outcome};
+use raftworks_sim::fuzz::external::{self, FailureKind};
 use raftworks_sim::fuzz::shrink::Shrinker;
 
 use super::{Harness, environment};
 use crate::report::{Failure, Report};
+use crate::sync::lock;
 use crate::trial::Trial;
 use crate::{Hang, determinism, watchdog};
 
@@ -40,28 +41,39 @@ impl Shrunk {
 impl Harness {
     /// Runs `scenario` on a thread of its own. A hang becomes the run's failure.
     pub(crate) fn trial(&self, scenario: &Arc<Scenario>) -> Result<Trial, String> {
-        let (seed, scenario, filter) = (scenario.seed, Arc::clone(scenario), self.filter.clone());
-        let run = move || external::run(&scenario, &filter);
-        let first = run.clone();
-        let result = self.pool.run_one(move || Trial::new(&first()));
-        result.or_else(|hang| self.replay_hang(Hang { seed, ..hang }, run))
+        let seed = scenario.seed;
+        let scenario = Arc::clone(scenario);
+        let filter = self.filter.clone();
+        let run = move || Trial::new(&external::run(&scenario, &filter));
+        match self.pool.run_one(run.clone()) {
+            Ok(trial) => Ok(trial),
+            Err(hang) => self.replay_hang(hang.map_job(|()| seed), run),
+        }
     }
 
-    /// Repeats a run that hung, up to the call that did not return.
-    pub(crate) fn replay_hang(
+    /// Repeats the run of a seed that hung, up to the call that did not return.
+    pub(super) fn replay_hang(
         &self,
-        hang: Hang,
-        run: impl Fn() -> Outcome + Send + Sync + 'static,
+        hang: Hang<u64>,
+        run: impl Fn() -> Trial + Send + Sync + 'static,
     ) -> Result<Trial, String> {
+        let error = format!("with seed {}, {hang}", hang.job);
         let replay = self.pool.run_one(move || {
-            watchdog::interrupt_at(hang.call);
-            Trial::new(&run())
+            watchdog::interrupt_at(&hang);
+            let trial = run();
+            (trial, watchdog::is_interrupted())
         });
-        let mut trial = replay.map_err(|_| hang.to_string())?;
-        let failure = trial.result.failure.as_mut();
-        let failure = failure.filter(|it| it.detail.ends_with(watchdog::DID_NOT_RETURN));
-        failure.ok_or_else(|| hang.to_string())?.kind = FailureKind::Hang;
-        Ok(trial)
+        // A nondeterministic library may end before that call, or hang in another one.
+        let Ok((mut trial, true)) = replay else {
+            return Err(error);
+        };
+        match &mut trial.result.failure {
+            Some(failure) if failure.kind == FailureKind::Error(NodeErrorKind::Process) => {
+                failure.kind = FailureKind::Hang;
+                Ok(trial)
+            }
+            _ => Err(error),
+        }
     }
 
     /// Runs the scenario of `trial` again, and explains the difference if there is one.
@@ -202,10 +214,7 @@ impl Harness {
             }
             Some(())
         });
-        let (best, is_done) = progress
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take()?;
+        let (best, is_done) = lock(&progress).take()?;
         let shrunk = self.trial(&best).ok()?;
         let failure = shrunk.result.failure.as_ref();
         failure

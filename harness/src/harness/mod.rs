@@ -235,7 +235,8 @@ impl Harness {
         });
         if let Err(hang) = searched {
             let harness = self.clone();
-            let trial = self.replay_hang(hang, move || harness.generate(hang.seed))?;
+            let seed = hang.job;
+            let trial = self.replay_hang(hang, move || harness.run_seed(seed))?;
             report.add(&trial.result);
             failed = Some(trial);
         }

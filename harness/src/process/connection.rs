@@ -18,6 +18,7 @@ use super::stderr::StderrTail;
 use super::tree::ProcessTree;
 use super::wire::{self, Api, Hello, Object, Request};
 use super::{ProgramCommand, StartError};
+use crate::watchdog::{POLL_INTERVAL, Watchdog};
 
 const MIB: usize = 1 << 20;
 /// The maximum length of a reply.
@@ -26,8 +27,6 @@ const MAX_REPLY_BYTES: usize = 16 * MIB;
 const MAX_STDERR_BYTES: usize = MIB;
 /// The handshake's timeout, as a multiple of the reply timeout.
 const HANDSHAKE_FACTOR: u32 = 6;
-/// The interval at which a silent process is inspected.
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time that a process has to exit by itself, for example to write a coverage profile.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
 /// The number of characters of a line that an error message quotes.
@@ -158,13 +157,12 @@ impl Connection {
 
     /// Waits for the next line, which is unfinished if it is too long or the output has ended.
     fn receive(&mut self, timeout: Duration) -> Result<Vec<u8>, String> {
-        // Add up the intervals instead of reading the clock, which also runs during a suspension.
-        let mut waited = Duration::ZERO;
-        while waited < timeout {
+        let mut watchdog = Watchdog::default();
+        while !watchdog.has_expired(timeout) {
             match self.replies.recv_timeout(POLL_INTERVAL) {
                 Ok(line) => return Ok(line),
                 Err(RecvTimeoutError::Disconnected) => return Ok(Vec::new()),
-                Err(RecvTimeoutError::Timeout) => waited += POLL_INTERVAL,
+                Err(RecvTimeoutError::Timeout) => watchdog.tick(),
             }
             if self.stderr.recent_bytes() > MAX_STDERR_BYTES {
                 let limit = MAX_STDERR_BYTES / MIB;

@@ -17,7 +17,7 @@ mod wire;
 
 use std::ffi::OsString;
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::{self, ThreadId};
 use std::time::Duration;
 
@@ -29,6 +29,7 @@ use raftworks_sim::external::{
 use self::connection::Connection;
 pub use self::handlers::HandlerProcess;
 use self::wire::{Api, Hello, Request};
+use crate::sync::lock;
 
 /// The command that starts a [`Program`], and the options for running it.
 #[derive(Clone, Debug)]
@@ -257,8 +258,4 @@ impl Drop for RemoteNode {
     fn drop(&mut self) {
         lock(&self.connection).drop_node(self.number);
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

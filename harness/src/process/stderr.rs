@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
-use super::lock;
+use crate::sync::lock;
 
 /// The number of lines that are kept.
 const KEPT_LINES: usize = 40;
