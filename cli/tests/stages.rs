@@ -83,10 +83,11 @@ fn assert_passes_like_javascript(program: &str, seeds: u32) {
         let [theirs, ours] =
             [program, "raft.js"].map(|it| report(&format!("{stage} --seed-count {seeds} {it}")));
         assert_eq!(theirs["status"], "passed", "{theirs:#}");
-        assert_eq!(theirs["pass"]["seeds"], seeds);
+        let count = |name| theirs["totals"][name].as_u64().expect(name);
+        assert_eq!(count("seeds") + count("inconclusive"), u64::from(seeds));
         assert_eq!(
-            (&theirs["digest"], &theirs["pass"]),
-            (&ours["digest"], &ours["pass"])
+            (&theirs["digest"], &theirs["totals"]),
+            (&ours["digest"], &ours["totals"])
         );
     }
 }
@@ -110,6 +111,37 @@ fn a_pass_has_the_digest_of_the_library_with_any_number_of_threads() {
             "{text}"
         );
     }
+}
+
+#[test]
+fn a_stage_with_too_many_inconclusive_runs_is_not_passed() {
+    // The leader steps down as soon as a follower lacks two entries.
+    let resign =
+        "\n  if (peers.some((peer) => matchIndex[peer] < lastIndex() - 1)) role = 'follower';";
+    insert(
+        "raft.js",
+        Stage::Commit.solution(),
+        "function onHeartbeatTimeout() {",
+        resign,
+    );
+    let arguments = "4 --seed-count 20 raft.js";
+    let report = report(arguments);
+    assert_eq!(
+        (&report["status"], &report["ok"]),
+        (&json!("inconclusive"), &json!(false))
+    );
+    let count = |name| report["totals"][name].as_u64().expect(name);
+    assert_eq!(
+        count("scenarios") + count("seeds") + count("inconclusive"),
+        32
+    );
+
+    let text = exits_with(1, &run(&format!("test --stage {arguments}")));
+    let verdict = format!(
+        "INCONCLUSIVE: stage 4, {} of 32 runs inconclusive\n",
+        count("inconclusive")
+    );
+    assert!(text.ends_with(&verdict), "{text}");
 }
 
 #[test]

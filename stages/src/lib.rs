@@ -38,7 +38,7 @@ pub mod task;
 pub mod trial;
 
 pub use program::{Program, ProgramError, Transcript};
-pub use run::{Outcome, Replay, ReplayError, Verdict};
-pub use session::{Counterexample, Job, JobResult, Pass, Progress, Report, SEEDS, Session};
+pub use run::{Outcome, Replay, ReplayError};
+pub use session::{Counterexample, Job, JobResult, Progress, Report, SEEDS, Session, Totals};
 pub use stage::Stage;
 pub use trial::Trial;

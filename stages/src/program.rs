@@ -75,13 +75,21 @@ pub struct Timing {
     pub heartbeat: u64,
 }
 
-/// A failure of the engine or process that runs the code, with its description.
+/// A failure of the engine or process that runs the code.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct ProgramError(pub String);
+pub enum ProgramError {
+    /// It could not start, has exited or has broken the protocol. The text describes how.
+    Failed(String),
+    /// It was terminated in an unknown handler, because it had stopped responding.
+    Unresponsive,
+}
 
 impl fmt::Display for ProgramError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        match self {
+            ProgramError::Failed(description) => f.write_str(description),
+            ProgramError::Unresponsive => f.write_str("the code stopped responding"),
+        }
     }
 }
 
@@ -144,7 +152,7 @@ impl Program for Playback {
     fn call(&self, _: &Invocation<'_>) -> Result<String, ProgramError> {
         let position = self.position.replace(self.position.get() + 1);
         let reply = self.transcript.0.get(position).cloned();
-        reply.ok_or_else(|| ProgramError("the transcript ends too early".to_owned()))
+        reply.ok_or_else(|| ProgramError::Failed("the transcript ends too early".to_owned()))
     }
 
     fn drop_node(&self, _: u64) {}

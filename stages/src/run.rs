@@ -1,12 +1,14 @@
 //! Runs one trial up to its first failure, shrinks that failure, and replays it.
 
 use std::fmt;
+use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_sim::external::Recording;
+use raftworks_sim::fuzz::Verdict;
 use raftworks_sim::fuzz::shrink::{FailurePoint, Search};
-use raftworks_sim::{EventKind, Host, Property, Role, Scenario, ServerId, Time, Violation, World};
+use raftworks_sim::{EventKind, Host, Property, Role, Scenario, ServerId, Time, World};
 
 use crate::api::{Call, Cluster, Rpc, Trigger};
 use crate::check::{Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker};
@@ -26,18 +28,6 @@ const BURST_US: u64 = 100_000;
 /// gets the same result.
 const SHRINK_BUDGET_CALLS: usize = 20_000;
 
-/// The result of one run.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
-    /// The run passed.
-    Passed,
-    /// The run ended early, because it needed a rule from a later stage or was unfair to a safe
-    /// design.
-    Inconclusive,
-    /// The run failed.
-    Failed(Failure),
-}
-
 /// A recorded trial, which plays without the learner's code.
 #[derive(Clone, Debug)]
 pub struct Replay {
@@ -45,8 +35,10 @@ pub struct Replay {
     pub trial: Trial,
     /// The trial's plan.
     pub plan: Plan,
-    /// The result.
+    /// The run's [`Outcome::verdict`].
     pub verdict: Verdict,
+    /// The run's [`Outcome::failure`].
+    pub failure: Option<Failure>,
     /// All calls, in order.
     pub calls: Vec<Call>,
     /// The run, for the player. It ends with the verdict.
@@ -68,16 +60,9 @@ impl Replay {
             trial,
             plan,
             verdict: outcome.verdict,
+            failure: outcome.failure,
             calls: outcome.calls,
         })
-    }
-
-    /// Returns the failure, if the run has one.
-    pub fn failure(&self) -> Option<&Failure> {
-        match &self.verdict {
-            Verdict::Failed(failure) => Some(failure),
-            _ => None,
-        }
     }
 }
 
@@ -92,8 +77,11 @@ impl std::error::Error for ReplayError {}
 /// A finished run.
 #[derive(Debug)]
 pub struct Outcome {
-    /// The result.
+    /// The result. A run is inconclusive if it needs a rule from a later stage, or is unfair to a
+    /// safe design.
     pub verdict: Verdict,
+    /// The problem that ended the run. If it is tolerated, the run has passed with a note.
+    pub failure: Option<Failure>,
     /// All calls, in order.
     pub calls: Vec<Call>,
     pub(crate) world: World,
@@ -121,41 +109,52 @@ pub(crate) fn shrink(
     program: &Rc<dyn Program>,
 ) -> Result<Option<Arc<Scenario>>, ProgramError> {
     let first = run(plan, program, false)?;
-    let target = match &first.verdict {
-        Verdict::Failed(failure) if !failure.problem.is_limit() => failure,
-        _ => return Ok(None),
+    let Some(target) = &first.failure else {
+        return Ok(None);
     };
+    // Each candidate that hits the same limit would be as slow as this run.
+    if target.problem.is_limit() {
+        return Ok(None);
+    }
     // The shrinker chooses its passes by whether there is an implementation.
     let scenario = Scenario {
         implementation: first.world.scenario().implementation.clone(),
         ..plan.faults.clone()
     };
     let mut search = Search::new(Arc::new(scenario), failure_point(target));
-    let (mut calls, mut error) = (0, None);
-    while !search.is_done() && calls < SHRINK_BUDGET_CALLS && error.is_none() {
+    let mut calls = 0;
+    while !search.is_done() && calls < SHRINK_BUDGET_CALLS {
         let best = Arc::clone(search.best());
+        let mut program_error = None;
         search.try_next(&mut |candidate, _| {
             // Another seed alone would not make the run easier to read.
-            let is_smaller = candidate.cluster.servers < best.cluster.servers;
-            (candidate.seed == best.seed || is_smaller).then_some(())?;
-            let plan = Plan::with_faults(plan.stage, Scenario::clone(candidate))?;
-            let outcome = run(&plan, program, false)
-                .map_err(|it| error = Some(it))
-                .ok()?;
-            calls += outcome.calls.len();
-            match outcome.verdict {
-                Verdict::Failed(it) if it.problem.is_like(&target.problem) => {
-                    Some(failure_point(&it))
-                }
-                Verdict::Failed(it) if it.problem.is_limit() => {
-                    calls = SHRINK_BUDGET_CALLS;
-                    None
-                }
-                _ => None,
+            if candidate.seed != best.seed && candidate.cluster.servers >= best.cluster.servers {
+                return None;
             }
+            let plan = Plan::with_faults(plan.stage, Scenario::clone(candidate))?;
+            let outcome = match run(&plan, program, false) {
+                Ok(outcome) => outcome,
+                Err(error) => {
+                    program_error = Some(error);
+                    return None;
+                }
+            };
+            calls += outcome.calls.len();
+            let failure = outcome.failure?;
+            if failure.problem.is_like(&target.problem) {
+                return Some(failure_point(&failure));
+            }
+            // An endless loop takes long in few calls, so the budget would not bound its time.
+            if failure.problem.is_limit() {
+                calls = SHRINK_BUDGET_CALLS;
+            }
+            None
         });
+        if let Some(error) = program_error {
+            return Err(error);
+        }
     }
-    error.map_or(Ok(Some(Arc::clone(search.best()))), Err)
+    Ok(Some(Arc::clone(search.best())))
 }
 
 fn failure_point(failure: &Failure) -> FailurePoint {
@@ -180,6 +179,7 @@ struct Runner<'a> {
     has_recovery: bool,
     goal: Option<GoalChecker>,
     has_elected: bool,
+    failure: Option<Failure>,
 }
 
 impl Runner<'_> {
@@ -198,20 +198,23 @@ impl Runner<'_> {
             has_recovery: plan.recovery_at().is_some(),
             goal: None,
             has_elected: false,
+            failure: None,
         };
         runner.world.omit_packets();
         loop {
             if let Some(verdict) = runner.observe()? {
-                let Runner { calls, world, .. } = runner;
                 return Ok(Outcome {
                     verdict,
-                    calls,
-                    world,
+                    failure: runner.failure,
+                    calls: runner.calls,
+                    world: runner.world,
                 });
             }
             runner.hold_elections();
             let kind = runner.world.step().map(|event| &event.kind);
-            runner.steps_left -= usize::from(matches!(kind, Some(EventKind::Acted { .. })));
+            if matches!(kind, Some(EventKind::Acted { .. })) {
+                runner.steps_left -= 1;
+            }
         }
     }
 
@@ -220,37 +223,137 @@ impl Runner<'_> {
         if let Some(error) = self.cluster.error() {
             return Err(error);
         }
-        let first = self.calls.len();
-        let (moment, time) = (self.world.events(), self.world.now());
-        let calls = self.cluster.take_calls().into_iter();
-        self.calls
-            .extend(calls.map(|it| Call { moment, time, ..it }));
-        if let Some(verdict) = (first..self.calls.len()).find_map(|it| self.check_call(it)) {
+        let new_calls = self.collect_calls();
+        let last_call = new_calls.clone().last();
+
+        // The rules come before the simulator's properties, because they name the mistake.
+        for position in new_calls.clone() {
+            if let Some(verdict) = self.check_call(position) {
+                return Ok(Some(verdict));
+            }
+        }
+        if let Some(verdict) = self.check_properties(last_call) {
             return Ok(Some(verdict));
         }
-        let last = (first..self.calls.len()).last();
-        if let Some(violation) = self.world.violations().first() {
-            // All servers start at moment 0, and one that keeps the initial state violates nothing.
-            let has_changed = |it: &Call| it.after.as_ref() != Ok(&it.before);
-            let call = match moment {
-                0 => self.calls.iter().position(has_changed).or(last),
-                _ => last,
-            };
-            return Ok(Some(self.verdict_for(violation, call)));
-        }
         if let Some(error) = self.world.node_error() {
-            return Err(ProgramError(error.message.clone()));
+            return Err(ProgramError::Failed(error.message.clone()));
         }
+        if let Some(verdict) = self.check_traffic(new_calls) {
+            return Ok(Some(verdict));
+        }
+        Ok(self.check_goal(last_call))
+    }
+
+    /// Takes the calls of the latest event from the cluster, and returns their positions.
+    fn collect_calls(&mut self) -> Range<usize> {
+        let first = self.calls.len();
+        for mut call in self.cluster.take_calls() {
+            call.moment = self.world.events();
+            call.time = self.world.now();
+            self.calls.push(call);
+        }
+        first..self.calls.len()
+    }
+
+    fn check_call(&mut self, position: usize) -> Option<Verdict> {
+        let call = &self.calls[position];
+        let after = match &call.after {
+            Ok(after) => after,
+            Err(error) => {
+                let line = error.line();
+                return Some(self.fail(Problem::Error(error.clone()), Some(position), line));
+            }
+        };
+        if let Some(goal) = &mut self.goal {
+            goal.on_call(call);
+        }
+        if let Err((mistake, line)) = self.rules.check(call, after) {
+            // The test has caused this stale read, by forcing a timeout during a lease.
+            if matches!(mistake, Mistake::StaleRead { .. }) && self.rules.has_broken_lease(call) {
+                return Some(Verdict::Inconclusive);
+            }
+            return Some(self.fail(self.problem_of(mistake), Some(position), line));
+        }
+
+        let was_leader = call.before.role == Role::Leader;
+        if was_leader == (after.role == Role::Leader) {
+            return None;
+        }
+        if !self.has_elected {
+            self.has_elected = true;
+            return None;
+        }
+        // A leader may step down by itself (CheckQuorum), and its successor needs log repair. A
+        // steady scenario has no faults to excuse that, so its goal reports the change.
+        if self.plan.stage.has_one_leader() && !self.plan.is_steady() {
+            return Some(Verdict::Inconclusive);
+        }
+        None
+    }
+
+    fn problem_of(&self, mistake: Mistake) -> Problem {
+        // The loss of a committed entry is the more serious way to describe the same removal.
+        let mut violations = self.world.violations().iter();
+        if matches!(mistake, Mistake::AcknowledgedEntryRemoved(_))
+            && let Some(violation) =
+                violations.find(|violation| violation.property == Property::NoCommittedTruncation)
+        {
+            return Problem::Violation(violation.clone());
+        }
+        Problem::Mistake(mistake)
+    }
+
+    fn check_properties(&mut self, last_call: Option<usize>) -> Option<Verdict> {
+        let violation = self.world.violations().first()?;
+        let position = self.call_at_fault(last_call);
+        let call = position.map(|position| &self.calls[position]);
+        if call.is_some_and(|call| self.rules.is_vote_for_leader(call)) {
+            return Some(Verdict::Inconclusive);
+        }
+
+        let mut problem = Problem::Violation(violation.clone());
+        let mut needs_restriction = violation.property == Property::UpToDateVote;
+        if violation.property == Property::RunsOn {
+            problem = Problem::Flood;
+        } else if violation.property == Property::CommitJustified
+            && let Some(call) = call
+            && let Ok(after) = &call.after
+            && let Some(index) = self.rules.old_term_commit(call, after)
+        {
+            problem = Problem::Mistake(Mistake::OldTermCommitted(index));
+            needs_restriction = true;
+        }
+        // The learner has not been asked for the rules of §5.4 yet.
+        if needs_restriction && self.plan.stage < Stage::Restriction {
+            return Some(Verdict::Inconclusive);
+        }
+        Some(self.fail(problem, position, None))
+    }
+
+    /// Returns the position of the call that has violated a property.
+    fn call_at_fault(&self, last_call: Option<usize>) -> Option<usize> {
+        // All servers start at moment 0, and one that keeps the initial state violates nothing.
+        let has_changed = |call: &Call| call.after.as_ref() != Ok(&call.before);
+        if self.world.events() == 0
+            && let Some(position) = self.calls.iter().position(has_changed)
+        {
+            return Some(position);
+        }
+        last_call
+    }
+
+    /// Ends a run whose messages multiply without bound.
+    fn check_traffic(&mut self, new_calls: Range<usize>) -> Option<Verdict> {
         let earlier = self.calls.iter().nth_back(BURST_CALLS);
-        let is_burst = earlier.is_some_and(|it| time.0 - it.time.0 < BURST_US);
-        let is_busy = is_burst || (first..self.calls.len()).contains(&AMPLIFIED_CALLS);
+        let is_burst = earlier.is_some_and(|call| self.world.now().0 - call.time.0 < BURST_US);
+        let is_busy = is_burst || new_calls.contains(&AMPLIFIED_CALLS);
         if is_busy && self.is_catch_up_amplified() {
-            return Ok(Some(Verdict::Inconclusive));
+            return Some(Verdict::Inconclusive);
         }
         if is_burst || self.calls.len() > MAX_CALLS || self.cluster.reply_bytes() > MAX_RUN_BYTES {
-            return Ok(Some(self.fail(Problem::Flood, last, None)));
+            return Some(self.fail(Problem::Flood, new_calls.last(), None));
         }
-        Ok(self.check_goal(last))
+        None
     }
 
     /// Returns whether the network duplicates messages, and most requests serve to catch up.
@@ -258,22 +361,59 @@ impl Runner<'_> {
     /// A leader that answers each reply with the next step doubles its traffic with each duplicate
     /// until the follower has caught up. That is harmless on a real network, which rarely duplicates.
     fn is_catch_up_amplified(&self) -> bool {
-        let catches_up = |call: &Call| match &call.trigger {
-            Trigger::Request { request, .. } => match &request.rpc {
-                Rpc::AppendEntries(it) => {
-                    Some(!it.entries.is_empty() || !call.reply.as_ref()?.is_positive)
+        if self.plan.faults.cluster.link.duplicate_ppm == 0 {
+            return false;
+        }
+        let mut catch_ups = 0;
+        let mut heartbeats = 0;
+        for call in &self.calls {
+            if let Trigger::Request { request, .. } = &call.trigger
+                && let Rpc::AppendEntries(append) = &request.rpc
+            {
+                match &call.reply {
+                    _ if !append.entries.is_empty() => catch_ups += 1,
+                    // A refused heartbeat is a step in the search for the last matching entry.
+                    Some(reply) if !reply.is_positive => catch_ups += 1,
+                    Some(_) => heartbeats += 1,
+                    None => {}
                 }
-                _ => None,
-            },
-            _ => None,
-        };
-        let requests = self.calls.iter().filter_map(catches_up);
-        let (busy, idle): (Vec<bool>, Vec<bool>) = requests.partition(|&it| it);
-        self.plan.faults.cluster.link.duplicate_ppm > 0 && busy.len() > idle.len()
+            }
+        }
+        catch_ups > heartbeats
     }
 
-    fn fail(&self, problem: Problem, call: Option<usize>, line: Option<u32>) -> Verdict {
-        Verdict::Failed(Failure {
+    fn check_goal(&mut self, last_call: Option<usize>) -> Option<Verdict> {
+        // Without a recovery phase, there is no goal, and the run only has to reach its end.
+        if !self.has_recovery {
+            let is_due = |time: Time| time <= self.plan.faults.until;
+            if self.world.next_time().is_some_and(is_due) {
+                return None;
+            }
+            return Some(Verdict::Passed);
+        }
+        // The last steps may still isolate a server or send the client's request.
+        if self.steps_left > 0 {
+            return None;
+        }
+        let start = || GoalChecker::new(self.plan, &self.world);
+        match self.goal.get_or_insert_with(start).status(&self.world) {
+            GoalStatus::Pending => None,
+            GoalStatus::Reached => Some(Verdict::Passed),
+            GoalStatus::Excused => Some(Verdict::Inconclusive),
+            GoalStatus::Stuck(deadline, problem) => Some(self.end_with(Failure {
+                moment: self.world.events(),
+                time: deadline,
+                call: None,
+                line: None,
+                problem,
+            })),
+            GoalStatus::Unstable(problem) => Some(self.fail(problem, last_call, None)),
+        }
+    }
+
+    /// Ends the run with a problem of the latest event.
+    fn fail(&mut self, problem: Problem, call: Option<usize>, line: Option<u32>) -> Verdict {
+        self.end_with(Failure {
             moment: self.world.events(),
             time: self.world.now(),
             call,
@@ -282,102 +422,48 @@ impl Runner<'_> {
         })
     }
 
-    fn check_call(&mut self, position: usize) -> Option<Verdict> {
-        let call = &self.calls[position];
-        let after = match &call.after {
-            Ok(after) => after,
-            Err(it) => {
-                return Some(self.fail(Problem::Error(it.clone()), Some(position), it.line()));
-            }
-        };
-        if let Some(goal) = &mut self.goal {
-            goal.on_call(call);
+    fn end_with(&mut self, failure: Failure) -> Verdict {
+        let failure = self.failure.insert(failure);
+        if failure.problem.is_tolerated_in(self.plan) {
+            return Verdict::Passed;
         }
-        if let Err((mistake, line)) = self.rules.check(call, after) {
-            // The loss of a committed entry is the more serious way to describe the same removal.
-            let mut violations = self.world.violations().iter();
-            let worse = violations.find(|it| it.property == Property::NoCommittedTruncation);
-            let problem = match (mistake, worse) {
-                (Mistake::StaleRead { .. }, _) if self.rules.has_broken_lease(call) => {
-                    return Some(Verdict::Inconclusive);
-                }
-                (Mistake::AcknowledgedEntryRemoved(_), Some(it)) => Problem::Violation(it.clone()),
-                _ => Problem::Mistake(mistake),
-            };
-            return Some(self.fail(problem, Some(position), line));
-        }
-        // A leader may step down by itself (CheckQuorum), and its successor needs log repair.
-        let has_changed = (after.role == Role::Leader) != (call.before.role == Role::Leader);
-        let is_replaced = has_changed && std::mem::replace(&mut self.has_elected, true);
-        (is_replaced && self.plan.stage.has_one_leader() && !self.plan.is_steady())
-            .then_some(Verdict::Inconclusive)
-    }
-
-    fn verdict_for(&self, violation: &Violation, position: Option<usize>) -> Verdict {
-        let call = position.map(|position| &self.calls[position]);
-        if call.is_some_and(|it| self.rules.is_vote_for_leader(it)) {
-            return Verdict::Inconclusive;
-        }
-        let old_term_commit = call
-            .filter(|_| violation.property == Property::CommitJustified)
-            .and_then(|call| self.rules.old_term_commit(call, call.after.as_ref().ok()?));
-        let needs_restriction =
-            old_term_commit.is_some() || violation.property == Property::UpToDateVote;
-        let problem = match old_term_commit {
-            _ if needs_restriction && self.plan.stage < Stage::Restriction => {
-                return Verdict::Inconclusive;
-            }
-            Some(index) => Problem::Mistake(Mistake::OldTermCommitted(index)),
-            None if violation.property == Property::RunsOn => Problem::Flood,
-            None => Problem::Violation(violation.clone()),
-        };
-        self.fail(problem, position, None)
-    }
-
-    fn check_goal(&mut self, call: Option<usize>) -> Option<Verdict> {
-        if !self.has_recovery {
-            let is_due = |time: Time| time <= self.plan.faults.until;
-            return (!self.world.next_time().is_some_and(is_due)).then_some(Verdict::Passed);
-        }
-        if self.steps_left > 0 {
-            return None;
-        }
-        let (plan, world) = (self.plan, &self.world);
-        let goal = self
-            .goal
-            .get_or_insert_with(|| GoalChecker::new(plan, world));
-        match goal.status(world) {
-            GoalStatus::Pending => None,
-            GoalStatus::Reached => Some(Verdict::Passed),
-            GoalStatus::Excused => Some(Verdict::Inconclusive),
-            GoalStatus::Failed(time, problem) => Some(Verdict::Failed(Failure {
-                moment: world.events(),
-                time,
-                call: call.filter(|_| matches!(problem, Problem::Unstable { .. })),
-                line: None,
-                problem,
-            })),
-        }
+        Verdict::Failed
     }
 
     /// Holds back the elections that the scenario or the stage rules out.
     fn hold_elections(&self) {
-        let (plan, world) = (self.plan, &self.world);
-        let is_scripted = plan.scenario.is_some_and(|it| it.is_scripted) && self.steps_left > 0;
-        // Some designs refuse all candidates until their own election timer has fired.
-        let is_overdue = || self.goal.iter().any(|it| it.is_election_overdue(world));
-        let is_barred = |host: &Host| match plan.stage {
-            Stage::Repair => can_reach_newer_log(world, host) && !is_overdue(),
-            stage => stage.has_one_leader() && host.id() != ServerId(1),
-        };
-        let select = |is_held: &dyn Fn(&Host) -> bool| {
-            let held = world.hosts().iter().filter(|it| is_held(it));
+        let select = |is_held: fn(&Self, &Host) -> bool| {
+            let held = self.world.hosts().iter().filter(|host| is_held(self, host));
             held.map(Host::id).collect()
         };
-        let is_postponed =
-            |it: &Host| is_scripted && !(plan.stage.has_one_leader() && it.id() == ServerId(1));
         self.cluster
-            .hold_elections(select(&is_postponed), select(&is_barred));
+            .hold_elections(select(Self::is_postponed), select(Self::is_barred));
+    }
+
+    /// Returns whether the election timer of `host` waits for the end of the script.
+    fn is_postponed(&self, host: &Host) -> bool {
+        // No other server could lead if this one missed its scripted election.
+        if self.plan.stage.has_one_leader() && host.id() == ServerId(1) {
+            return false;
+        }
+        self.steps_left > 0
+            && self
+                .plan
+                .scenario
+                .is_some_and(|scenario| scenario.is_scripted)
+    }
+
+    /// Returns whether an election of `host` could need the rules of a later stage.
+    fn is_barred(&self, host: &Host) -> bool {
+        if self.plan.stage.has_one_leader() {
+            return host.id() != ServerId(1);
+        }
+        if self.plan.stage != Stage::Repair || !can_reach_newer_log(&self.world, host) {
+            return false;
+        }
+        // Some designs refuse all candidates until their own election timer has fired.
+        let goal = self.goal.as_ref();
+        !goal.is_some_and(|goal| goal.is_election_overdue(&self.world))
     }
 }
 
@@ -387,7 +473,11 @@ fn can_reach_newer_log(world: &World, host: &Host) -> bool {
         let last = host.node().log().last();
         (last.term, last.index)
     };
-    let can_reach = |other: &Host| world.link(host.id(), other.id()).is_some_and(|it| !it.cut);
+    let can_reach = |other: &Host| {
+        world
+            .link(host.id(), other.id())
+            .is_some_and(|link| !link.cut)
+    };
     let mut others = world.hosts().iter();
     others.any(|other| can_reach(other) && last(other) > last(host))
 }

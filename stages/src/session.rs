@@ -3,16 +3,22 @@
 //! A [`Session`] performs no work itself, so the CLI can drive it with threads and the playground
 //! with Web Workers. Jobs may finish in any order. The report is always that of the first failing
 //! trial in the stage's order, so it does not depend on the number of workers.
+//!
+//! An inconclusive run shows nothing about the code, and even correct code has many: a leader with
+//! CheckQuorum steps down in a third of the seeds of stage 4. The job of such a seed therefore
+//! continues with its [replacements](Trial::replacement). Only the last run of each job counts
+//! toward the verdict of the stage.
 
 use std::rc::Rc;
 
+use raftworks_sim::fuzz::{Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
 use crate::api::{CallError, Crash};
 use crate::check::Problem;
 use crate::program::{Program, ProgramError, Recorder, Transcript};
 use crate::random::Rng;
-use crate::run::{self, Outcome, Replay, Verdict};
+use crate::run::{self, Outcome, Replay};
 use crate::stage::Stage;
 use crate::trial::{Origin, Plan, Trial};
 
@@ -26,12 +32,12 @@ pub struct Session {
     trials: Vec<Trial>,
     /// The number of trials before the stage's own: 1 if the last failure is tried first.
     retried: usize,
-    /// The result of each trial that has been handed out.
-    results: Vec<Option<Result<Summary, ProgramError>>>,
-    /// The number of leading trials that have passed.
-    passed: usize,
-    /// The jobs whose program has failed.
-    errors: Vec<JobResult>,
+    /// The result of each trial that has been handed out, once it has finished.
+    results: Vec<Option<JobResult>>,
+    /// The number of leading trials that have finished without a failure or an error.
+    done: usize,
+    /// The job that the session's [`Report::Error`] comes from.
+    aborted: Option<JobResult>,
     phase: Phase,
 }
 
@@ -52,39 +58,46 @@ pub struct Job {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum Task {
-    /// Runs the trial at this position.
+    /// Runs the trial at this position, and its replacements while the runs are inconclusive.
     Test(usize),
     /// Shrinks the trial.
     Shrink,
     /// Records the trial, which is expected to fail.
     RecordFailure,
-    /// Records a passing trial as an illustration.
-    RecordPass,
+    /// Records a trial that has not failed, as an illustration.
+    RecordExample,
 }
 
 /// The result of a [`Job`].
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct JobResult {
+    /// The job, with the trial that it ran last.
     job: Job,
     summary: Result<Summary, ProgramError>,
+    /// The inconclusive runs before that trial.
+    replaced: Vec<Summary>,
     transcript: Transcript,
 }
 
+/// The part of an [`Outcome`] that a session needs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 struct Summary {
-    grade: Grade,
+    #[serde(with = "SerializedVerdict")]
+    verdict: Verdict,
+    /// Whether the run passed with a tolerated problem.
+    has_note: bool,
     calls: u32,
     /// The digest's upper and lower half, because a JavaScript number cannot hold all of it.
     digest: [u32; 2],
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-enum Grade {
+/// The encoding of a [`Verdict`] in the messages of a Web Worker.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Verdict")]
+enum SerializedVerdict {
     Passed,
-    Inconclusive,
-    /// A scenario found a problem that it tolerates.
-    Noted,
     Failed,
+    Inconclusive,
 }
 
 /// The current activity of a session.
@@ -92,7 +105,7 @@ enum Grade {
 pub enum Progress {
     /// The trials are running.
     Testing {
-        /// The first trial that has not passed yet.
+        /// The first trial that has not finished yet.
         origin: Origin,
         /// The number of trials before it.
         done: usize,
@@ -101,7 +114,7 @@ pub enum Progress {
     },
     /// A failure is being shrunk and recorded.
     Shrinking,
-    /// All trials have passed, or the report is ready.
+    /// No trial has failed, or the report is ready.
     Finishing,
 }
 
@@ -109,7 +122,9 @@ pub enum Progress {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Report {
     /// The stage is passed.
-    Passed(Pass),
+    Passed(Totals),
+    /// No trial failed, but too many were inconclusive, so the stage is not passed.
+    Inconclusive(Totals),
     /// A trial failed.
     Failed(Counterexample),
     /// A trial failed, but not when a fresh program repeated it. The servers share state, or the code
@@ -119,25 +134,28 @@ pub enum Report {
     Error(ProgramError),
 }
 
-/// The results of a passed stage.
+/// The results of a stage in which no trial has failed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Pass {
+pub struct Totals {
     /// The stage.
     pub stage: Stage,
-    /// The number of hand-written scenarios.
-    pub scenarios: usize,
-    /// The number of seeds.
-    pub seeds: usize,
-    /// The number of those runs that ended early, [without a verdict](Verdict::Inconclusive).
-    pub inconclusive: usize,
+    /// The verdicts of all runs that were not replaced.
+    pub verdicts: VerdictCounts,
+    /// The number of hand-written scenarios that passed.
+    pub scenarios: u64,
+    /// The number of seeds that passed.
+    pub seeds: u64,
+    /// The number of inconclusive seeds that were replaced with others.
+    pub replaced: u64,
     /// The number of calls in all runs.
     pub calls: u64,
     /// The hash of all events in all runs.
     pub digest: u64,
     /// The scenarios that found a [tolerated](crate::check::Problem::is_tolerated_in) problem.
     pub notes: Vec<Trial>,
-    /// The first of those, or else the stage's [example](Trial::example), with its transcript for a
-    /// [`Replay`](crate::Replay).
+    /// The run to show, with its transcript for a [`Replay`](crate::Replay). For a pass, it is the
+    /// first with a note, or else the stage's [example](Trial::example). Otherwise, it is the first
+    /// of the inconclusive runs that were not replaced.
     pub example: (Trial, Transcript),
 }
 
@@ -156,14 +174,14 @@ impl Session {
     /// Starts testing `stage` with `seeds` seeds. `last_failure` is tried first if it is a valid
     /// trial of that stage.
     pub fn new(stage: Stage, seeds: u32, last_failure: Option<Trial>) -> Session {
-        let retry = last_failure.filter(|it| it.stage == stage && it.plan().is_some());
+        let retry = last_failure.filter(|trial| trial.stage == stage && trial.plan().is_some());
         Session {
             stage,
             retried: usize::from(retry.is_some()),
             trials: retry.into_iter().chain(Trial::all(stage, seeds)).collect(),
             results: Vec::new(),
-            passed: 0,
-            errors: Vec::new(),
+            done: 0,
+            aborted: None,
             phase: Phase::Testing,
         }
     }
@@ -171,15 +189,7 @@ impl Session {
     /// Returns the next job, or `None` if there is none until another one finishes.
     pub fn next_job(&mut self) -> Option<Job> {
         match &mut self.phase {
-            Phase::Testing => {
-                let mut results = self.results[self.passed..].iter().flatten();
-                let has_failed = results.any(|it| !is_passed(it));
-                let position = self.results.len();
-                let trial = self.trials.get(position).filter(|_| !has_failed)?.clone();
-                self.results.push(None);
-                let task = Task::Test(position);
-                Some(Job { task, trial })
-            }
+            Phase::Testing => self.next_test(),
             Phase::Concluding(job) => job.take(),
             Phase::Done(_) => None,
         }
@@ -187,36 +197,36 @@ impl Session {
 
     /// Accepts the result of a job.
     pub fn finish_job(&mut self, result: JobResult) {
-        if result.summary.is_err() {
-            self.errors.push(result.clone());
+        if let Task::Test(position) = result.job.task {
+            return self.finish_test(position, result);
         }
-        let (Job { task, trial }, transcript) = (result.job, result.transcript);
-        self.phase = match (task, result.summary) {
-            (Task::Test(position), summary) => return self.finish_trial(position, summary),
-            (_, Err(error)) => Phase::Done(Report::Error(error)),
-            (Task::Shrink, Ok(it)) if it.grade == Grade::Failed => {
-                conclude(Task::RecordFailure, trial)
+        let summary = match result.summary.clone() {
+            Ok(summary) => summary,
+            Err(error) => return self.abort(error, result),
+        };
+        let Job { task, trial } = result.job;
+        let has_failed = summary.verdict == Verdict::Failed;
+        self.phase = match task {
+            Task::Shrink if has_failed => conclude(Task::RecordFailure, trial),
+            Task::RecordFailure if has_failed => Phase::Done(Report::Failed(Counterexample {
+                trial,
+                transcript: result.transcript,
+                digest: summary.digest(),
+            })),
+            Task::RecordExample if !has_failed => {
+                Phase::Done(self.report_totals((trial, result.transcript)))
             }
-            (Task::RecordFailure, Ok(it)) if it.grade == Grade::Failed => {
-                Phase::Done(Report::Failed(Counterexample {
-                    trial,
-                    transcript,
-                    digest: it.digest(),
-                }))
-            }
-            (Task::RecordPass, Ok(it)) if it.grade != Grade::Failed => {
-                Phase::Done(Report::Passed(self.pass((trial, transcript))))
-            }
-            (_, Ok(_)) => Phase::Done(Report::NotRepeatable(trial)),
+            // The fresh program disagrees with the one that ran the trial first.
+            _ => Phase::Done(Report::NotRepeatable(trial)),
         };
     }
 
     /// Returns the current activity.
     pub fn progress(&self) -> Progress {
-        match (&self.phase, self.trials.get(self.passed)) {
+        match (&self.phase, self.trials.get(self.done)) {
             (Phase::Testing, Some(trial)) => Progress::Testing {
                 origin: trial.origin.clone(),
-                done: self.passed,
+                done: self.done,
                 total: self.trials.len(),
             },
             (Phase::Concluding(_), Some(_)) => Progress::Shrinking,
@@ -235,13 +245,13 @@ impl Session {
     /// Returns the run behind a [`Report::Error`], up to the call that got no reply, if that is
     /// known. The recording is shown as `name`.
     pub fn aborted_run(&self, name: &str) -> Option<Replay> {
-        let result = self.errors.iter().find(|it| match it.job.task {
-            Task::Test(position) => position == self.passed,
-            _ => true,
-        })?;
+        let result = self.aborted.as_ref()?;
         let replay = Replay::new(result.job.trial.clone(), result.transcript.clone(), name).ok()?;
-        let aborted = Problem::Error(CallError::Crash(Crash::Aborted));
-        (replay.failure()?.problem == aborted).then_some(replay)
+        // The error may have another cause than a missing reply, such as a malformed one.
+        if replay.failure.as_ref()?.problem != Problem::Error(CallError::Crash(Crash::Aborted)) {
+            return None;
+        }
+        Some(replay)
     }
 
     /// Performs all jobs on this thread. `launch` starts a program, and is told whether it is for a
@@ -266,49 +276,124 @@ impl Session {
         }
     }
 
-    fn finish_trial(&mut self, position: usize, summary: Result<Summary, ProgramError>) {
-        let (Phase::Testing, Some(slot)) = (&self.phase, self.results.get_mut(position)) else {
+    fn next_test(&mut self) -> Option<Job> {
+        // Only an earlier trial could still take the place of a known failure.
+        let mut finished = self.results[self.done..].iter().flatten();
+        if finished.any(JobResult::ends_tests) {
+            return None;
+        }
+        let position = self.results.len();
+        let trial = self.trials.get(position)?.clone();
+        self.results.push(None);
+        Some(Job {
+            task: Task::Test(position),
+            trial,
+        })
+    }
+
+    fn finish_test(&mut self, position: usize, result: JobResult) {
+        // Later trials may still have been running when an earlier one failed.
+        if !matches!(self.phase, Phase::Testing) {
+            return;
+        }
+        let Some(slot) = self.results.get_mut(position) else {
             return;
         };
-        *slot = Some(summary);
-        let known = self.results[self.passed..].iter().map_while(Option::as_ref);
-        self.passed += known.take_while(|it| is_passed(it)).count();
-        self.phase = match (self.trials.get(self.passed), self.results.get(self.passed)) {
-            (None, _) => conclude(Task::RecordPass, self.example()),
-            (_, Some(Some(Err(error)))) => Phase::Done(Report::Error(error.clone())),
-            (Some(trial), Some(Some(Ok(_)))) => match trial.origin {
-                Origin::Seed(_) => conclude(Task::Shrink, trial.clone()),
-                Origin::Scenario(_) => conclude(Task::RecordFailure, trial.clone()),
-            },
-            _ => Phase::Testing,
+        *slot = Some(result);
+
+        // Results count in the order of the trials, whatever the order of their arrival.
+        while let Some(Some(result)) = self.results.get(self.done) {
+            if result.ends_tests() {
+                return self.end_tests(result.clone());
+            }
+            self.done += 1;
+        }
+        if self.done == self.trials.len() {
+            self.phase = conclude(Task::RecordExample, self.example());
+        }
+    }
+
+    /// Moves on from the first trial that has failed or has had an error.
+    fn end_tests(&mut self, result: JobResult) {
+        if let Err(error) = &result.summary {
+            return self.abort(error.clone(), result);
+        }
+        let trial = result.job.trial;
+        self.phase = match trial.origin {
+            Origin::Seed(_) => conclude(Task::Shrink, trial),
+            // A hand-written scenario is short already.
+            Origin::Scenario(_) => conclude(Task::RecordFailure, trial),
         };
     }
 
-    /// Returns the first trial that found a tolerated problem, or else the stage's example.
+    fn abort(&mut self, error: ProgramError, result: JobResult) {
+        self.aborted = Some(result);
+        self.phase = Phase::Done(Report::Error(error));
+    }
+
+    /// Returns the result of each of the stage's own trials, with the summary of its last run.
+    fn finished_tests(&self) -> impl Iterator<Item = (&JobResult, Summary)> {
+        assert_eq!(self.done, self.trials.len(), "a trial is unfinished");
+        let results = self.results[self.retried..].iter().flatten();
+        results.filter_map(|result| Some((result, *result.summary.as_ref().ok()?)))
+    }
+
+    fn verdicts(&self) -> VerdictCounts {
+        let mut verdicts = VerdictCounts::default();
+        for (_, summary) in self.finished_tests() {
+            verdicts.add(summary.verdict);
+        }
+        verdicts
+    }
+
+    /// Returns the trial of [`Totals::example`].
     fn example(&self) -> Trial {
-        let mut summaries = self.results.iter().flatten().flatten();
-        match summaries.position(|it| it.grade == Grade::Noted) {
-            Some(position) => self.trials[position].clone(),
+        let mut tests = self.finished_tests();
+        let notable = match self.verdicts().verdict() {
+            Verdict::Passed => tests.find(|(_, summary)| summary.has_note),
+            _ => tests.find(|(_, summary)| summary.verdict == Verdict::Inconclusive),
+        };
+        match notable {
+            Some((result, _)) => result.job.trial.clone(),
             None => Trial::example(self.stage),
         }
     }
 
-    fn pass(&self, example: (Trial, Transcript)) -> Pass {
-        let results = self.results.iter().flatten().flatten();
-        let runs: Vec<_> = self.trials.iter().zip(results).skip(self.retried).collect();
-        let graded = |grade| runs.iter().filter(move |(_, it)| it.grade == grade);
-        let is_seed = |(trial, _): &&(&Trial, _)| matches!(trial.origin, Origin::Seed(_));
-        let seeds = runs.iter().filter(is_seed).count();
-        let digests: Vec<u64> = runs.iter().map(|(_, it)| it.digest()).collect();
-        Pass {
+    fn report_totals(&self, example: (Trial, Transcript)) -> Report {
+        let mut totals = Totals {
             stage: self.stage,
-            scenarios: runs.len() - seeds,
-            seeds,
-            inconclusive: graded(Grade::Inconclusive).count(),
-            calls: runs.iter().map(|(_, it)| u64::from(it.calls)).sum(),
-            digest: Rng::new(&digests).bits(),
-            notes: graded(Grade::Noted).map(|it| it.0.clone()).collect(),
+            verdicts: self.verdicts(),
+            scenarios: 0,
+            seeds: 0,
+            replaced: 0,
+            calls: 0,
+            digest: 0,
+            notes: Vec::new(),
             example,
+        };
+        let mut digests = Vec::new();
+        for (result, last) in self.finished_tests() {
+            let trial = &result.job.trial;
+            if last.verdict == Verdict::Passed {
+                match trial.origin {
+                    Origin::Scenario(_) => totals.scenarios += 1,
+                    Origin::Seed(_) => totals.seeds += 1,
+                }
+            }
+            if last.has_note {
+                totals.notes.push(trial.clone());
+            }
+            totals.replaced += result.replaced.len() as u64;
+            for summary in result.replaced.iter().chain([&last]) {
+                totals.calls += u64::from(summary.calls);
+                digests.push(summary.digest());
+            }
+        }
+        totals.digest = Rng::new(&digests).bits();
+        match totals.verdicts.verdict() {
+            Verdict::Passed => Report::Passed(totals),
+            Verdict::Inconclusive => Report::Inconclusive(totals),
+            Verdict::Failed => unreachable!("a failed trial ends the tests"),
         }
     }
 }
@@ -331,23 +416,11 @@ impl Job {
     }
 
     /// Performs the job.
-    pub fn perform(mut self, program: &Rc<dyn Program>) -> JobResult {
-        let recorder = Rc::new(Recorder::new(Rc::clone(program)));
-        let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordPass);
-        let summary = match self.task {
+    pub fn perform(self, program: &Rc<dyn Program>) -> JobResult {
+        match self.task {
+            Task::Test(_) => self.test(program),
             Task::Shrink => self.shrink(program),
-            _ => self.test(&(recorder.clone() as _), is_traced),
-        };
-        // A program that has stopped working is not run again, which could take another timeout.
-        let transcript = if is_traced || summary.is_err() {
-            recorder.take_transcript()
-        } else {
-            Transcript::default()
-        };
-        JobResult {
-            job: self,
-            summary,
-            transcript,
+            Task::RecordFailure | Task::RecordExample => self.run_once(program),
         }
     }
 
@@ -356,38 +429,77 @@ impl Job {
         JobResult {
             job: self,
             summary: Err(error),
+            replaced: Vec::new(),
             transcript: Transcript::default(),
         }
     }
 
+    fn test(self, program: &Rc<dyn Program>) -> JobResult {
+        let mut replaced = Vec::new();
+        let mut result = self.run_once(program);
+        while let Ok(summary) = result.summary
+            && summary.verdict == Verdict::Inconclusive
+            && let Some(trial) = result.job.trial.replacement()
+        {
+            replaced.push(summary);
+            result.job.trial = trial;
+            result = result.job.run_once(program);
+        }
+        JobResult { replaced, ..result }
+    }
+
+    fn shrink(mut self, program: &Rc<dyn Program>) -> JobResult {
+        match self.plan().and_then(|plan| run::shrink(&plan, program)) {
+            Ok(Some(scenario)) => self.trial.shrunk = Some(scenario.to_string()),
+            Ok(None) => {}
+            Err(error) => return self.fail(error),
+        }
+        self.run_once(program)
+    }
+
+    fn run_once(self, program: &Rc<dyn Program>) -> JobResult {
+        let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordExample);
+        let recorder = Rc::new(Recorder::new(Rc::clone(program)));
+        let recorded: Rc<dyn Program> = recorder.clone();
+        let outcome = self
+            .plan()
+            .and_then(|plan| run::run(&plan, &recorded, is_traced));
+        // A program that has stopped working is not run again, which could take another timeout.
+        let transcript = if is_traced || outcome.is_err() {
+            recorder.take_transcript()
+        } else {
+            Transcript::default()
+        };
+        JobResult {
+            job: self,
+            summary: outcome.map(|outcome| Summary::new(&outcome)),
+            replaced: Vec::new(),
+            transcript,
+        }
+    }
+
     fn plan(&self) -> Result<Plan, ProgramError> {
-        let invalid = || ProgramError("the trial is invalid".to_owned());
+        let invalid = || ProgramError::Failed("the trial is invalid".to_owned());
         self.trial.plan().ok_or_else(invalid)
     }
+}
 
-    fn test(&self, program: &Rc<dyn Program>, is_traced: bool) -> Result<Summary, ProgramError> {
-        let plan = self.plan()?;
-        Ok(Summary::new(&plan, &run::run(&plan, program, is_traced)?))
-    }
-
-    fn shrink(&mut self, program: &Rc<dyn Program>) -> Result<Summary, ProgramError> {
-        if let Some(scenario) = run::shrink(&self.plan()?, program)? {
-            self.trial.shrunk = Some(scenario.to_string());
+impl JobResult {
+    /// Returns whether the run has failed or has had an error.
+    fn ends_tests(&self) -> bool {
+        match self.summary {
+            Ok(summary) => summary.verdict == Verdict::Failed,
+            Err(_) => true,
         }
-        self.test(program, false)
     }
 }
 
 impl Summary {
-    fn new(plan: &Plan, outcome: &Outcome) -> Summary {
+    fn new(outcome: &Outcome) -> Summary {
         let digest = outcome.world.digest().value();
         Summary {
-            grade: match &outcome.verdict {
-                Verdict::Passed => Grade::Passed,
-                Verdict::Inconclusive => Grade::Inconclusive,
-                Verdict::Failed(it) if it.problem.is_tolerated_in(plan) => Grade::Noted,
-                Verdict::Failed(_) => Grade::Failed,
-            },
+            verdict: outcome.verdict,
+            has_note: outcome.verdict == Verdict::Passed && outcome.failure.is_some(),
             calls: outcome.calls.len() as u32,
             digest: [(digest >> 32) as u32, digest as u32],
         }
@@ -400,8 +512,4 @@ impl Summary {
 
 fn conclude(task: Task, trial: Trial) -> Phase {
     Phase::Concluding(Some(Job { task, trial }))
-}
-
-fn is_passed(result: &Result<Summary, ProgramError>) -> bool {
-    result.as_ref().is_ok_and(|it| it.grade != Grade::Failed)
 }

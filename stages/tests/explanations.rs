@@ -14,7 +14,7 @@ use raftworks_stages::explain::{
 };
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial, Verdict};
+use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial};
 
 use crate::common::{failure, test};
 use crate::variants::{bugs, named, slips};
@@ -209,7 +209,7 @@ fn every_diagnosis_and_cause_has_an_example() {
 /// Explains a run as if it had failed in ways that no JavaScript file causes: with a violation and
 /// a missed goal that fit no diagnosis, and with a program that stops working.
 fn simulated() -> [Explanation; 3] {
-    let failure = |name| Case::named(name).replay.failure().unwrap().clone();
+    let failure = |name| Case::named(name).replay.failure.clone().unwrap();
     let Problem::Violation(mut violation) = failure("vote-forgotten").problem else {
         panic!("a second vote is a violation");
     };
@@ -225,7 +225,7 @@ fn simulated() -> [Explanation; 3] {
     let name = "follower-does-not-apply";
     problems.map(|(problem, call)| {
         let mut replay = Case::named(name).replay.clone();
-        replay.verdict = Verdict::Failed(Failure {
+        replay.failure = Some(Failure {
             call,
             problem,
             ..failure(name)
@@ -291,7 +291,8 @@ fn the_marked_line_has_the_wrong_value() {
 fn steps_are_in_order_and_end_at_the_marked_handler() {
     check_all(|case| {
         let (explanation, replay) = (case.explain(), &case.replay);
-        let (steps, failure) = (&explanation.steps, replay.failure().unwrap());
+        let steps = &explanation.steps;
+        let failure = replay.failure.as_ref().unwrap();
         let mark = explanation.mark.as_ref().unwrap();
         let panel = explanation
             .call_panel(replay, explanation.moment())

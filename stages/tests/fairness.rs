@@ -3,8 +3,9 @@
 use std::sync::Mutex;
 use std::thread;
 
+use raftworks_sim::fuzz::Verdict;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Report, SEEDS, Stage, Trial, Verdict};
+use raftworks_stages::{Report, SEEDS, Stage, Trial};
 
 use crate::common::{outcomes, test};
 use crate::variants::{designs, named};
@@ -34,6 +35,23 @@ fn every_design_passes_the_scenarios_and_only_timer_resets_get_a_note() {
     }
 }
 
+/// A leader with CheckQuorum steps down in about a third of the seeds, which ends those runs.
+#[test]
+fn check_quorum_passes_stage_4_with_replaced_seeds() {
+    let Report::Passed(totals) = test(Stage::Commit, SEEDS, &named("check-quorum").source) else {
+        panic!("the stage is not passed");
+    };
+    assert!(
+        totals.replaced > u64::from(SEEDS / 10),
+        "{}",
+        totals.replaced
+    );
+    assert_eq!(
+        totals.seeds + totals.verdicts.inconclusive,
+        u64::from(SEEDS)
+    );
+}
+
 /// Each of these seeds takes its design through a situation that a check has to allow for.
 #[test]
 fn designs_pass_their_hardest_seeds() {
@@ -51,14 +69,14 @@ fn designs_pass_their_hardest_seeds() {
                 shrunk,
             }],
         ) {
-            assert!(!matches!(outcome.verdict, Verdict::Failed(_)), "{name}");
+            assert_eq!(outcome.failure, None, "{name}");
         }
     }
 }
 
 /// Each of these runs would fail the design if it did not end early.
 #[test]
-fn a_run_that_is_unfair_to_a_design_has_no_verdict() {
+fn a_run_that_is_unfair_to_a_design_is_inconclusive() {
     let scenario = |key: &str| (Origin::Scenario(key.to_owned()), None);
     let steps = |text: &str| {
         (

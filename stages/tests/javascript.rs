@@ -23,7 +23,7 @@ fn with_outcome<T>(source: &str, inspect: impl FnOnce(Outcome<'_>) -> T) -> T {
         None => match test(Stage::Election, 0, source) {
             Report::Failed(it) => {
                 let replay = Replay::new(it.trial, it.transcript, "raft.js").unwrap();
-                inspect(outcome_of(&replay.failure().unwrap().problem))
+                inspect(outcome_of(&replay.failure.as_ref().unwrap().problem))
             }
             Report::Error(_) => inspect(Outcome::Unreadable),
             other => panic!("{other:?} for {source}"),
@@ -96,7 +96,7 @@ fn multiplying_messages_are_stopped_long_before_the_limit_on_calls() {
 fn a_violation_at_the_first_start_is_blamed_on_its_server() {
     let source = cases::source("if (me === 2) [role, currentTerm, votedFor] = ['leader', 1, 2];");
     let replay = failure(Stage::Election, &source);
-    let call = replay.failure().unwrap().call.unwrap();
+    let call = replay.failure.as_ref().unwrap().call.unwrap();
     assert_eq!(replay.calls[call].server.0, 2);
 }
 

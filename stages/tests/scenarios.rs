@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::Role;
+use raftworks_sim::fuzz::Verdict;
 use raftworks_stages::api::{Call, EffectKind, Trigger};
-use raftworks_stages::{Report, Stage, Trial, Verdict};
+use raftworks_stages::{Report, Stage, Trial};
 
 use crate::common::{outcomes, test};
 
@@ -187,6 +188,7 @@ fn every_scenario_tells_its_story() {
     let mut problems = Vec::new();
     for stage in Stage::ALL {
         for (trial, outcome) in outcomes(stage.solution(), Trial::all(stage, 0)) {
+            assert_eq!(outcome.failure, None, "{trial:?}");
             assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
             let key = trial.plan().unwrap().scenario.unwrap().key;
             let (_, story) = STORIES.iter().find(|it| it.0 == key).expect(key);

@@ -9,7 +9,7 @@ use raftworks_stages::{
 };
 
 use crate::common::{load, test};
-use crate::variants::named;
+use crate::variants::{named, resigning_leader};
 
 const STAGE: Stage = Stage::Election;
 const SEEDS: u32 = 12;
@@ -48,6 +48,17 @@ fn the_order_of_results_does_not_change_the_report() {
 }
 
 #[test]
+fn the_order_of_results_does_not_change_the_replacements() {
+    let source = resigning_leader();
+    let backward = run_backward(Session::new(Stage::Commit, SEEDS, None), &source);
+    assert_eq!(backward, test(Stage::Commit, SEEDS, &source));
+    let (Report::Passed(totals) | Report::Inconclusive(totals)) = backward else {
+        panic!("{backward:?}");
+    };
+    assert!(totals.replaced > 0);
+}
+
+#[test]
 fn a_failure_stops_new_jobs_but_waits_for_earlier_trials() {
     let mut session = Session::new(STAGE, SEEDS, None);
     let [first, second] = [(); 2].map(|()| session.next_job().unwrap());
@@ -69,7 +80,7 @@ fn a_late_error_does_not_replace_an_earlier_failure() {
     let mut jobs = take_jobs(&mut session).into_iter();
     session.finish_job(jobs.next().unwrap().perform(&load(source)));
     for job in jobs {
-        session.finish_job(job.fail(ProgramError("stopped".to_owned())));
+        session.finish_job(job.fail(ProgramError::Failed("stopped".to_owned())));
     }
     assert_eq!(run_backward(session, source), test(STAGE, 0, source));
 }
@@ -80,7 +91,7 @@ struct StopsAt(&'static str, Rc<dyn Program>);
 impl Program for StopsAt {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
         if invocation.handler == self.0 {
-            return Err(ProgramError("stopped".to_owned()));
+            return Err(ProgramError::Failed("stopped".to_owned()));
         }
         self.1.call(invocation)
     }
@@ -101,7 +112,7 @@ fn the_first_aborted_run_is_kept_up_to_its_last_call() {
         assert!(matches!(session.report(), Some(Report::Error(_))));
         let replay = session.aborted_run("raft.py").unwrap();
         assert_eq!(replay.trial, Trial::all(STAGE, 0).next().unwrap());
-        let call = &replay.calls[replay.failure().unwrap().call.unwrap()];
+        let call = &replay.calls[replay.failure.unwrap().call.unwrap()];
         assert_eq!(call.trigger.handler(), handler);
     }
 }

@@ -9,7 +9,7 @@ use crate::common::{failure, test};
 fn every_starting_file_fails_its_stage() {
     for stage in Stage::ALL {
         let replay = failure(stage, stage.starting_file());
-        assert!(replay.failure().is_some(), "stage {stage}");
+        assert!(replay.failure.is_some(), "stage {stage}");
         replay.recording.play().unwrap();
     }
 }

@@ -1,8 +1,9 @@
 //! Checks that a trial from a link cannot make a correct server fail, or run for long.
 
 use raftworks_sim::Scenario;
+use raftworks_sim::fuzz::Verdict;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{SEEDS, Stage, Trial, Verdict};
+use raftworks_stages::{SEEDS, Stage, Trial};
 
 use crate::common::outcomes;
 
@@ -97,6 +98,7 @@ fn the_solution_passes_the_harshest_scenarios_that_have_a_plan() {
     ];
     let trials = trials.map(|text| shrunk(8, text));
     for (trial, outcome) in outcomes(Stage::Reads.solution(), trials) {
+        assert_eq!(outcome.failure, None, "{trial:?}");
         assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
     }
 }

@@ -44,7 +44,7 @@ impl Code {
         // Graders need a report for every file, whatever its size or encoding.
         let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
         let source = source.strip_prefix('\u{feff}').unwrap_or(&source);
-        let engine = QuickJs::new().map_err(|error| error.0)?;
+        let engine = QuickJs::new().map_err(|error| error.to_string())?;
         let code = Script::load(engine, source).map(|_| Code::Script(source.into()));
         let subject = Subject {
             name: input::name(path),
@@ -65,7 +65,10 @@ impl Code {
                     language: SourceLanguage::default(),
                     source: None,
                 };
-                Ok((subject, Err(Outcome::Aborted(ProgramError(message)))))
+                Ok((
+                    subject,
+                    Err(Outcome::Aborted(ProgramError::Failed(message))),
+                ))
             }
         }
     }
@@ -75,7 +78,10 @@ impl Code {
         Ok(match self {
             Code::Script(source) => {
                 let script = Script::load(QuickJs::new()?, source);
-                Rc::new(script.map_err(|_| ProgramError("the file no longer loads".to_owned()))?)
+                Rc::new(
+                    script
+                        .map_err(|_| ProgramError::Failed("the file no longer loads".to_owned()))?,
+                )
             }
             Code::Process(command) => Rc::new(Processes {
                 command: command.clone(),
@@ -131,11 +137,11 @@ impl Program for Processes {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => {
                 let process = HandlerProcess::start(&self.command);
-                entry.insert(process.map_err(|error| ProgramError(error.to_string()))?)
+                entry.insert(process.map_err(|error| ProgramError::Failed(error.to_string()))?)
             }
         };
         let reply = process.call(invocation);
-        reply.map_err(|error| ProgramError(error.message))
+        reply.map_err(|error| ProgramError::Failed(error.message))
     }
 
     fn drop_node(&self, node: u64) {

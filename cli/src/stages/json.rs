@@ -1,10 +1,10 @@
 //! The output of `raftworks test --json`, which `docs/json.md` describes. Graders depend on it, so
 //! every field is always present, and fields are only ever added.
 
-use raftworks_stages::explain::{CallPanel, Notice, PassSummary, StateValue};
+use raftworks_stages::explain::{CallPanel, Notice, PassSummary, StateValue, Text};
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Pass, Stage, Trial};
+use raftworks_stages::{Stage, Totals, Trial};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -23,13 +23,19 @@ pub(super) struct TestReport {
     line: Option<u32>,
     digest: Option<String>,
     run: Value,
-    pass: Value,
+    totals: Value,
     failure: Value,
 }
 
 pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> TestReport {
     let report = match outcome {
         Outcome::Passed(pass) => passed(pass, subject),
+        Outcome::Inconclusive(totals) => TestReport {
+            digest: Some(format!("{:016x}", totals.digest)),
+            run: run_name(&totals.example.0),
+            totals: counts(totals, &[]),
+            ..notice("inconclusive", Notice::inconclusive(totals))
+        },
         Outcome::Failed(run) => failed(run),
         Outcome::NotLoaded(error) => TestReport {
             line: match *error {
@@ -55,7 +61,7 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Test
     }
 }
 
-fn passed(pass: &Pass, subject: &Subject) -> TestReport {
+fn passed(pass: &Totals, subject: &Subject) -> TestReport {
     let summary = PassSummary::new(pass, subject.language);
     TestReport {
         ok: true,
@@ -63,15 +69,20 @@ fn passed(pass: &Pass, subject: &Subject) -> TestReport {
         headline: summary.headline,
         details: summary.details.to_string(),
         digest: Some(format!("{:016x}", pass.digest)),
-        pass: json!({
-            "scenarios": pass.scenarios,
-            "seeds": pass.seeds,
-            "inconclusive": pass.inconclusive,
-            "calls": pass.calls,
-            "notes": summary.notes.iter().map(ToString::to_string).collect::<Value>(),
-        }),
+        totals: counts(pass, &summary.notes),
         ..TestReport::default()
     }
+}
+
+fn counts(totals: &Totals, notes: &[Text]) -> Value {
+    json!({
+        "scenarios": totals.scenarios,
+        "seeds": totals.seeds,
+        "inconclusive": totals.verdicts.inconclusive,
+        "replaced": totals.replaced,
+        "calls": totals.calls,
+        "notes": notes.iter().map(ToString::to_string).collect::<Value>(),
+    })
 }
 
 fn failed(run: &FailedRun) -> TestReport {

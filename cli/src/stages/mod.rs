@@ -22,10 +22,11 @@ use clap::{ArgGroup, Args};
 use code::{Code, Subject};
 use raftworks_harness::{Pool, ProgramCommand};
 use raftworks_sim::external::ReportedFailure;
+use raftworks_sim::fuzz::Verdict;
 use raftworks_stages::explain::Explanation;
 use raftworks_stages::javascript::LoadError;
-use raftworks_stages::trial::Origin;
-use raftworks_stages::{Pass, ProgramError, Replay, Report, SEEDS, Session, Stage, Trial};
+use raftworks_stages::trial::{MAX_SEEDS, Origin};
+use raftworks_stages::{ProgramError, Replay, Report, SEEDS, Session, Stage, Totals, Trial};
 
 use crate::output;
 use crate::program::{DEFAULT_OUTPUT_DIR, parse_timeout};
@@ -43,7 +44,7 @@ pub(crate) struct TestArguments {
     #[arg(long, value_name = "N", value_parser = parse_stage)]
     stage: Stage,
     /// Number of random runs after the stage's scenarios
-    #[arg(long, value_name = "N", default_value_t = SEEDS, value_parser = clap::value_parser!(u32).range(..=1_000_000))]
+    #[arg(long, value_name = "N", default_value_t = SEEDS, value_parser = clap::value_parser!(u32).range(..=i64::from(MAX_SEEDS)))]
     seed_count: u32,
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
@@ -64,7 +65,9 @@ pub(crate) struct TestArguments {
 
 /// The result of a test.
 enum Outcome {
-    Passed(Pass),
+    Passed(Totals),
+    /// No run failed, but too many were inconclusive.
+    Inconclusive(Totals),
     Failed(Box<FailedRun>),
     /// The JavaScript file cannot run.
     NotLoaded(LoadError),
@@ -106,13 +109,13 @@ pub(crate) fn run(arguments: &TestArguments) -> Result<u8, String> {
         Ok(code) => test(arguments, &subject, &code, timeout)?,
         Err(outcome) => outcome,
     };
-    let passed = matches!(outcome, Outcome::Passed(_));
+    let verdict = outcome.verdict();
     if arguments.json {
         output::print_json(&json::report(arguments.stage, &subject, &outcome))?;
-        return Ok(output::success_if(passed));
+        return Ok(output::success_if(verdict == Verdict::Passed));
     }
     output::print(&text::report(arguments.stage, &subject, &outcome))?;
-    output::verdict(passed, &text::verdict(arguments.stage, &outcome))
+    output::verdict(verdict, &text::verdict(arguments.stage, &outcome))
 }
 
 fn test(
@@ -125,11 +128,16 @@ fn test(
     let threads = arguments
         .threads
         .map_or(Pool::default().threads, usize::from);
+    let pool = Pool {
+        threads,
+        step_timeout: timeout,
+    };
     // A recording may be shared, so it does not name the file's directory.
     let name = subject.name.rsplit(std::path::is_separator).next();
     let (name, directory) = (name.unwrap_or_default(), &arguments.output_dir);
-    Ok(match workers::run(&mut session, code, threads, timeout)? {
-        Report::Passed(pass) => Outcome::Passed(pass),
+    Ok(match workers::run(&mut session, code, pool) {
+        Report::Passed(totals) => Outcome::Passed(totals),
+        Report::Inconclusive(totals) => Outcome::Inconclusive(totals),
         Report::Failed(failure) => {
             let replay = Replay::new(failure.trial, failure.transcript, name);
             let replay = replay.map_err(|error| format!("cannot replay the failure: {error}"))?;
@@ -141,12 +149,26 @@ fn test(
             Some(replay) => {
                 let mut run = FailedRun::new(replay, None, subject, directory)?;
                 // The error can contain local paths, so it stays out of the recording.
-                run.explanation.quote = Some(error.0);
+                run.explanation.quote = Some(error.to_string());
                 Outcome::AbortedRun(Box::new(run))
             }
             None => Outcome::Aborted(error),
         },
     })
+}
+
+impl Outcome {
+    fn verdict(&self) -> Verdict {
+        match self {
+            Outcome::Passed(_) => Verdict::Passed,
+            Outcome::Inconclusive(_) => Verdict::Inconclusive,
+            Outcome::Failed(_)
+            | Outcome::NotLoaded(_)
+            | Outcome::NotRepeatable(_)
+            | Outcome::Aborted(_)
+            | Outcome::AbortedRun(_) => Verdict::Failed,
+        }
+    }
 }
 
 impl FailedRun {

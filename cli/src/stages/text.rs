@@ -5,7 +5,7 @@ use raftworks_stages::explain::{
 };
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::task::Task;
-use raftworks_stages::{Pass, Stage};
+use raftworks_stages::{Stage, Totals};
 use raftworks_view::i18n::join;
 
 use super::code::Subject;
@@ -25,6 +25,7 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Stri
     );
     let body = match outcome {
         Outcome::Passed(pass) => passed(pass, subject),
+        Outcome::Inconclusive(totals) => inconclusive(totals),
         Outcome::Failed(run) | Outcome::AbortedRun(run) => failed(run, subject),
         Outcome::NotLoaded(error) => not_loaded(error, subject),
         Outcome::NotRepeatable(trial) => notice(&Notice::not_repeatable(trial)),
@@ -37,13 +38,18 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Stri
     join(paragraphs.map(|it| it.trim_end().to_owned()), "\n\n") + "\n"
 }
 
-/// Returns the text after `PASSED` or `FAILED`.
+/// Returns the text after `PASSED`, `FAILED` or `INCONCLUSIVE`.
 pub(super) fn verdict(stage: Stage, outcome: &Outcome) -> String {
     let detail = match outcome {
         Outcome::Passed(pass) => {
             let seeds = if pass.seeds == 1 { "seed" } else { "seeds" };
-            format!("{} scenarios and {} {seeds}", pass.scenarios, pass.seeds)
+            let passed = format!("{} scenarios and {} {seeds}", pass.scenarios, pass.seeds);
+            match pass.verdicts.inconclusive {
+                0 => passed,
+                _ => format!("{passed}; {}", inconclusive_share(pass)),
+            }
         }
+        Outcome::Inconclusive(totals) => inconclusive_share(totals),
         Outcome::Failed(run) | Outcome::AbortedRun(run) => {
             format!("run \"{}\"", trial_title(&run.replay.trial))
         }
@@ -54,7 +60,22 @@ pub(super) fn verdict(stage: Stage, outcome: &Outcome) -> String {
     format!("stage {stage}, {detail}")
 }
 
-fn passed(pass: &Pass, subject: &Subject) -> Vec<String> {
+fn inconclusive_share(totals: &Totals) -> String {
+    let verdicts = totals.verdicts;
+    format!(
+        "{} of {} runs inconclusive",
+        verdicts.inconclusive,
+        verdicts.total()
+    )
+}
+
+fn inconclusive(totals: &Totals) -> Vec<String> {
+    let mut paragraphs = notice(&Notice::inconclusive(totals));
+    paragraphs.push(format!("digest {:016x}", totals.digest));
+    paragraphs
+}
+
+fn passed(pass: &Totals, subject: &Subject) -> Vec<String> {
     let summary = PassSummary::new(pass, subject.language);
     let counts = summary.counts.iter();
     let counts = counts.map(|(count, label)| format!("{count} {label}"));

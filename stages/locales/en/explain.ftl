@@ -42,7 +42,7 @@ scenario =
 label-seed = Seed { $seed }
 label-passed = passed
 label-failed = failed
-label-inconclusive = ended early
+label-inconclusive = inconclusive
 label-shrunk =
     { $count ->
         [one] shrunk to 1 step
@@ -73,11 +73,16 @@ pass-calls = handler calls
 pass-violations = violations
 pass-inconclusive =
     { $count ->
-        [one] One run
-       *[other] { $count } runs
-    } ended without a verdict, in a situation that this stage does not cover{ $stage ->
+        [one] One further run was inconclusive: it
+       *[other] { $count } further runs were inconclusive: they
+    } reached a situation that this stage does not cover{ $stage ->
         [5] , such as a vote for an outdated log.
        *[other] .
+    }
+pass-replaced =
+    { $count ->
+        [one] One inconclusive seed was replaced with another.
+       *[other] { $count } of them were replaced with other seeds.
     }
 pass-note-vote-timer = In the scenario “{ $title }”, a server started an election soon after it had voted, because the vote did not restart its election timer. That is safe, but it can disrupt the election of the candidate that it voted for.
 pass-note = In the scenario “{ $title }”, no leader was elected in time. There, a server with an outdated log keeps requesting votes. If a refused request or a higher term restarts the election timer, the server that could win never times out. That is safe, but it can block elections. Figure 2 restarts a follower's timer only for a granted vote or a request from the current leader.
@@ -106,7 +111,7 @@ pass-7 = Terms, votes and entries survived every crash.
 pass-8 = Your cluster answered reads, and none of them was stale.
     .outlook = That was the last stage: you have written a Raft server.
 
-## Code that cannot be tested
+## Code that has neither passed nor failed
 
 notice-syntax = Line { $line } has a syntax error.
 
@@ -115,6 +120,20 @@ notice-async = Line { $line } declares an `async` function.
 
 notice-large = The file is too large or too complex.
     .details = It may have up to { $limit } kB, and must compile within the engine's limits.
+
+notice-inconclusive = Stage { $stage } is not passed: too many runs were inconclusive.
+    .details = No run failed, but { $count } of { $total } ended early, in a situation that this stage does not cover. A pass allows a tenth. The first was “{ $title }”.
+notice-inconclusive-replaced =
+    { $count ->
+        [one] One more inconclusive run was replaced with another seed.
+       *[other] { $count } more inconclusive runs were replaced with other seeds.
+    }
+notice-inconclusive-leader = In this stage, a run ends when the leader steps down. Check that yours does so only after it sees a higher term, or when it no longer hears from a majority.
+notice-inconclusive-restriction = In this stage, a run ends when a vote or a commit needs the rules of stage 6. Check whether your servers start more elections than they need to.
+notice-inconclusive-extension = Check where your servers depart from Figure 2, for example by ignoring candidates or by answering each reply with another request.
+
+notice-unresponsive = A test stopped responding.
+    .details = It was terminated before it could be recorded. Look for a very slow operation, such as searching or sorting a huge array inside a loop.
 
 notice-not-repeatable = A failure could not be repeated.
     .details = The run “{ $title }” had different results when it was repeated. Your servers probably share a variable, use a clock or random numbers that the tests do not supply, or depend on the order of a hash map.

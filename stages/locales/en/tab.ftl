@@ -44,8 +44,6 @@ tab-disconnected = The JavaScript engine could not be loaded. Check your connect
 tab-unavailable = The tests cannot run here.
     .not-bundled = This copy of the playground was built without the JavaScript engine. Install Node.js with npm, then run `cargo xtask serve` or `cargo xtask build`.
     .unsupported = They need a newer browser that allows Web Workers.
-tab-unresponsive = A test stopped responding.
-    .details = It was terminated before it could be recorded. Look for a very slow operation, such as searching or sorting a huge array inside a loop.
 
 ## The call panel, the cluster view and the clock
 

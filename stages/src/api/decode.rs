@@ -158,7 +158,7 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
     }
     let mut envelope = Envelope::parse(reply).map_err(|error| {
         let (handler, error) = (call.trigger.handler(), printable(&error, MAX_TEXT_CHARS));
-        ProgramError(format!("the outcome of {handler} cannot be read: {error}"))
+        ProgramError::Failed(format!("the outcome of {handler} cannot be read: {error}"))
     })?;
     if envelope.effects.len() > MAX_EFFECTS {
         call.after = Err(too_much);

@@ -49,17 +49,22 @@ pub(crate) enum GoalStatus {
     Reached,
     /// The goal is out of reach, even for a correct server.
     Excused,
-    /// The check has failed at this time.
-    Failed(Time, Problem),
+    /// The goal was not reached by this deadline.
+    Stuck(Time, Problem),
+    /// The latest event has challenged the leader of a steady scenario.
+    Unstable(Problem),
 }
+
+/// The term and index of an entry.
+type EntryId = (u64, u64);
 
 /// The client requests of the recovery phase.
 #[derive(Default)]
 struct Requests {
     reads: BTreeSet<u64>,
     has_answered: bool,
-    /// The term and index of each command that was accepted.
-    appended: BTreeSet<(u64, u64)>,
+    /// The entry of each command that was accepted.
+    appended: BTreeSet<EntryId>,
     /// Whether a server has applied one of them, so that the client may have stopped retrying.
     has_applied: bool,
 }
@@ -80,7 +85,7 @@ impl Requests {
                 (EffectKind::Answer(read), _) => self.has_answered |= self.reads.contains(read),
                 (&EffectKind::Apply(index, _), Ok(after)) => {
                     let entry = after.log.term_at(index).map(|term| (term, index));
-                    self.has_applied |= entry.is_some_and(|it| self.appended.contains(&it));
+                    self.has_applied |= entry.is_some_and(|entry| self.appended.contains(&entry));
                 }
                 _ => {}
             }
@@ -121,30 +126,40 @@ impl GoalChecker {
     /// Inspects the cluster after an event.
     pub(crate) fn status(&mut self, world: &World) -> GoalStatus {
         let is_over = world.next_time().is_none_or(|time| time > self.deadline);
-        match (self.steady, self.check(world)) {
-            (Some((leader, term)), _) if self.is_challenged(world, leader, term) => {
+        if let Some((leader, term)) = self.steady {
+            if self.is_challenged(world, leader, term) {
                 let term = term.0;
-                GoalStatus::Failed(world.now(), Problem::Unstable { leader, term })
+                return GoalStatus::Unstable(Problem::Unstable { leader, term });
             }
-            (Some(_), _) if is_over => GoalStatus::Reached,
-            (None, Ok(leader)) if self.is_steady => {
+            return if is_over {
+                GoalStatus::Reached
+            } else {
+                GoalStatus::Pending
+            };
+        }
+        match self.check(world) {
+            Ok(leader) if self.is_steady => {
                 self.steady = Some((leader.id(), leader.node().term()));
                 self.deadline = world.now().after_us(STEADY_US);
                 self.status(world)
             }
-            (None, Ok(_)) => GoalStatus::Reached,
-            (None, Err(_)) if is_over && self.is_led_from_outside(world) => GoalStatus::Excused,
-            // The leader that responded to the client was replaced before it announced the commit.
-            // Its successor cannot commit that entry without a new one (§5.4.2).
-            (None, Err(Unmet::Append { .. })) if is_over && self.requests.has_applied => {
-                GoalStatus::Excused
-            }
-            (None, Err(unmet)) if is_over => {
-                let servers = self.servers.clone();
-                GoalStatus::Failed(self.deadline, Problem::Stuck { servers, unmet })
-            }
-            _ => GoalStatus::Pending,
+            Ok(_) => GoalStatus::Reached,
+            Err(unmet) if is_over => self.status_at_deadline(world, unmet),
+            Err(_) => GoalStatus::Pending,
         }
+    }
+
+    fn status_at_deadline(&self, world: &World, unmet: Unmet) -> GoalStatus {
+        if self.is_led_from_outside(world) {
+            return GoalStatus::Excused;
+        }
+        // The leader that responded to the client was replaced before it announced the commit.
+        // Its successor cannot commit that entry without a new one (§5.4.2).
+        if matches!(unmet, Unmet::Append { .. }) && self.requests.has_applied {
+            return GoalStatus::Excused;
+        }
+        let servers = self.servers.clone();
+        GoalStatus::Stuck(self.deadline, Problem::Stuck { servers, unmet })
     }
 
     /// Returns whether half of the time is over, and there is no leader.
@@ -156,11 +171,11 @@ impl GoalChecker {
     /// Returns whether a leader that hears nothing still reaches the majority, and has not been
     /// replaced. Only CheckQuorum would end its term, which no stage requires.
     fn is_led_from_outside(&self, world: &World) -> bool {
-        let mut leaders = world.hosts().iter().filter(|it| it.is_leader());
+        let mut leaders = world.hosts().iter().filter(|host| host.is_leader());
         leaders.any(|leader| {
-            let follows = |it: &Host| {
-                let link = world.link(leader.id(), it.id());
-                it.node().term() == leader.node().term() && link.is_some_and(|link| !link.cut)
+            let follows = |host: &Host| {
+                let link = world.link(leader.id(), host.id());
+                host.node().term() == leader.node().term() && link.is_some_and(|link| !link.cut)
             };
             !self.servers.contains(&leader.id()) && self.hosts(world).all(follows)
         })
@@ -172,79 +187,115 @@ impl GoalChecker {
 
     fn is_challenged(&self, world: &World, leader: ServerId, term: Term) -> bool {
         let mut hosts = self.hosts(world);
-        hosts.any(|it| it.node().term() != term || it.is_leader() != (it.id() == leader))
+        hosts.any(|host| host.node().term() != term || host.is_leader() != (host.id() == leader))
     }
 
     /// Returns the leader if the goal is reached.
     fn check<'a>(&self, world: &'a World) -> Result<&'a Host, Unmet> {
-        let term = self.hosts(world).map(|it| it.node().term()).max();
-        let is_current = |it: &&Host| it.is_leader() && Some(it.node().term()) == term;
-        let host = self.hosts(world).find(is_current).ok_or(Unmet::Leader)?;
-        let leader = host.id();
-        let follows = |it: &&Host| {
-            let node = it.node();
-            (node.role(), Some(node.term()), node.leader()) == (Role::Follower, term, Some(leader))
-        };
-        let mut others = self.hosts(world).filter(|it| it.id() != leader);
-        if self.goal >= Stage::Heartbeats
-            && let Some(server) = others.find(|it| !follows(it)).map(Host::id)
-        {
-            return Err(Unmet::Follower { leader, server });
+        // A leader of an earlier term is about to be deposed.
+        let term = self.hosts(world).map(|host| host.node().term()).max();
+        let is_current = |host: &&Host| host.is_leader() && Some(host.node().term()) == term;
+        let leader = self.hosts(world).find(is_current).ok_or(Unmet::Leader)?;
+
+        if self.goal >= Stage::Heartbeats {
+            self.check_followers(world, leader)?;
         }
         if self.goal >= Stage::Reads && !self.requests.has_answered {
-            return Err(Unmet::Read { leader });
+            return Err(Unmet::Read {
+                leader: leader.id(),
+            });
         }
         if self.goal >= Stage::Replication {
-            self.check_command(world, host)?;
+            self.check_command(world, leader)?;
         }
-        Ok(host)
+        Ok(leader)
     }
 
-    fn check_command(&self, world: &World, host: &Host) -> Result<(), Unmet> {
-        let has = |host: &Host, (term, index)| {
-            host.node().log().term_at(Index(index)) == Some(Term(term))
+    fn check_followers(&self, world: &World, leader: &Host) -> Result<(), Unmet> {
+        for host in self.hosts(world).filter(|host| host.id() != leader.id()) {
+            let node = host.node();
+            let follows = node.role() == Role::Follower
+                && node.term() == leader.node().term()
+                && node.leader() == Some(leader.id());
+            if !follows {
+                return Err(Unmet::Follower {
+                    leader: leader.id(),
+                    server: host.id(),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    fn check_command(&self, world: &World, leader_host: &Host) -> Result<(), Unmet> {
+        let leader = leader_host.id();
+        let Some(entry @ (_, index)) = self.awaited_entry(leader_host) else {
+            return Err(Unmet::Append { leader });
         };
-        let (leader, appended) = (host.id(), &self.requests.appended);
-        // The client retries until it gets a response, so a later leader appends the command again.
-        let is_current = |it: &&(u64, u64)| it.0 == host.node().term().0 && has(host, **it);
-        let is_committed =
-            |it: &&(u64, u64)| has(host, **it) && Index(it.1) <= host.node().commit_index();
-        let current = appended.iter().find(is_current);
-        let entry = appended.iter().find(is_committed).or(current).copied();
-        // Without faults, a command must not wait for the client's retry to push it through.
-        let newest = appended.last().copied().filter(|_| self.is_steady);
-        let entry = newest.filter(|&it| has(host, it)).or(entry);
-        let last = host.node().log().last();
-        let entry = entry.or(self.is_quiet.then_some((last.term.0, last.index.0)));
-        let entry @ (_, index) = entry.ok_or(Unmet::Append { leader })?;
-        let find = |is_behind: &dyn Fn(&Host) -> bool| {
-            let mut hosts = std::iter::once(host).chain(self.hosts(world));
-            hosts.find(|it| is_behind(it)).map(Host::id)
-        };
-        if let Some(server) = find(&|it| !has(it, entry)) {
+        // The leader comes first, because its followers cannot get ahead of it.
+        let hosts = || std::iter::once(leader_host).chain(self.hosts(world));
+
+        if let Some(host) = hosts().find(|host| !has_entry(host, entry)) {
+            let server = host.id();
             return Err(Unmet::Replicate {
                 leader,
                 server,
                 index,
             });
         }
-        match find(&|it| it.node().last_applied() < Index(index)) {
-            Some(_) if self.goal < Stage::Commit => Ok(()),
-            Some(server)
-                if world
-                    .host(server)
-                    .is_some_and(|it| it.node().commit_index().0 >= index) =>
-            {
-                Err(Unmet::Apply { server, index })
-            }
-            Some(server) => Err(Unmet::Commit {
+        if self.goal < Stage::Commit {
+            return Ok(());
+        }
+        let Some(host) = hosts().find(|host| host.node().last_applied() < Index(index)) else {
+            return Ok(());
+        };
+        let server = host.id();
+        if host.node().commit_index() < Index(index) {
+            return Err(Unmet::Commit {
                 leader,
                 server,
                 index,
-            }),
-            None => Ok(()),
+            });
         }
+        Err(Unmet::Apply { server, index })
     }
+
+    /// Returns the entry of `leader` that must reach all servers, if it has one yet.
+    fn awaited_entry(&self, leader: &Host) -> Option<EntryId> {
+        let node = leader.node();
+        let appended = &self.requests.appended;
+        // Without faults, a command must not wait for the client's retry to push it through.
+        if self.is_steady
+            && let Some(&newest) = appended.last()
+            && has_entry(leader, newest)
+        {
+            return Some(newest);
+        }
+        let stored = || {
+            appended
+                .iter()
+                .copied()
+                .filter(|&entry| has_entry(leader, entry))
+        };
+        if let Some(committed) = stored().find(|&(_, index)| Index(index) <= node.commit_index()) {
+            return Some(committed);
+        }
+        // An entry from an earlier term may never be committed (§5.4.2). The client retries until
+        // it gets a response, so this leader appends the command again.
+        if let Some(current) = stored().find(|&(term, _)| Term(term) == node.term()) {
+            return Some(current);
+        }
+        // No client writes in a quiet scenario, so the existing log must spread.
+        if self.is_quiet {
+            let last = node.log().last();
+            return Some((last.term.0, last.index.0));
+        }
+        None
+    }
+}
+
+fn has_entry(host: &Host, (term, index): EntryId) -> bool {
+    host.node().log().term_at(Index(index)) == Some(Term(term))
 }
 
 /// Returns the largest group of servers that can exchange messages with one of them.
@@ -253,7 +304,7 @@ fn connected_majority(world: &World) -> Vec<ServerId> {
     let is_open = |from, to| world.link(from, to).is_none_or(|link| !link.cut);
     let group = |id| {
         ids()
-            .filter(|&it| is_open(id, it) && is_open(it, id))
+            .filter(|&peer| is_open(id, peer) && is_open(peer, id))
             .collect()
     };
     ids().map(group).max_by_key(Vec::len).unwrap_or_default()

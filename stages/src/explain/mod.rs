@@ -110,7 +110,7 @@ impl Explanation {
         source: Option<&str>,
         language: SourceLanguage,
     ) -> Option<Explanation> {
-        let failure = replay.failure()?;
+        let failure = replay.failure.as_ref()?;
         let history = History::new(replay, failure, language);
         let story = match (&failure.problem, history.failing_call()) {
             (Problem::Stuck { servers, unmet }, _) => stuck::explain(&history, servers, *unmet),

@@ -1,11 +1,13 @@
 //! The text for everything but a failure: a pass, the progress, and code that cannot be tested.
 
+use raftworks_sim::fuzz::Verdict;
+
 use super::history::Record;
 use super::{SourceLanguage, Text, errors};
 use crate::api::{Call, CallError};
 use crate::javascript::{LoadError, MAX_SOURCE_BYTES};
 use crate::trial::Origin;
-use crate::{Pass, ProgramError, Progress, Replay, Stage, Trial, Verdict, t};
+use crate::{ProgramError, Progress, Replay, Stage, Totals, Trial, t};
 
 /// The name of a run, for the corner of the cluster view.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -27,11 +29,11 @@ pub struct PassSummary {
     pub counts: Vec<(String, String)>,
     /// A sentence on the next stage's work.
     pub outlook: Text,
-    /// Risks that do not fail the stage, and runs without a verdict.
+    /// Risks that do not fail the stage, and inconclusive runs.
     pub notes: Vec<Text>,
 }
 
-/// The reason why the code could not be tested.
+/// The reason why the code has neither passed nor failed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Notice {
     /// One sentence on what went wrong.
@@ -48,7 +50,7 @@ impl RunLabel {
         let status = match replay.verdict {
             Verdict::Passed => t!("label-passed"),
             Verdict::Inconclusive => t!("label-inconclusive"),
-            Verdict::Failed(_) => t!("label-failed"),
+            Verdict::Failed => t!("label-failed"),
         };
         RunLabel {
             title: trial_title(&replay.trial),
@@ -59,24 +61,29 @@ impl RunLabel {
 
 impl PassSummary {
     /// Describes `pass`.
-    pub fn new(pass: &Pass, language: SourceLanguage) -> PassSummary {
+    pub fn new(pass: &Totals, language: SourceLanguage) -> PassSummary {
         let (details, outlook) = stage_text(pass.stage);
-        let (scenarios, seeds, calls) = (pass.scenarios as u64, pass.seeds as u64, pass.calls);
         let counts = [
-            (scenarios, t!("pass-scenarios", count = scenarios)),
-            (seeds, t!("pass-seeds", count = seeds)),
-            (calls, t!("pass-calls").to_owned()),
+            (pass.scenarios, t!("pass-scenarios", count = pass.scenarios)),
+            (pass.seeds, t!("pass-seeds", count = pass.seeds)),
+            (pass.calls, t!("pass-calls").to_owned()),
             (0, t!("pass-violations").to_owned()),
         ];
         let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
-        let count = pass.inconclusive;
-        notes.extend((count > 0).then(|| t!("pass-inconclusive", count, stage = pass.stage)));
+        let count = pass.verdicts.inconclusive + pass.replaced;
+        if count > 0 {
+            let mut note = t!("pass-inconclusive", count, stage = pass.stage);
+            if pass.replaced > 0 {
+                note = format!("{note} {}", t!("pass-replaced", count = pass.replaced));
+            }
+            notes.push(note);
+        }
         PassSummary {
             headline: t!("pass-headline", stage = pass.stage),
             details: Text::new(details, language),
             counts: counts.map(|(count, label)| (grouped(count), label)).into(),
             outlook: Text::new(outlook, language),
-            notes: notes.iter().map(|it| Text::new(it, language)).collect(),
+            notes: notes.iter().map(|note| Text::new(note, language)).collect(),
         }
     }
 }
@@ -98,6 +105,27 @@ impl Notice {
         }
     }
 
+    /// Describes [`Report::Inconclusive`](crate::Report::Inconclusive).
+    pub fn inconclusive(totals: &Totals) -> Notice {
+        let stage = totals.stage;
+        let mut details = vec![t!(
+            "notice-inconclusive.details",
+            count = totals.verdicts.inconclusive,
+            total = totals.verdicts.total(),
+            title = trial_title(&totals.example.0)
+        )];
+        if totals.replaced > 0 {
+            details.push(t!("notice-inconclusive-replaced", count = totals.replaced));
+        }
+        let advice = match stage {
+            Stage::Replication | Stage::Commit => t!("notice-inconclusive-leader"),
+            Stage::Repair => t!("notice-inconclusive-restriction"),
+            _ => t!("notice-inconclusive-extension"),
+        };
+        details.push(advice.to_owned());
+        Notice::new(&t!("notice-inconclusive", stage), &details.join(" "), None)
+    }
+
     /// Describes [`Report::NotRepeatable`](crate::Report::NotRepeatable).
     pub fn not_repeatable(trial: &Trial) -> Notice {
         let details = t!("notice-not-repeatable.details", title = trial_title(trial));
@@ -106,7 +134,16 @@ impl Notice {
 
     /// Describes [`Report::Error`](crate::Report::Error).
     pub fn program_error(error: &ProgramError) -> Notice {
-        Notice::new(t!("notice-error"), "", Some(&error.0))
+        match error {
+            ProgramError::Failed(description) => {
+                Notice::new(t!("notice-error"), "", Some(description))
+            }
+            ProgramError::Unresponsive => Notice::new(
+                t!("notice-unresponsive"),
+                t!("notice-unresponsive.details"),
+                None,
+            ),
+        }
     }
 
     /// Describes the `error` of a JavaScript handler that has failed outside the tests.

@@ -23,7 +23,8 @@ pub struct QuickJs {
 impl QuickJs {
     /// Starts an engine.
     pub fn new() -> Result<QuickJs, ProgramError> {
-        let failed = |error| ProgramError(format!("cannot start the JavaScript engine: {error}"));
+        let failed =
+            |error| ProgramError::Failed(format!("cannot start the JavaScript engine: {error}"));
         let runtime = Runtime::new().map_err(failed)?;
         runtime.set_memory_limit(MAX_MEMORY_BYTES);
         runtime.set_max_stack_size(MAX_STACK_BYTES);

@@ -114,7 +114,7 @@ impl Simulator {
         self.cluster.take_calls();
         match self.cluster.error() {
             _ if self.collector.has_diverged.get() => Err(StreamError::NotRepeatable),
-            Some(error) => Err(StreamError::Engine(Some(error.0))),
+            Some(error) => Err(StreamError::Engine(Some(error.to_string()))),
             None if self.collector.bytes.get() > MAX_STREAM_BYTES => Err(StreamError::Full),
             None => Ok(()),
         }

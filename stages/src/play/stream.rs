@@ -282,7 +282,7 @@ impl Program for Replies {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
         let key = self.keys.advance(invocation);
         let reply = self.by_key.borrow().get(&key).cloned();
-        reply.ok_or_else(|| ProgramError("the worker has not made this call".to_owned()))
+        reply.ok_or_else(|| ProgramError::Failed("the worker has not made this call".to_owned()))
     }
 
     fn drop_node(&self, node: u64) {

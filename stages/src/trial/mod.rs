@@ -19,6 +19,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::stage::Stage;
 
+/// The largest number of seeds in a test. Higher seeds are [replacements](Trial::replacement).
+pub const MAX_SEEDS: u32 = 1_000_000;
+/// The number of seeds that may follow an inconclusive one.
+///
+/// A stage tolerates a tenth of inconclusive runs, so with two replacements, code passes if up to
+/// about 46% of all seeds are inconclusive. In stage 4, that rate is 32% for a leader with
+/// CheckQuorum, and 62% for one that steps down whenever a single follower is silent.
+const MAX_REPLACEMENTS: u32 = 2;
 /// The size of the longest scenario in a trial.
 const MAX_SCENARIO_BYTES: usize = 20_000;
 /// The latest time of a step.
@@ -84,6 +92,22 @@ impl Trial {
             origin: Origin::Scenario(key.to_owned()),
             shrunk: None,
         }
+    }
+
+    /// Returns the trial to run if this one is inconclusive. It depends on nothing but this trial, so
+    /// the jobs of a session need not agree on the next unused seed.
+    pub(crate) fn replacement(&self) -> Option<Trial> {
+        let Origin::Seed(seed) = self.origin else {
+            return None;
+        };
+        if seed > MAX_REPLACEMENTS * MAX_SEEDS {
+            return None;
+        }
+        Some(Trial {
+            stage: self.stage,
+            origin: Origin::Seed(seed + MAX_SEEDS),
+            shrunk: None,
+        })
     }
 
     /// Returns the plan, or `None` if the tests of the stage could not have produced this trial.

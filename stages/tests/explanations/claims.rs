@@ -127,7 +127,7 @@ impl<'a> Claim<'a> {
 
     fn about_call(&self) -> Option<bool> {
         if self.pattern == "The check fails" {
-            return Some(self.replay.failure()?.moment == self.step.moment);
+            return Some(self.replay.failure.as_ref()?.moment == self.step.moment);
         }
         let call = &self.replay.calls[self.step.call?];
         let after = call.after.as_ref().unwrap_or(&call.before);

@@ -21,6 +21,24 @@ const BUGS: &str = include_str!("bugs.txt");
 const SLIPS: &str = include_str!("slips.txt");
 const DESIGNS: &str = include_str!("designs.txt");
 
+/// A mistaken CheckQuorum, which needs replies from all followers instead of a majority.
+const RESIGNING_LEADER: &str = "
+@@ becomeLeader
+     matchIndex[peer] = 0;
++    heardAt[peer] = Date.now();
+@@ onHeartbeatTimeout
++  if (peers.some((peer) => Date.now() - heardAt[peer] > timing.electionMin)) {
++    role = 'follower';
++    return;
++  }
+   peers.forEach(replicateTo);
+@@ onAppendEntriesReply
++  heardAt[peer] = Date.now();
+   if (reply.success) {
+@@
++const heardAt = {};
+";
+
 /// Complete servers that share no code with our solutions.
 const REWRITES: [(&str, &str); 2] = [
     ("classes", include_str!("classes.js")),
@@ -62,6 +80,11 @@ pub(crate) fn designs() -> Vec<Variant> {
         edits: "",
     });
     sections(DESIGNS).map(variant).chain(rewrites).collect()
+}
+
+/// Returns a solution of stage 4 whose leader steps down whenever a single follower is silent.
+pub(crate) fn resigning_leader() -> String {
+    variant((Stage::Commit, "resigning-leader", RESIGNING_LEADER)).source
 }
 
 /// Returns the bug or design called `name`.

@@ -2,7 +2,7 @@
 
 use raftworks_stages::explain::{Explanation, Notice, PassSummary, Step, Text, progress_text};
 use raftworks_stages::task::{Task, TaskRule};
-use raftworks_stages::{Pass, Progress, t};
+use raftworks_stages::{Progress, Totals, t};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::scenarios;
 use yew::prelude::*;
@@ -72,27 +72,26 @@ pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
     Some((result.id, text))
 }
 
-/// Returns the explanation of a test that ended without a verdict.
+/// Returns the explanation of a test that has neither passed nor failed.
 pub(super) fn notice(outcome: &Outcome) -> Option<Notice> {
-    let own = |headline, details| Notice {
-        headline: Text::new(headline, LANGUAGE),
-        details: Text::new(details, LANGUAGE),
-        quote: None,
-    };
     Some(match outcome {
         Outcome::Passed(..) | Outcome::Failed(_) => return None,
+        Outcome::Inconclusive(totals, _) => Notice::inconclusive(totals),
         Outcome::NotLoaded(error) => Notice::load_error(error),
         Outcome::NotRepeatable(trial) => Notice::not_repeatable(trial),
         Outcome::Error(error) => Notice::program_error(error),
-        Outcome::Unresponsive => own(t!("tab-unresponsive"), t!("tab-unresponsive.details")),
-        Outcome::Unavailable(reason) => own(
-            t!("tab-unavailable"),
-            match reason {
+        Outcome::Unavailable(reason) => {
+            let details = match reason {
                 Unavailable::NotBundled => t!("tab-unavailable.not-bundled"),
                 Unavailable::Disconnected => t!("tab-disconnected"),
                 Unavailable::Unsupported => t!("tab-unavailable.unsupported"),
-            },
-        ),
+            };
+            Notice {
+                headline: Text::new(t!("tab-unavailable"), LANGUAGE),
+                details: Text::new(details, LANGUAGE),
+                quote: None,
+            }
+        }
     })
 }
 
@@ -153,7 +152,7 @@ fn progress(test: &Test) -> Html {
 }
 
 /// Renders a pass. `steps` are those of the run that its first note is about.
-fn passed(pass: &Pass, steps: Option<&Html>) -> Html {
+fn passed(pass: &Totals, steps: Option<&Html>) -> Html {
     let summary = PassSummary::new(pass, LANGUAGE);
     html! {
         <>

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use raftworks_stages::javascript::LoadError;
-use raftworks_stages::{Pass, ProgramError, Progress, Report, Stage, Trial};
+use raftworks_stages::{ProgramError, Progress, Report, Stage, Totals, Trial};
 
 use super::bundles::Unavailable;
 use super::runner::TestEvent;
@@ -85,18 +85,18 @@ pub(super) struct TestResult {
 /// The way in which a test ended.
 pub(super) enum Outcome {
     /// The stage is passed. The run is an example, or the subject of a note.
-    Passed(Pass, TestedRun),
+    Passed(Totals, TestedRun),
+    /// Too many runs were inconclusive. The run is one of them.
+    Inconclusive(Totals, TestedRun),
     /// A run failed.
     Failed(TestedRun),
     /// The code cannot be compiled.
     NotLoaded(LoadError),
     /// The engine cannot be loaded.
     Unavailable(Unavailable),
-    /// A worker had to be terminated.
-    Unresponsive,
     /// A run failed only once.
     NotRepeatable(Trial),
-    /// The engine failed.
+    /// The engine failed, or a worker had to be terminated.
     Error(ProgramError),
 }
 
@@ -227,7 +227,6 @@ impl State {
             TestEvent::Unavailable(Unavailable::Disconnected) => return None,
             TestEvent::Unavailable(reason) => Outcome::Unavailable(reason),
             TestEvent::LoadError(error) => Outcome::NotLoaded(error),
-            TestEvent::Unresponsive => Outcome::Unresponsive,
             TestEvent::Report(report) => {
                 Outcome::new(report, &test.code.source).unwrap_or_else(Outcome::Error)
             }
@@ -293,13 +292,20 @@ impl Outcome {
     fn new(report: Report, source: &Rc<str>) -> Result<Outcome, ProgramError> {
         let replay = |trial, transcript| {
             let run = TestedRun::new(trial, transcript, Rc::clone(source));
-            run.map_err(|error| ProgramError(error.to_string()))
+            run.map_err(|error| ProgramError::Failed(error.to_string()))
+        };
+        let example = |totals: &mut Totals| {
+            let (trial, transcript) = &mut totals.example;
+            replay(trial.clone(), std::mem::take(transcript))
         };
         Ok(match report {
-            Report::Passed(mut pass) => {
-                let transcript = std::mem::take(&mut pass.example.1);
-                let example = replay(pass.example.0.clone(), transcript)?;
-                Outcome::Passed(pass, example)
+            Report::Passed(mut totals) => {
+                let run = example(&mut totals)?;
+                Outcome::Passed(totals, run)
+            }
+            Report::Inconclusive(mut totals) => {
+                let run = example(&mut totals)?;
+                Outcome::Inconclusive(totals, run)
             }
             Report::Failed(failure) => Outcome::Failed(replay(failure.trial, failure.transcript)?),
             Report::NotRepeatable(trial) => Outcome::NotRepeatable(trial),
@@ -310,7 +316,9 @@ impl Outcome {
     /// Returns the run to play, if there is one.
     pub(super) fn run(&self) -> Option<&TestedRun> {
         match self {
-            Outcome::Passed(_, run) | Outcome::Failed(run) => Some(run),
+            Outcome::Passed(_, run) | Outcome::Inconclusive(_, run) | Outcome::Failed(run) => {
+                Some(run)
+            }
             _ => None,
         }
     }
@@ -411,7 +419,10 @@ mod tests {
         state.show(Some(ReadOnly::Solution(code())));
         assert!(state.on_event(interrupted, failure()).is_none() && state.result().is_none());
         let id = state.start_test(code());
-        state.on_event(id, TestEvent::Unresponsive);
+        state.on_event(
+            id,
+            TestEvent::Report(Report::Error(ProgramError::Unresponsive)),
+        );
         state.show(Some(ReadOnly::Solution(code())));
         assert_eq!(shown_result(&state), Some(id));
         state.show(None);

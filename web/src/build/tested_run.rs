@@ -71,7 +71,9 @@ impl TestedRun {
     /// Opens the run in `player`. A failure pauses at its failing step, and any other run plays.
     pub(super) fn open(&self, player: &Player) {
         let last_us = self.run.frontier_time().0;
-        if let Some((failure, explanation)) = self.replay.failure().zip(self.explanation()) {
+        if let Some(failure) = &self.replay.failure
+            && let Some(explanation) = self.explanation()
+        {
             player.load_finished(self.run.fork(), last_us.max(failure.time.0));
             return player.seek(explanation.moment());
         }
