@@ -1,5 +1,5 @@
 // The Web Worker that runs experiments and the tests of the Build tab. It passes each
-// request to the WebAssembly module and posts the responses back; web/src/platform/workers.rs and
+// request to the WebAssembly module and posts the responses back; web/src/labs/trial_worker.rs and
 // web/src/build/worker.rs define them. The page terminates it.
 const wasm = (async () => {
   const module = await import("./raftworks-web.js");

@@ -1,6 +1,7 @@
 //! Runs the tests of a stage on a pool of [workers](super::worker).
 
 use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use raftworks_stages::javascript::LoadError;
@@ -11,18 +12,17 @@ use yew::Callback;
 
 use super::bundles::Unavailable;
 use super::worker::{Request, Worker, WorkerError};
-use crate::platform::{self, Timeout};
+use crate::platform::{self, Timeout, WorkerPool};
 
-/// The limit on workers. Each holds its own simulator and engine.
+/// The limit on workers. Each holds its own simulator and engine. The page itself has little to do,
+/// so they may use all CPU cores.
 const MAX_WORKERS: usize = 4;
 /// The delay before a failed download is retried.
 const RETRY_DELAY_MS: u32 = 2_000;
-/// The error of a job whose worker was terminated by its watchdog.
-const UNRESPONSIVE: &str = "the worker stopped responding";
 
 thread_local! {
-    /// Workers of earlier runs, which start the next run faster than new ones.
-    static IDLE_WORKERS: RefCell<Vec<Worker>> = const { RefCell::new(Vec::new()) };
+    /// The pool of the last run, whose workers start the next run faster than new ones.
+    static SPARE_POOL: RefCell<Option<WorkerPool<Worker, Work>>> = const { RefCell::new(None) };
 }
 
 /// News from a [`TestRun`]. All events end the run, except for `Progress` and
@@ -35,8 +35,6 @@ pub(crate) enum TestEvent {
     Unavailable(Unavailable),
     /// The code cannot be compiled.
     LoadError(LoadError),
-    /// A handler was terminated after about ten seconds.
-    Unresponsive,
     /// The tests have finished.
     Report(Report),
 }
@@ -52,12 +50,15 @@ impl TestRun {
         last_failure: Option<Trial>,
         on_event: Callback<TestEvent>,
     ) -> TestRun {
+        let new_pool = || WorkerPool::new(platform::cpu_cores().clamp(1, MAX_WORKERS));
         let runner = Rc::new(Runner {
             source: source.to_owned(),
             on_event,
             state: RefCell::new(Some(State {
                 session: Session::new(stage, SEEDS, last_failure),
-                slots: vec![Slot::default()],
+                pool: SPARE_POOL.take().unwrap_or_else(new_pool),
+                loaded: BTreeSet::new(),
+                retries: BTreeMap::new(),
             })),
         });
         let started = Rc::clone(&runner);
@@ -81,20 +82,17 @@ struct Runner {
 
 struct State {
     session: Session,
-    /// There is only one until a trial has passed, because many runs end with the first.
-    slots: Vec<Slot>,
+    pool: WorkerPool<Worker, Work>,
+    /// The slots whose worker has been sent this run's code.
+    loaded: BTreeSet<usize>,
+    /// The timer of each slot whose worker could not be downloaded.
+    retries: BTreeMap<usize, Timeout>,
 }
 
-/// The place of one worker in the pool.
-#[derive(Default)]
-struct Slot {
-    /// The worker, which has loaded this run's code or is doing so.
-    worker: Option<Worker>,
-    job: Option<Job>,
-    /// Whether an additional worker has yet to load the code. It gets no job until then, so a worker
-    /// that starts slowly, or not at all, does not hold up the run.
-    is_loading: bool,
-    retry: Option<Timeout>,
+/// The request that a worker has not responded to yet.
+enum Work {
+    Load,
+    Test(Job),
 }
 
 impl Runner {
@@ -111,66 +109,64 @@ impl Runner {
 
     /// Terminates the busy workers, and keeps the others for the next run.
     fn stop(&self) {
-        let slots = self.state.take().into_iter().flat_map(|it| it.slots);
-        let idle = slots.filter(Slot::is_idle).filter_map(|it| it.worker);
-        IDLE_WORKERS.with_borrow_mut(|workers| workers.extend(idle.rev()));
+        if let Some(State { mut pool, .. }) = self.state.take() {
+            pool.abandon_jobs();
+            SPARE_POOL.set(Some(pool));
+        }
     }
 
-    /// Gives every idle slot a job, or returns the report.
+    /// Gives work to every idle slot, or returns the report.
     fn advance(self: &Rc<Self>, state: &mut State) -> TestEvent {
-        match state.session.report() {
-            Some(Report::Error(error)) if error.0 == UNRESPONSIVE => {
-                return TestEvent::Unresponsive;
-            }
-            Some(report) => return TestEvent::Report(report.clone()),
-            None => {}
+        if let Some(report) = state.session.report() {
+            return TestEvent::Report(report.clone());
         }
         let progress = state.session.progress();
-        if matches!(progress, Progress::Testing { done: 1.., .. }) {
-            for index in state.slots.len()..pool_size() {
-                state.slots.push(self.add_worker(index));
-            }
-        }
-        let slots = state.slots.iter_mut().enumerate();
-        for (index, slot) in slots.filter(|(_, slot)| slot.is_idle()) {
-            slot.job = state.session.next_job();
-            if let Err(reason) = self.send_job(index, slot) {
+        for index in state.pool.idle_slots() {
+            // An additional worker loads the code before it gets a job, so that one that starts
+            // slowly, or not at all, does not hold up the run.
+            if index > 0 && !state.loaded.contains(&index) {
+                // Many runs end with their first trial, and need only one worker.
+                if matches!(progress, Progress::Testing { done: 1.., .. }) {
+                    self.send_code(state, index);
+                }
+            } else if let Some(job) = state.session.next_job()
+                && let Err(reason) = self.send_job(state, index, job)
+            {
                 return TestEvent::Unavailable(reason);
             }
         }
         TestEvent::Progress(progress)
     }
 
-    /// Returns a slot whose worker is loading the code.
-    fn add_worker(self: &Rc<Self>, index: usize) -> Slot {
-        let worker = spare_worker().ok();
-        if let Some(worker) = &worker {
-            let runner = Rc::downgrade(self);
-            worker.send(&Request::Load(self.source.clone()), move |response| {
-                if let (Some(runner), Ok(())) = (runner.upgrade(), response) {
-                    runner.update(|state| {
-                        state.slots[index].is_loading = false;
-                        runner.advance(state)
-                    });
-                }
-            });
-        }
-        Slot {
-            worker,
-            is_loading: true,
-            ..Slot::default()
-        }
+    /// Has an additional worker load the code. If that fails, its slot stays busy for this run.
+    fn send_code(self: &Rc<Self>, state: &mut State, index: usize) {
+        let Some(worker) = state.pool.assign(index, Work::Load, Worker::start) else {
+            return;
+        };
+        state.loaded.insert(index);
+        let runner = Rc::downgrade(self);
+        worker.send(&Request::Load(self.source.clone()), move |response| {
+            if let (Some(runner), Ok(())) = (runner.upgrade(), response) {
+                runner.update(|state| {
+                    state.pool.finish(index);
+                    runner.advance(state)
+                });
+            }
+        });
     }
 
-    /// Sends the slot's job, if it has one, to its worker. Starts a worker if needed.
-    fn send_job(self: &Rc<Self>, index: usize, slot: &mut Slot) -> Result<(), Unavailable> {
-        let Some(job) = slot.job.clone() else {
-            return Ok(());
-        };
-        let needs_source = slot.worker.is_none() || job.needs_fresh_program();
-        let source = needs_source.then(|| self.source.clone());
-        let worker = slot.worker.take().map_or_else(spare_worker, Ok)?;
-        let worker = slot.worker.insert(worker);
+    fn send_job(
+        self: &Rc<Self>,
+        state: &mut State,
+        index: usize,
+        job: Job,
+    ) -> Result<(), Unavailable> {
+        let worker = state
+            .pool
+            .assign(index, Work::Test(job.clone()), Worker::start);
+        let worker = worker.ok_or(Unavailable::Unsupported)?;
+        let is_first_job = state.loaded.insert(index);
+        let source = (is_first_job || job.needs_fresh_program()).then(|| self.source.clone());
         let runner = Rc::downgrade(self);
         worker.send(&Request::Test { source, job }, move |response| {
             if let Some(runner) = runner.upgrade() {
@@ -186,48 +182,52 @@ impl Runner {
         index: usize,
         response: Result<JobResult, WorkerError>,
     ) -> TestEvent {
-        let slot = &mut state.slots[index];
         let result = match response {
-            Ok(result) => slot.job.take().map(|_| result),
+            Ok(result) => Ok(result),
             Err(WorkerError::Load(error)) => {
-                slot.job = None;
+                state.pool.finish(index);
                 return TestEvent::LoadError(error);
             }
             Err(WorkerError::Unavailable(reason)) => {
-                slot.worker = None;
-                slot.retry = Some(self.retry_later(index));
+                state.terminate(index);
+                state.retries.insert(index, self.retry_later(index));
                 return TestEvent::Unavailable(reason);
             }
-            // The session decides whether these count, because an earlier trial may yet fail.
-            Err(WorkerError::Unresponsive) => slot.fail(UNRESPONSIVE),
-            Err(WorkerError::Crashed) => slot.fail("the worker crashed"),
+            Err(WorkerError::Unresponsive) => Err(ProgramError::Unresponsive),
+            Err(WorkerError::Crashed) => Err(ProgramError::Failed("the worker crashed".to_owned())),
         };
-        if let Some(result) = result {
+        if result.is_err() {
+            state.terminate(index);
+        }
+        // A worker can also crash between two jobs.
+        if let Some(Work::Test(job)) = state.pool.finish(index) {
+            // The session decides whether an error counts, because an earlier trial may yet fail.
+            let result = result.unwrap_or_else(|error| job.fail(error));
             state.session.finish_job(result);
         }
         self.advance(state)
     }
 
+    /// Returns a timer that sends the slot's job to a new worker.
     fn retry_later(self: &Rc<Self>, index: usize) -> Timeout {
         let runner = Rc::clone(self);
         Timeout::new(RETRY_DELAY_MS, move || {
             runner.update(|state| {
-                let sent = runner.send_job(index, &mut state.slots[index]);
-                TestEvent::Unavailable(sent.err().unwrap_or(Unavailable::Disconnected))
+                if let Some(Work::Test(job)) = state.pool.finish(index)
+                    && let Err(reason) = runner.send_job(state, index, job)
+                {
+                    return TestEvent::Unavailable(reason);
+                }
+                TestEvent::Unavailable(Unavailable::Disconnected)
             });
         })
     }
 }
 
-impl Slot {
-    fn is_idle(&self) -> bool {
-        self.job.is_none() && !self.is_loading
-    }
-
-    /// Discards the worker, and returns the result of its job.
-    fn fail(&mut self, message: &str) -> Option<JobResult> {
-        self.worker = None;
-        Some(self.job.take()?.fail(ProgramError(message.to_owned())))
+impl State {
+    fn terminate(&mut self, index: usize) {
+        self.pool.terminate(index);
+        self.loaded.remove(&index);
     }
 }
 
@@ -239,16 +239,4 @@ impl TestEvent {
             TestEvent::Progress(_) | TestEvent::Unavailable(Unavailable::Disconnected)
         )
     }
-}
-
-/// Returns a worker of an earlier run, or else a new one.
-fn spare_worker() -> Result<Worker, Unavailable> {
-    let idle = IDLE_WORKERS.with_borrow_mut(Vec::pop);
-    idle.map_or_else(Worker::start, Ok)
-}
-
-/// Returns the number of CPU cores, up to [`MAX_WORKERS`]. The page itself has little to do.
-fn pool_size() -> usize {
-    let cores = platform::window().map_or(1.0, |it| it.navigator().hardware_concurrency());
-    (cores as usize).clamp(1, MAX_WORKERS)
 }

@@ -12,22 +12,21 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
-use js_sys::{Date, Function, Reflect, WebAssembly};
+use js_sys::{Date, Function, WebAssembly};
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::play::{self, Batch, Simulator};
 use raftworks_stages::{Job, JobResult, Program, Stage};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Event, MessageEvent, WorkerOptions};
 use yew::Callback;
 
 use super::bundles::Unavailable;
 use super::sandbox;
-use crate::platform::{self, Listener};
+use crate::platform::{self, WebWorker};
 
-/// The message that a worker sends before it calls a handler. Any other text is a response.
-const HEARTBEAT: &str = "";
+/// The message that a worker sends before it calls a handler. Only a response is text.
+const HEARTBEAT: JsValue = JsValue::TRUE;
 /// The shortest time between two heartbeats, and the period of the watchdog.
 const TICK_MS: u32 = 500;
 /// The ticks without a heartbeat after which a worker is terminated. Ten seconds leave a slow phone
@@ -75,13 +74,12 @@ thread_local! {
 }
 
 /// A Web Worker with a watchdog. Dropping it terminates the worker.
-pub(super) struct Worker {
-    connection: Rc<Connection>,
-    _listeners: [Listener; 2],
-}
+pub(super) struct Worker(Rc<Connection>);
 
+#[derive(Default)]
 struct Connection {
-    worker: web_sys::Worker,
+    /// `None` once the worker has been terminated.
+    worker: RefCell<Option<WebWorker>>,
     on_response: RefCell<Callback<Result<String, WorkerError>>>,
     /// Whether the worker has sent a message, and so has been downloaded.
     has_started: Cell<bool>,
@@ -90,30 +88,18 @@ struct Connection {
 }
 
 impl Worker {
-    /// Starts a worker. Requests can be sent at once.
-    pub(super) fn start() -> Result<Worker, Unavailable> {
+    /// Starts a worker, unless the browser has none. Requests can be sent at once.
+    pub(super) fn start() -> Option<Worker> {
         platform::announce_build();
-        let options = WorkerOptions::new();
-        let worker = Reflect::set(&options, &"type".into(), &"module".into())
-            .and_then(|_| web_sys::Worker::new_with_options("worker.js", &options));
-        let connection = Rc::new(Connection {
-            worker: worker.map_err(|_| Unavailable::Unsupported)?,
-            on_response: RefCell::default(),
-            has_started: Cell::new(false),
-            watchdog: RefCell::default(),
-        });
+        let connection = Rc::new(Connection::default());
+        let receiver = Rc::clone(&connection);
+        let worker = WebWorker::start(move |message| receiver.receive(message))?;
         if let Some(engine) = engine() {
             // If this fails, the worker compiles its own.
-            let _ = connection.worker.post_message(&engine);
+            worker.post(&engine);
         }
-        let listen = |name| {
-            let receiver = Rc::clone(&connection);
-            Listener::new(&connection.worker, name, move |it| receiver.receive(it))
-        };
-        Ok(Worker {
-            _listeners: ["message", "error"].map(listen),
-            connection,
-        })
+        connection.worker.replace(Some(worker));
+        Some(Worker(connection))
     }
 
     /// Sends a request. From now on, `on_response` receives all responses.
@@ -125,48 +111,48 @@ impl Worker {
         let decode =
             |json: String| serde_json::from_str(&json).map_err(|_| WorkerError::Crashed)?;
         let callback = move |json: Result<String, WorkerError>| on_response(json.and_then(decode));
-        self.connection.on_response.replace(callback.into());
-        // Posting a string cannot fail.
-        let _ = self.connection.worker.post_message(&to_message(request));
+        self.0.on_response.replace(callback.into());
+        if let Some(worker) = &*self.0.worker.borrow() {
+            worker.post(&to_message(request));
+        }
     }
 }
 
 impl Drop for Worker {
     fn drop(&mut self) {
-        self.connection.worker.terminate();
-        self.connection.watchdog.take();
+        // Both hold the connection, which would otherwise never be freed.
+        self.0.worker.take();
+        self.0.watchdog.take();
     }
 }
 
 impl Connection {
-    fn receive(self: &Rc<Self>, event: &Event) {
-        let message = event.dyn_ref().map(MessageEvent::data).unwrap_or_default();
+    fn receive(self: &Rc<Self>, message: JsValue) {
         if message.is_instance_of::<WebAssembly::Module>() {
-            return ENGINE.set(Some(message));
-        }
-        let Some(text) = message.as_string() else {
-            return self.respond(Err(if self.has_started.get() {
-                WorkerError::Crashed
-            } else {
-                WorkerError::Unavailable(Unavailable::Disconnected)
-            }));
-        };
-        self.has_started.set(true);
-        if text == HEARTBEAT {
+            ENGINE.set(Some(message));
+        } else if message == HEARTBEAT {
+            self.has_started.set(true);
             self.restart_watchdog();
+        } else if let Some(json) = message.as_string() {
+            self.has_started.set(true);
+            self.respond(Ok(json));
+        } else if self.has_started.get() {
+            self.respond(Err(WorkerError::Crashed));
         } else {
-            self.respond(Ok(text));
+            // A worker that fails before its first message could not download its code.
+            self.respond(Err(WorkerError::Unavailable(Unavailable::Disconnected)));
         }
     }
 
     /// Counts ticks instead of reading a clock, which would advance while the device sleeps. Ticks in
     /// a background tab do not count, because browsers may suspend its workers.
     fn restart_watchdog(self: &Rc<Self>) {
-        let (connection, mut ticks) = (Rc::clone(self), 0);
+        let connection = Rc::clone(self);
+        let mut ticks = 0;
         self.watchdog.replace(Some(Interval::new(TICK_MS, move || {
             ticks += u32::from(!platform::is_hidden());
             if ticks > MAX_SILENT_TICKS {
-                connection.worker.terminate();
+                connection.worker.take();
                 connection.respond(Err(WorkerError::Unresponsive));
             }
         })));
@@ -259,7 +245,7 @@ pub(super) fn heartbeat() {
     let is_recent = |at_ms: f64| (now_ms - at_ms).abs() < f64::from(TICK_MS);
     if !HEARTBEAT_AT_MS.get().is_some_and(is_recent) {
         HEARTBEAT_AT_MS.set(Some(now_ms));
-        post(&HEARTBEAT.into());
+        post(&HEARTBEAT);
     }
 }
 

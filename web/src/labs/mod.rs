@@ -12,6 +12,7 @@ mod gallery;
 mod quorum;
 mod security;
 mod trial_scheduler;
+pub(crate) mod trial_worker;
 
 use raftworks_labs::quorum::{PLACEMENT_TAB, PLAN_TAB, SIZES_TAB, TOLERANCE_TAB};
 use raftworks_labs::security::view::AttackCase;

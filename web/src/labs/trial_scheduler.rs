@@ -10,8 +10,11 @@ use std::rc::Rc;
 use raftworks_labs::experiment::{BatchResults, Evaluation, MeasuringLab, Runner, TrialProgress};
 use yew::prelude::*;
 
-use crate::platform::{TaskTimer, WorkerPool, now_ms};
+use super::trial_worker::TrialWorker;
+use crate::platform::{TaskTimer, WorkerPool, cpu_cores, now_ms};
 
+/// The limit on workers, each of which needs its own memory.
+const MAX_WORKERS: usize = 8;
 /// The time for which the main thread runs trials before it yields.
 const SLICE_MS: f64 = 10.0;
 /// The shortest interval between two renders of the progress.
@@ -29,7 +32,6 @@ where
         runner: RefCell::new(Runner::new(Rc::clone(lab))),
         pool: RefCell::default(),
         responsive: RefCell::default(),
-        idle: RefCell::default(),
         next_slice: TaskTimer::default(),
         next_render: TaskTimer::default(),
         render,
@@ -53,12 +55,10 @@ where
 
 struct Scheduler<L: MeasuringLab> {
     runner: RefCell<Runner<L>>,
-    /// `None` while the experiment is stopped.
-    pool: RefCell<Option<WorkerPool>>,
+    /// `None` while the experiment is stopped. The runner keeps track of the batches.
+    pool: RefCell<Option<WorkerPool<TrialWorker, ()>>>,
     /// The workers whose last response had results.
     responsive: RefCell<BTreeSet<usize>>,
-    /// The workers that are waiting for a batch.
-    idle: RefCell<BTreeSet<usize>>,
     next_slice: TaskTimer,
     next_render: TaskTimer,
     render: UseForceUpdateHandle,
@@ -67,48 +67,57 @@ struct Scheduler<L: MeasuringLab> {
 impl<L: MeasuringLab> Scheduler<L> {
     fn start(self: &Rc<Self>) {
         if self.pool.borrow().is_none() {
-            let weak = Rc::downgrade(self);
-            let pool = WorkerPool::start(&Callback::from(move |(worker, response)| {
-                if let Some(scheduler) = weak.upgrade() {
-                    scheduler.on_response(worker, response);
-                }
-            }));
-            self.idle.replace((0..pool.size()).collect());
-            self.pool.replace(Some(pool));
+            // One CPU core is left for the page.
+            let size = cpu_cores().saturating_sub(1).clamp(1, MAX_WORKERS);
+            self.pool.replace(Some(WorkerPool::new(size)));
         }
-        for worker in self.idle.take() {
-            self.dispatch(worker);
-        }
+        self.dispatch();
         self.schedule_slice();
     }
 
     fn stop(&self) {
         self.pool.take();
         self.responsive.take();
-        self.idle.take();
         self.next_slice.cancel();
     }
 
-    /// Sends the next batch to a worker, or marks it as idle.
-    fn dispatch(&self, worker: usize) {
-        let batch = self.runner.borrow_mut().next_batch(usize::MAX);
-        if let (Some(batch), Some(pool)) = (batch, &*self.pool.borrow()) {
-            pool.send(worker, &batch);
-        } else {
-            self.idle.borrow_mut().insert(worker);
+    /// Sends a batch to each idle worker, while there are any.
+    fn dispatch(self: &Rc<Self>) {
+        let Some(pool) = &mut *self.pool.borrow_mut() else {
+            return;
+        };
+        for index in pool.idle_slots() {
+            let Some(batch) = self.runner.borrow_mut().next_batch(usize::MAX) else {
+                return;
+            };
+            if let Some(worker) = pool.assign(index, (), || self.start_worker(index)) {
+                worker.send(&batch);
+            }
         }
     }
 
-    fn on_response(self: &Rc<Self>, worker: usize, response: Option<BatchResults>) {
-        if let Some(results) = response {
-            self.runner.borrow_mut().record(results);
-            self.responsive.borrow_mut().insert(worker);
-            self.dispatch(worker);
-            self.schedule_render();
-        } else {
-            self.responsive.borrow_mut().remove(&worker);
-            self.schedule_slice();
+    fn start_worker(self: &Rc<Self>, index: usize) -> Option<TrialWorker> {
+        let weak = Rc::downgrade(self);
+        TrialWorker::start(Callback::from(move |response| {
+            if let Some(scheduler) = weak.upgrade() {
+                scheduler.on_response(index, response);
+            }
+        }))
+    }
+
+    fn on_response(self: &Rc<Self>, index: usize, response: Option<BatchResults>) {
+        // The slot of a failed worker stays busy, and the runner hands out its batch again.
+        let Some(results) = response else {
+            self.responsive.borrow_mut().remove(&index);
+            return self.schedule_slice();
+        };
+        self.runner.borrow_mut().record(results);
+        self.responsive.borrow_mut().insert(index);
+        if let Some(pool) = &mut *self.pool.borrow_mut() {
+            pool.finish(index);
         }
+        self.dispatch();
+        self.schedule_render();
     }
 
     /// Schedules a slice of work on the main thread, which runs if no worker is responsive by then.

@@ -39,7 +39,7 @@ pub use storage::{
 pub use url::{fragment, is_reload, open_tab, playground_url, query, set_fragment};
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlDocument, Window};
-pub use workers::{WorkerPool, serve_request};
+pub use workers::{WebWorker, WorkerPool, cpu_cores};
 
 /// URL of the book, relative to the playground.
 pub const BOOK_URL: &str = "book/index.html";

@@ -105,7 +105,7 @@ fn entry_points() -> LazyModule {
         crdt_lab: labs::crdt::render,
         lab_bar: labs::bar::render,
         lab_page: labs::page,
-        serve_request: crate::platform::serve_request,
+        serve_request: crate::labs::trial_worker::serve_request,
         open_in_explore: Player::open_in_explore,
         open_recording: |player, id, name| Box::pin(recording::open::open_named(player, id, name)),
         recording: recording::render,

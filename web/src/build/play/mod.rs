@@ -81,7 +81,7 @@ impl Play {
                 stage,
                 stream: RefCell::new(Stream::new(stage, "raft.js")),
                 source: RefCell::new(Some(source.to_owned())),
-                worker: Worker::start().ok(),
+                worker: Worker::start(),
                 on_opened: RefCell::default(),
                 retry: RefCell::default(),
                 _subscription: player.on_change(UpdateRate::EveryFrame, on_change),
