@@ -80,8 +80,8 @@ fn insert(name: &str, source: &str, anchor: &str, new: &str) -> usize {
 fn assert_passes_like_javascript(program: &str, seeds: u32) {
     file("raft.js", Stage::Reads.solution().as_bytes());
     for stage in Stage::ALL {
-        let [theirs, ours] =
-            [program, "raft.js"].map(|it| report(&format!("{stage} --seed-count {seeds} {it}")));
+        let [theirs, ours] = [program, "raft.js"]
+            .map(|code| report(&format!("{stage} --seed-count {seeds} {code}")));
         assert_eq!(theirs["status"], "passed", "{theirs:#}");
         let count = |name| theirs["totals"][name].as_u64().expect(name);
         assert_eq!(count("seeds") + count("inconclusive"), u64::from(seeds));
@@ -329,7 +329,7 @@ fn a_project_has_every_task_and_stub_in_its_own_names() {
         let stubs = tasks
             .split("```js")
             .skip(1)
-            .filter_map(|it| it.split("```").next());
+            .filter_map(|block| block.split("```").next());
         let code = stubs.fold(source, |code, stub| code + stub);
         for (handler, _) in HANDLERS {
             assert_contains(&code, &[&format!(" {}(", language.name(handler))]);
@@ -342,7 +342,7 @@ fn a_project_has_every_task_and_stub_in_its_own_names() {
         }
         for function in tasks
             .lines()
-            .filter_map(|it| it.strip_prefix("- `")?.split('`').next())
+            .filter_map(|line| line.strip_prefix("- `")?.split('`').next())
         {
             assert_contains(&code, &[&format!(" {function}(")]);
         }

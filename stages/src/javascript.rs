@@ -83,7 +83,7 @@ impl<E: Engine> Script<E> {
         let source = source.trim_start_matches('\u{feff}');
         let source = source.replace("\r\n", "\n").replace('\r', "\n");
         let reply = engine.invoke("load", &source);
-        let error = reply.ok().and_then(|it| serde_json::from_str(&it).ok());
+        let error = reply.ok().and_then(|json| serde_json::from_str(&json).ok());
         match error.unwrap_or(Some(LoadError::TooLarge)) {
             None => Ok(Script(engine)),
             Some(mut error) => {

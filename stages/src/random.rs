@@ -1,24 +1,26 @@
 //! Random numbers that are the same on every machine and in every release.
 
-/// A SplitMix64 generator.
-pub(crate) struct Rng(u64);
+use raftworks_sim::SplitMix64;
+
+/// A generator that is seeded by a key of several words.
+pub(crate) struct Rng(SplitMix64);
 
 impl Rng {
     /// Creates a generator whose sequence depends on every word of `key`.
     pub(crate) fn new(key: &[u64]) -> Rng {
-        Rng(key.iter().fold(0, |state, word| Rng(state ^ word).bits()))
+        let seed = key
+            .iter()
+            .fold(0, |seed, word| SplitMix64::new(seed ^ word).bits());
+        Rng(SplitMix64::new(seed))
     }
 
     pub(crate) fn bits(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let bits = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let bits = (bits ^ (bits >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        bits ^ (bits >> 31)
+        self.0.bits()
     }
 
     /// Returns a number from `min` to `max`, inclusive.
     pub(crate) fn between(&mut self, min: u64, max: u64) -> u64 {
-        min + self.bits() % (max - min + 1)
+        self.0.between(min, max)
     }
 
     pub(crate) fn percent(&mut self, chance: u64) -> bool {

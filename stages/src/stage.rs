@@ -53,7 +53,9 @@ impl Stage {
 
     /// Returns the stage with `number`, from 1 to 8.
     pub fn new(number: u8) -> Option<Stage> {
-        Stage::ALL.into_iter().find(|it| it.number() == number)
+        Stage::ALL
+            .into_iter()
+            .find(|stage| stage.number() == number)
     }
 
     /// Returns the stage's number, from 1 to 8.

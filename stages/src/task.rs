@@ -147,7 +147,8 @@ pub fn with_missing_stubs(source: &str, stage: Stage) -> String {
         return stage.starting_file().to_owned();
     }
     let code = without_comments_and_strings(source);
-    let is_separator = |it: char| !(it.is_alphanumeric() || it == '_' || it == '$');
+    let is_separator =
+        |character: char| !(character.is_alphanumeric() || character == '_' || character == '$');
     let lacks = |name: &str| !code.split(is_separator).any(|word| word == name);
     let needed = HANDLERS.into_iter().filter(|&(_, first)| first <= stage);
     // The stub of `onStart` calls this helper.

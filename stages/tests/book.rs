@@ -15,7 +15,9 @@ fn the_tutorial_has_each_task_under_the_heading_that_it_links_to() {
         let task = Task::of(stage);
         let heading = format!("Stage {stage}: {}", task.title);
         let mut sections = tutorial.split("\n## ");
-        let section = sections.find(|it| it.starts_with(&heading)).unwrap();
+        let section = sections
+            .find(|section| section.starts_with(&heading))
+            .unwrap();
         assert!(section.contains(task.goal), "{}", task.goal);
         for rule in task.rules {
             let row = format!("| {} | {} | {} |", rule.function, rule.text, rule.section);
@@ -33,7 +35,7 @@ fn the_reference_lists_every_name_handler_and_scenario() {
     for item in api_items() {
         let mut words = code
             .iter()
-            .flat_map(|it| it.split(|it: char| !it.is_alphanumeric()));
+            .flat_map(|snippet| snippet.split(|character: char| !character.is_alphanumeric()));
         assert!(words.any(|word| word == item.name), "{}", item.name);
     }
     for (item, (_, stage)) in api_items().iter().zip(HANDLERS) {

@@ -30,7 +30,9 @@ pub(crate) fn test(stage: Stage, seeds: u32, source: &str) -> Report {
 /// Returns the shrunk failure of `source`, which must fail `stage`.
 pub(crate) fn failure(stage: Stage, source: &str) -> Replay {
     match test(stage, SEEDS, source) {
-        Report::Failed(it) => Replay::new(it.trial, it.transcript, "raft.js").unwrap(),
+        Report::Failed(failure) => {
+            Replay::new(failure.trial, failure.transcript, "raft.js").unwrap()
+        }
         Report::Passed(_) => panic!("stage {stage} passed"),
         other => panic!("stage {stage}: {other:?}"),
     }

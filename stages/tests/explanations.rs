@@ -45,9 +45,15 @@ const TICK_BUGS: [(&str, Stage, &str, &str); 3] = [
 
 /// The failures of all starting files, bugs and slips. Other tests require that bugs are caught.
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
-    let starts = Stage::ALL.map(|it| (format!("{it}-start"), it, it.starting_file().to_owned()));
+    let starts = Stage::ALL.map(|stage| {
+        (
+            format!("{stage}-start"),
+            stage,
+            stage.starting_file().to_owned(),
+        )
+    });
     let variants = bugs().into_iter().chain(slips());
-    let variants = variants.map(|it| (it.name.to_owned(), it.stage, it.source));
+    let variants = variants.map(|variant| (variant.name.to_owned(), variant.stage, variant.source));
     let ticks = TICK_BUGS.map(|(name, stage, old, new)| {
         (
             name.to_owned(),
@@ -57,10 +63,10 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     });
     let files = starts.into_iter().chain(variants).chain(ticks);
     let cases = files.filter_map(|(name, stage, source)| {
-        let Report::Failed(it) = test(stage, SEEDS / 5, &source) else {
+        let Report::Failed(failure) = test(stage, SEEDS / 5, &source) else {
             return None;
         };
-        let replay = Replay::new(it.trial, it.transcript, "raft.js").unwrap();
+        let replay = Replay::new(failure.trial, failure.transcript, "raft.js").unwrap();
         Some(Case {
             name,
             source,
@@ -72,7 +78,7 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
 
 impl Case {
     fn named(name: &str) -> &'static Case {
-        CASES.iter().find(|it| it.name == name).expect(name)
+        CASES.iter().find(|case| case.name == name).expect(name)
     }
 
     fn explain(&self) -> Explanation {
@@ -97,7 +103,10 @@ fn texts(explanation: &Explanation) -> Vec<&Text> {
         &hint.question,
         &hint.rule,
     ];
-    fixed.into_iter().chain(steps.map(|it| &it.text)).collect()
+    fixed
+        .into_iter()
+        .chain(steps.map(|step| &step.text))
+        .collect()
 }
 
 /// Collects the problems of all cases, so that one run of the test reports them all.
@@ -128,8 +137,10 @@ fn explanations_point_at_the_bug() {
         let reasons = [&explanation.details, &explanation.hint.question];
         let is_expected = explanation.mark.as_ref().unwrap().handler == handler
             && shown(&explanation.headline) == headline
-            && visible.any(|it| shown(&it.text).contains(step))
-            && reasons.iter().any(|it| shown(it).contains(evidence));
+            && visible.any(|shown_step| shown(&shown_step.text).contains(step))
+            && reasons
+                .iter()
+                .any(|reason| shown(reason).contains(evidence));
         if !is_expected {
             let found: Vec<_> = texts(&explanation).into_iter().map(marked).collect();
             wrong.push(format!("{name}: {found:#?}"));
@@ -164,10 +175,16 @@ fn steps_moved_to_another_call_are_found_to_be_false() {
 #[test]
 fn every_known_bug_has_a_specific_diagnosis() {
     check_all(|case| {
-        let text = |it: Explanation| format!("{} {}", it.headline, it.details);
+        let text =
+            |explanation: Explanation| format!("{} {}", explanation.headline, explanation.details);
         let text = text(case.explain());
         let fallbacks = ["no single cause", "a safety property"];
-        Vec::from_iter(fallbacks.iter().any(|it| text.contains(it)).then_some(text))
+        Vec::from_iter(
+            fallbacks
+                .iter()
+                .any(|fallback| text.contains(fallback))
+                .then_some(text),
+        )
     });
 }
 
@@ -175,9 +192,9 @@ fn every_known_bug_has_a_specific_diagnosis() {
 fn literal_parts(message: &str) -> Vec<String> {
     let (_, text) = message.split_once(" =").unwrap();
     let attributes = text.split("\n    .").enumerate();
-    let texts = attributes.filter_map(|(index, it)| match index {
-        0 => Some(it),
-        _ => it.strip_prefix("details ="),
+    let texts = attributes.filter_map(|(index, attribute)| match index {
+        0 => Some(attribute),
+        _ => attribute.strip_prefix("details ="),
     });
     let mut parts = Vec::new();
     for text in texts {
@@ -193,15 +210,16 @@ fn literal_parts(message: &str) -> Vec<String> {
 #[test]
 fn every_diagnosis_and_cause_has_an_example() {
     let examples = CASES.iter().map(Case::explain).chain(simulated());
-    let examples = examples.map(|it| format!("{} {}", marked(&it.headline), marked(&it.details)));
+    let examples = examples
+        .map(|example| format!("{} {}", marked(&example.headline), marked(&example.details)));
     let examples: Vec<_> = examples.collect();
     let catalog = include_str!("../locales/en/explain.ftl").split("\n\n");
-    let messages = catalog.filter(|it| it.contains(".question ="));
+    let messages = catalog.filter(|message| message.contains(".question ="));
     let missing = messages.filter(|message| {
         let parts = literal_parts(message);
         !examples
             .iter()
-            .any(|it| parts.iter().all(|part| it.contains(part)))
+            .any(|example| parts.iter().all(|part| example.contains(part)))
     });
     assert_eq!(missing.collect::<Vec<_>>(), [""; 0]);
 }
@@ -279,7 +297,7 @@ fn the_marked_line_has_the_wrong_value() {
     ] {
         let case = Case::named(name);
         let line = case.explain().mark.unwrap().line;
-        let text = line.map(|it| case.source.lines().nth(it as usize - 1).unwrap().trim());
+        let text = line.map(|line| case.source.lines().nth(line as usize - 1).unwrap().trim());
         let is_expected = text
             .zip(expected)
             .map_or(text == expected, |(a, b)| a.starts_with(b));
@@ -300,11 +318,12 @@ fn steps_are_in_order_and_end_at_the_marked_handler() {
         let first_line = mark
             .handler_lines
             .as_ref()
-            .map(|it| *it.start() as usize - 1);
+            .map(|lines| *lines.start() as usize - 1);
         let declaration = format!("function {}(", mark.handler);
         let is_at_call = |step: &Step| {
-            step.call.is_none_or(|it| {
-                (replay.calls[it].moment, replay.calls[it].time) == (step.moment, step.time)
+            step.call.is_none_or(|position| {
+                (replay.calls[position].moment, replay.calls[position].time)
+                    == (step.moment, step.time)
             })
         };
         let checks = [
@@ -320,14 +339,17 @@ fn steps_are_in_order_and_end_at_the_marked_handler() {
                 "highlight",
                 steps.last().unwrap().highlights.servers[0].0 == panel.server,
             ),
-            ("line", mark.line.is_none_or(|it| Some(it) <= failure.line)),
+            (
+                "line",
+                mark.line.is_none_or(|line| Some(line) <= failure.line),
+            ),
             (
                 "handler",
                 first_line
                     == case
                         .source
                         .lines()
-                        .position(|it| it.starts_with(&declaration)),
+                        .position(|line| line.starts_with(&declaration)),
             ),
             (
                 "question",
@@ -405,7 +427,7 @@ fn the_panel_shows_the_request_the_state_and_the_console() {
     let rows: Vec<_> = panel
         .rows
         .iter()
-        .map(|it| pattern(&format!("{} {it}", it.label)).0)
+        .map(|row| pattern(&format!("{} {row}", row.label)).0)
         .collect();
     assert!(
         rows[0].starts_with(
@@ -419,8 +441,10 @@ fn the_panel_shows_the_request_the_state_and_the_console() {
             "Effects election timer # ms"
         ]
     );
-    let changed = panel.state.iter().filter(|it| it.has_changed());
-    let changed: Vec<_> = changed.map(|it| (it.name.as_str(), it.is_wrong)).collect();
+    let changed = panel.state.iter().filter(|row| row.has_changed());
+    let changed: Vec<_> = changed
+        .map(|row| (row.name.as_str(), row.is_wrong))
+        .collect();
     assert_eq!(changed, [("log", true)]);
     let [.., earlier, last] = &panel.console[..] else {
         panic!("{:?}", panel.console);
@@ -440,7 +464,7 @@ fn a_call_that_does_not_return_has_no_state_after_it() {
         !state.is_empty()
             && state
                 .iter()
-                .all(|it| it.before.is_some() && it.after.is_none())
+                .all(|row| row.before.is_some() && row.after.is_none())
     );
 }
 
@@ -454,20 +478,20 @@ fn an_event_has_either_a_call_or_a_caption() {
         let panel = call_panel(replay, moment, SourceLanguage::JavaScript);
         assert_eq!(
             panel.is_some(),
-            replay.calls.iter().any(|it| it.moment == moment)
+            replay.calls.iter().any(|call| call.moment == moment)
         );
         captions.extend(panel.is_none().then(|| event_caption(event)));
     }
     assert!(
         captions
             .iter()
-            .all(|it| it.ends_with('.') && !it.starts_with("You")),
+            .all(|caption| caption.ends_with('.') && !caption.starts_with("You")),
         "{captions:?}"
     );
     assert!(
         captions
             .iter()
-            .any(|it| it.contains("holds back the election timer")),
+            .any(|caption| caption.contains("holds back the election timer")),
         "{captions:?}"
     );
 }

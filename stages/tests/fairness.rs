@@ -13,8 +13,8 @@ use crate::variants::{designs, named};
 /// Returns the scenarios with a note, and panics unless the stage is passed.
 fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Origin> {
     match test(stage, seeds, source) {
-        Report::Passed(pass) => pass.notes.into_iter().map(|it| it.origin).collect(),
-        Report::Failed(it) => panic!("{name} fails {:#?}", it.trial),
+        Report::Passed(pass) => pass.notes.into_iter().map(|trial| trial.origin).collect(),
+        Report::Failed(failure) => panic!("{name} fails {:#?}", failure.trial),
         other => panic!("{name} in stage {stage}: {other:?}"),
     }
 }
@@ -127,7 +127,7 @@ fn every_design_passes_every_stage_with_more_seeds() {
             for stage in Stage::ALL {
                 let origin = match test(stage, 3 * SEEDS, &design.source) {
                     Report::Passed(_) => continue,
-                    Report::Failed(it) => format!("{:?}", it.trial.origin),
+                    Report::Failed(failure) => format!("{:?}", failure.trial.origin),
                     other => format!("{other:?}"),
                 };
                 let failure = format!("{} in stage {stage}: {origin}", design.name);
@@ -148,7 +148,7 @@ fn every_design_passes_every_stage_with_more_seeds() {
 #[ignore = "takes ten minutes"]
 fn every_solution_passes_its_stages_with_more_seeds() {
     for solved in Stage::ALL {
-        for stage in Stage::ALL.into_iter().filter(|&it| it <= solved) {
+        for stage in Stage::ALL.into_iter().filter(|&stage| stage <= solved) {
             let name = format!("solution {solved}");
             assert_eq!(notes(&name, stage, 5 * SEEDS, solved.solution()), []);
         }

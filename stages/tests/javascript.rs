@@ -21,8 +21,8 @@ fn with_outcome<T>(source: &str, inspect: impl FnOnce(Outcome<'_>) -> T) -> T {
         Some(LoadError::Async { line }) => inspect(Outcome::Async(line)),
         Some(LoadError::TooLarge) => inspect(Outcome::TooLarge),
         None => match test(Stage::Election, 0, source) {
-            Report::Failed(it) => {
-                let replay = Replay::new(it.trial, it.transcript, "raft.js").unwrap();
+            Report::Failed(failure) => {
+                let replay = Replay::new(failure.trial, failure.transcript, "raft.js").unwrap();
                 inspect(outcome_of(&replay.failure.as_ref().unwrap().problem))
             }
             Report::Error(_) => inspect(Outcome::Unreadable),
@@ -127,7 +127,7 @@ fn a_missing_brace_is_traced_to_its_function() {
     for end in ends {
         let start = lines[..end]
             .iter()
-            .rposition(|it| it.starts_with("function"));
+            .rposition(|line| line.starts_with("function"));
         let error = load_error(&[&lines[..end], &lines[end + 1..]].concat().join("\n"));
         let Some(LoadError::Syntax { message, .. }) = error else {
             panic!("{error:?}");

@@ -124,8 +124,11 @@ impl Page {
 /// Returns the actions of every menu item and control that the playground offers for `run`.
 fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
     let world = run.world();
-    let servers = world.hosts().iter().map(|it| Selection::Server(it.id()));
-    let message = world.in_flight_messages().map(|it| it.id).min();
+    let servers = world
+        .hosts()
+        .iter()
+        .map(|host| Selection::Server(host.id()));
+    let message = world.in_flight_messages().map(|message| message.id).min();
     let link = Selection::Link(ServerId(1), ServerId(2));
     let others = [link, Selection::Client(0), Selection::Cluster];
     let mut items = all_commands(run, Selection::Nothing, Vec::new);
@@ -135,7 +138,11 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
         let groups = controls(run, selection, LinkScope::Both).into_iter();
         for control in groups.flat_map(|group| group.controls) {
             let value = control.choices().get(1).or(control.choices().first());
-            effects.push(control.effect_of(value.map_or("", |it| &it.value)).unwrap());
+            effects.push(
+                control
+                    .effect_of(value.map_or("", |choice| &choice.value))
+                    .unwrap(),
+            );
         }
     }
     let of_items = items.into_iter().filter_map(|item| match item.command {
@@ -247,7 +254,7 @@ fn each_stage_offers_only_its_own_actions() {
         let offered = offered_actions(page.run()).concat();
         let verb = |action: &Action| action.to_string().split(' ').next().unwrap().to_owned();
         let verbs: Vec<String> = offered.iter().map(verb).collect();
-        let has = |verb: &str| verbs.iter().any(|it| it == verb);
+        let has = |verb: &str| verbs.iter().any(|offered| offered == verb);
         assert!(
             has("crash") && has("partition") && has("pause") && has("campaign"),
             "{verbs:?}"
@@ -283,7 +290,7 @@ fn stage_3_accepts_a_write_although_the_last_has_no_response() {
             .world()
             .hosts()
             .iter()
-            .all(|it| last_index(it) == 2)
+            .all(|host| last_index(host) == 2)
     );
 }
 
@@ -403,13 +410,17 @@ fn a_property_counts_as_checked_only_once_it_was_evaluated() {
     assert!(is_checked(&mut page, "Election Safety"));
     assert!(!is_checked(&mut page, "State Machine Safety"));
     page.act("write x=1 to leader");
-    let last = page.run().world().last_event().map(|it| it.kind.clone());
+    let last = page
+        .run()
+        .world()
+        .last_event()
+        .map(|event| event.kind.clone());
     assert!(matches!(last, Some(EventKind::Acted { skipped: None, .. })));
     page.play(40);
     assert!(is_checked(&mut page, "State Machine Safety"));
 
     let view = properties(page.run().world());
-    let unchecked: usize = view.unchecked.iter().map(|it| it.names.len()).sum();
+    let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
     assert_eq!(
         view.checked.len() + unchecked,
         raftworks_sim::PROPERTIES.len() + 1
@@ -417,7 +428,7 @@ fn a_property_counts_as_checked_only_once_it_was_evaluated() {
     assert!(
         view.unchecked
             .iter()
-            .any(|it| it.reason.contains("stage 7"))
+            .any(|group| group.reason.contains("stage 7"))
     );
 }
 
@@ -457,8 +468,11 @@ fn next_index_is_shown_without_changing_the_run() {
         let known = world
             .hosts()
             .iter()
-            .filter_map(|it| leader.next_index(it.id()));
-        (known.map(|it| it.0).collect::<Vec<_>>(), world.digest())
+            .filter_map(|host| leader.next_index(host.id()));
+        (
+            known.map(|index| index.0).collect::<Vec<_>>(),
+            world.digest(),
+        )
     };
     let solution = Stage::Commit.solution();
     let (shown, digest) = play(solution);

@@ -122,7 +122,7 @@ const STORIES: &[(&str, &str)] = &[
 /// Describes a call. Numbers are terms, followed by the index for an acknowledgment.
 fn describe(call: &Call) -> Vec<String> {
     let (before, after) = (&call.before, call.after.as_ref().unwrap());
-    let log: Vec<u64> = after.log.entries().iter().map(|it| it.term).collect();
+    let log: Vec<u64> = after.log.entries().iter().map(|entry| entry.term).collect();
     let is_restart = call.trigger == Trigger::Start && call.moment > 0;
     let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
     let is_read = matches!(call.trigger, Trigger::ClientRead(_));
@@ -148,14 +148,17 @@ fn describe(call: &Call) -> Vec<String> {
         ),
         (is_read && call.result == true, "accepts read".into()),
         (
-            effects.any(|it| matches!(it.kind, EffectKind::Answer(_))),
+            effects.any(|effect| matches!(effect.kind, EffectKind::Answer(_))),
             "answers".into(),
         ),
     ];
-    let events = events.into_iter().filter(|it| it.0).map(|it| it.1);
+    let events = events
+        .into_iter()
+        .filter(|(has_happened, _)| has_happened)
+        .map(|(_, event)| event);
     let events = describe_message(call).into_iter().chain(events);
     events
-        .map(|it| format!(" S{} {it} ", call.server))
+        .map(|event| format!(" S{} {event} ", call.server))
         .collect()
 }
 
@@ -164,9 +167,9 @@ fn describe_message(call: &Call) -> Option<String> {
     Some(match &call.trigger {
         Trigger::Request { from, request } => {
             match (&request.rpc, call.reply.as_ref()?.is_positive) {
-                (RequestVote(it), true) => format!("grants S{from} {}", it.term),
-                (RequestVote(it), false) => format!("refuses S{from} {}", it.term),
-                (AppendEntries(it), false) => format!("rejects S{from} {}", it.term),
+                (RequestVote(vote), true) => format!("grants S{from} {}", vote.term),
+                (RequestVote(vote), false) => format!("refuses S{from} {}", vote.term),
+                (AppendEntries(append), false) => format!("rejects S{from} {}", append.term),
                 _ => return None,
             }
         }
@@ -175,8 +178,10 @@ fn describe_message(call: &Call) -> Option<String> {
             request,
             reply,
         } => match (&request.rpc, reply.is_positive) {
-            (RequestVote(it), true) => format!("vote S{from} {}", it.term),
-            (AppendEntries(it), true) => format!("ack S{from} {} {}", it.term, it.last_index()),
+            (RequestVote(vote), true) => format!("vote S{from} {}", vote.term),
+            (AppendEntries(append), true) => {
+                format!("ack S{from} {} {}", append.term, append.last_index())
+            }
             _ => return None,
         },
         _ => return None,
@@ -191,11 +196,12 @@ fn every_scenario_tells_its_story() {
             assert_eq!(outcome.failure, None, "{trial:?}");
             assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
             let key = trial.plan().unwrap().scenario.unwrap().key;
-            let (_, story) = STORIES.iter().find(|it| it.0 == key).expect(key);
+            let (_, story) = STORIES.iter().find(|(name, _)| name == key).expect(key);
             let events: Vec<String> = outcome.calls.iter().flat_map(describe).collect();
             let mut rest = events.iter();
-            let mut expected = story.split("; ").map(|it| format!(" {it} "));
-            if let Some(missing) = expected.find(|it| !rest.any(|event| event.contains(it))) {
+            let mut expected = story.split("; ").map(|event| format!(" {event} "));
+            if let Some(missing) = expected.find(|wanted| !rest.any(|event| event.contains(wanted)))
+            {
                 let events = events.join(";");
                 problems.push(format!("{key} in stage {stage} lacks{missing}in:{events}"));
             }
@@ -214,16 +220,22 @@ fn the_run_shown_after_a_pass_ends_with_one_leader_and_equal_logs() {
         assert!(outcome.calls.len() >= 30, "stage {stage}");
         let calls = outcome.calls.iter();
         let states: BTreeMap<_, _> = calls
-            .map(|it| (it.server, it.after.as_ref().unwrap()))
+            .map(|call| (call.server, call.after.as_ref().unwrap()))
             .collect();
-        let (leaders, others): (Vec<_>, Vec<_>) =
-            states.into_values().partition(|it| it.role == Role::Leader);
+        let (leaders, others): (Vec<_>, Vec<_>) = states
+            .into_values()
+            .partition(|state| state.role == Role::Leader);
         let [leader] = leaders[..] else {
             panic!("stage {stage} ends with {} leaders", leaders.len());
         };
-        for it in others {
+        for follower in others {
             assert_eq!(
-                (it.role, it.term, &it.log, it.commit_index),
+                (
+                    follower.role,
+                    follower.term,
+                    &follower.log,
+                    follower.commit_index
+                ),
                 (
                     Role::Follower,
                     leader.term,

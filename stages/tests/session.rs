@@ -123,7 +123,9 @@ fn the_last_failure_is_tried_first() {
     let session = || Session::new(STAGE, 0, Some(failure.trial.clone()));
     assert_eq!(session().next_job().unwrap().trial(), &failure.trial);
     let report = run_backward(session(), &source);
-    assert!(matches!(report, Report::Failed(it) if it.trial.origin == failure.trial.origin));
+    assert!(
+        matches!(report, Report::Failed(repeated) if repeated.trial.origin == failure.trial.origin)
+    );
     // Once it is fixed, it does not count toward the totals or the digest.
     let fixed = STAGE.solution();
     assert_eq!(run_backward(session(), fixed), test(STAGE, 0, fixed));
@@ -144,7 +146,7 @@ fn a_last_failure_of_another_stage_or_without_a_plan_is_ignored() {
         );
         let trials = take_jobs(&mut session)
             .into_iter()
-            .map(|it| it.trial().clone());
+            .map(|job| job.trial().clone());
         assert!(trials.eq(Trial::all(STAGE, 0)));
     }
 }

@@ -27,7 +27,7 @@ fn every_solution_passes_its_stage() {
 #[test]
 fn every_solution_passes_the_earlier_stages() {
     for solved in Stage::ALL {
-        for stage in Stage::ALL.into_iter().filter(|&it| it < solved) {
+        for stage in Stage::ALL.into_iter().filter(|&stage| stage < solved) {
             let report = test(stage, 1, solved.solution());
             assert!(matches!(report, Report::Passed(_)), "{solved} in {stage}");
         }

@@ -55,7 +55,7 @@ fn a_leader_that_steps_down_for_one_silent_follower_does_not_pass_stage_4() {
 #[test]
 fn the_seeds_of_stage_5_repair_logs() {
     let stage = Stage::Repair;
-    let seeds = Trial::all(stage, 50).filter(|it| matches!(it.origin, Origin::Seed(_)));
+    let seeds = Trial::all(stage, 50).filter(|trial| matches!(trial.origin, Origin::Seed(_)));
     let truncates = |call: &Call| {
         let changed = call
             .after

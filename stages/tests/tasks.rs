@@ -11,7 +11,7 @@ use crate::common::{outcomes, test};
 use crate::variants::designs;
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|it: char| !it.is_alphanumeric())
+    text.split(|character: char| !character.is_alphanumeric())
 }
 
 fn text(stage: Stage) -> String {
@@ -36,7 +36,8 @@ fn every_field_of_a_request_is_named_by_the_time_that_it_is_checked() {
     let mut known = String::new();
     for stage in [Stage::Election, Stage::Heartbeats] {
         known += &text(stage);
-        let calls = outcomes(stage.solution(), Trial::all(stage, 0)).flat_map(|it| it.1.calls);
+        let calls =
+            outcomes(stage.solution(), Trial::all(stage, 0)).flat_map(|(_, outcome)| outcome.calls);
         for call in calls {
             for (_, request, _) in call.sent() {
                 for field in request.json.as_object().unwrap().keys() {
@@ -51,7 +52,7 @@ fn every_field_of_a_request_is_named_by_the_time_that_it_is_checked() {
 #[test]
 fn only_the_last_stage_mentions_no_op_entries() {
     for stage in Stage::ALL {
-        let mentions = [&text(stage), stage.solution()].map(|it| it.contains("no-op"));
+        let mentions = [&text(stage), stage.solution()].map(|text| text.contains("no-op"));
         assert_eq!(mentions, [stage == Stage::Reads; 2], "stage {stage}");
     }
 }
@@ -116,14 +117,14 @@ fn a_file_without_handlers_gets_stubs_that_run() {
 #[test]
 fn every_handler_and_field_is_documented_once() {
     let items = api_items();
-    let names: BTreeSet<&str> = items.iter().map(|it| it.name).collect();
+    let names: BTreeSet<&str> = items.iter().map(|item| item.name).collect();
     assert_eq!(names.len(), items.len());
-    let handlers = items.iter().filter(|it| it.kind == ApiKind::Handler);
+    let handlers = items.iter().filter(|item| item.kind == ApiKind::Handler);
     assert!(
         handlers
             .clone()
-            .map(|it| it.name)
-            .eq(HANDLERS.map(|it| it.0))
+            .map(|item| item.name)
+            .eq(HANDLERS.map(|(name, _)| name))
     );
     for handler in handlers {
         assert!(Stage::Reads.solution().contains(handler.signature));
@@ -136,8 +137,8 @@ fn every_handler_and_field_is_documented_once() {
         let requests = call.sent().map(|(_, request, _)| &request.json);
         let objects = requests
             .chain([&call.result])
-            .filter_map(|it| it.as_object());
-        for field in objects.flat_map(|it| it.keys()) {
+            .filter_map(|value| value.as_object());
+        for field in objects.flat_map(|object| object.keys()) {
             assert!(names.contains(field.as_str()), "{field}");
         }
     }

@@ -95,7 +95,7 @@ impl Code {
 /// Catches the attempt to test a Python or Go file as JavaScript.
 fn reject_other_language(path: &Path, stage: Stage) -> Result<(), String> {
     let name = input::name(path);
-    let command = match path.extension().and_then(|it| it.to_str()) {
+    let command = match path.extension().and_then(|extension| extension.to_str()) {
         Some("py") => format!("python3 {}", shell_quote(name.clone())),
         Some("go") => "go run .".to_owned(),
         _ => return Ok(()),

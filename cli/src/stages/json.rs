@@ -88,7 +88,7 @@ fn counts(totals: &Totals, notes: &[Text]) -> Value {
 fn failed(run: &FailedRun) -> TestReport {
     let (explanation, hint) = (&run.explanation, &run.explanation.hint);
     let steps = explanation.steps.iter();
-    let steps = steps.map(|it| json!({ "time_us": it.time.0, "text": it.text.to_string() }));
+    let steps = steps.map(|step| json!({ "time_us": step.time.0, "text": step.text.to_string() }));
     let mark = explanation.mark.as_ref();
     let panel = explanation.call_panel(&run.replay, explanation.moment());
     TestReport {
@@ -96,8 +96,11 @@ fn failed(run: &FailedRun) -> TestReport {
         headline: explanation.headline.to_string(),
         details: explanation.details.to_string(),
         message: explanation.quote.clone(),
-        line: mark.and_then(|it| it.line.or(it.handler_lines.as_ref().map(|it| *it.start()))),
-        digest: run.digest.map(|it| format!("{it:016x}")),
+        line: mark.and_then(|mark| {
+            mark.line
+                .or(mark.handler_lines.as_ref().map(|lines| *lines.start()))
+        }),
+        digest: run.digest.map(|digest| format!("{digest:016x}")),
         run: run_name(&run.replay.trial),
         failure: json!({
             "property": explanation.property.map(raftworks_sim::Property::name),
@@ -105,7 +108,7 @@ fn failed(run: &FailedRun) -> TestReport {
             "call": panel.as_ref().map(call),
             "hint": hint.question.to_string(),
             "rule": hint.rule.to_string(),
-            "recording": run.recording.as_ref().map(|it| it.to_string_lossy()),
+            "recording": run.recording.as_ref().map(|path| path.to_string_lossy()),
         }),
         ..TestReport::default()
     }
@@ -123,7 +126,7 @@ fn call(panel: &CallPanel) -> Value {
         "handler": panel.handler,
         "values": values.collect::<Value>(),
         "state": state.collect::<Value>(),
-        "console": panel.console.iter().map(|it| it.text.as_str()).collect::<Value>(),
+        "console": panel.console.iter().map(|line| line.text.as_str()).collect::<Value>(),
     })
 }
 

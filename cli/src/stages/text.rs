@@ -34,8 +34,11 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Stri
     let paragraphs = [title]
         .into_iter()
         .chain(body)
-        .filter(|it| !it.trim().is_empty());
-    join(paragraphs.map(|it| it.trim_end().to_owned()), "\n\n") + "\n"
+        .filter(|paragraph| !paragraph.trim().is_empty());
+    join(
+        paragraphs.map(|paragraph| paragraph.trim_end().to_owned()),
+        "\n\n",
+    ) + "\n"
 }
 
 /// Returns the text after `PASSED`, `FAILED` or `INCONCLUSIVE`.
@@ -104,8 +107,10 @@ fn failed(run: &FailedRun, subject: &Subject) -> Vec<String> {
     }
     paragraphs.push(format!("Hint: {}\nRule: {}", hint.question, hint.rule));
     let path = run.recording.as_ref();
-    let recording = path.map_or_else(String::new, |it| format!("Recording: {}\n", it.display()));
-    let digest = run.digest.map(|it| format!("digest {it:016x}"));
+    let recording = path.map_or_else(String::new, |path| {
+        format!("Recording: {}\n", path.display())
+    });
+    let digest = run.digest.map(|digest| format!("digest {digest:016x}"));
     paragraphs.push(recording + &digest.unwrap_or_default());
     paragraphs
 }
@@ -121,7 +126,11 @@ fn steps(explanation: &Explanation) -> String {
 /// Returns `title`, followed by the line at fault or else the whole handler.
 fn position(title: &str, explanation: &Explanation, subject: &Subject) -> String {
     let mark = explanation.mark.as_ref();
-    let lines = mark.and_then(|it| it.line.map(|line| line..=line).or(it.handler_lines.clone()));
+    let lines = mark.and_then(|mark| {
+        mark.line
+            .map(|line| line..=line)
+            .or(mark.handler_lines.clone())
+    });
     let Some(lines) = lines else {
         return title.to_owned();
     };
@@ -192,7 +201,10 @@ fn not_loaded(error: &LoadError, subject: &Subject) -> Vec<String> {
         LoadError::Async { line } => excerpt(&headline, &subject.name, source, &(line..=line)),
         LoadError::TooLarge => None,
     };
-    marked.map_or_else(|| notice(&text), |it| vec![it, text.details.to_string()])
+    marked.map_or_else(
+        || notice(&text),
+        |diagnostic| vec![diagnostic, text.details.to_string()],
+    )
 }
 
 fn notice(notice: &Notice) -> Vec<String> {

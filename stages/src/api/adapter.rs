@@ -174,7 +174,11 @@ impl Node for HandlerNode {
             _ => None,
         };
         match self.trigger(now_us, input, message) {
-            Some(trigger) => self.call(now_us, trigger, message.map_or(0, |it| it.incarnation)),
+            Some(trigger) => self.call(
+                now_us,
+                trigger,
+                message.map_or(0, |message| message.incarnation),
+            ),
             None => Ok(StepResult {
                 outputs: self.wake_up().into_iter().collect(),
                 status: Some(self.status()),
@@ -323,11 +327,18 @@ impl HandlerNode {
         self.election_at_us = deadline(Timer::Election).or(self.election_at_us);
         self.heartbeat_at_us = deadline(Timer::Heartbeat).or(self.heartbeat_at_us);
         // The call is atomic, so the disk is written before anything leaves the server.
-        let has_saved = call.effects.iter().any(|it| it.kind == EffectKind::Save);
+        let has_saved = call
+            .effects
+            .iter()
+            .any(|effect| effect.kind == EffectKind::Save);
         let is_durable = has_saved && self.shared.stage >= Stage::Persistence;
         let saved = after.saved.clone().filter(|_| is_durable);
-        let mut outputs = Vec::from_iter(saved.map(|it| Output::Save(Opaque::new(it))));
-        outputs.extend(call.effects.iter().filter_map(|it| self.output(&it.kind)));
+        let mut outputs = Vec::from_iter(saved.map(|saved| Output::Save(Opaque::new(saved))));
+        outputs.extend(
+            call.effects
+                .iter()
+                .filter_map(|effect| self.output(&effect.kind)),
+        );
         outputs.extend(response(call, incarnation));
         outputs.extend(self.wake_up());
         StepResult {
@@ -358,7 +369,11 @@ impl HandlerNode {
         let progress = |&(id, match_index): &(ServerId, u64)| Progress {
             id: id.0,
             match_index,
-            next_index: state.next_index.iter().find(|it| it.0 == id).map(|it| it.1),
+            next_index: state
+                .next_index
+                .iter()
+                .find(|(server, _)| server == id)
+                .map(|(_, index)| index),
         };
         Status {
             term: state.term,
@@ -380,7 +395,7 @@ impl HandlerNode {
 /// Returns the one argument of a handler that its trigger does not hold as JSON.
 fn last_argument(trigger: &Trigger, state: &State) -> Option<Value> {
     Some(match *trigger {
-        Trigger::Start => state.saved.as_ref().map(|it| it.json.clone()).into(),
+        Trigger::Start => state.saved.as_ref().map(|saved| saved.json.clone()).into(),
         Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout => return None,
         Trigger::Request { from, .. } | Trigger::Reply { from, .. } => from.0.into(),
         Trigger::ClientRequest(command) => super::command_text(command).into(),

@@ -119,7 +119,7 @@ impl Envelope {
         if let Some(name) = envelope
             .state
             .as_object()
-            .and_then(|it| it.keys().find(is_unknown))
+            .and_then(|fields| fields.keys().find(is_unknown))
         {
             return Err(format!("unknown field `{name}` in `state`"));
         }
@@ -167,7 +167,9 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
     let (me, saved) = (call.server, call.before.saved.clone());
     let mut decoder = Decoder { me, servers, saved };
     let state = decoder.state(&envelope.state, &call.before.log);
-    let last_index = state.as_ref().map_or(MAX_NUMBER, |it| it.log.last_index());
+    let last_index = state
+        .as_ref()
+        .map_or(MAX_NUMBER, |state| state.log.last_index());
     // Keep the valid effects even after an error, so that the console output is complete.
     let mut first_error = None;
     for effect in envelope.effects {
@@ -237,21 +239,21 @@ struct Decoder {
 impl Decoder {
     fn state(&self, state: &Value, old_log: &Log) -> Result<State, Invalid> {
         let at = Place(&Source::Variable);
-        let role = at.check("role", &state["role"], Expected::Role, |it| {
-            match it.as_str()? {
+        let role = at.check("role", &state["role"], Expected::Role, |role| {
+            match role.as_str()? {
                 "follower" => Some(Role::Follower),
                 "candidate" => Some(Role::Candidate),
                 "leader" => Some(Role::Leader),
                 _ => None,
             }
         })?;
-        let log = state.get("log").map(|it| at.log(it)).transpose()?;
+        let log = state.get("log").map(|log| at.log(log)).transpose()?;
         let is_leader = role == Role::Leader;
         Ok(State {
             role,
             term: at.number("currentTerm", &state["currentTerm"])?,
             voted_for: self.vote(at, state.get("votedFor"))?,
-            log: log.filter(|it| it != old_log).unwrap_or(old_log.clone()),
+            log: log.filter(|log| log != old_log).unwrap_or(old_log.clone()),
             commit_index: at.number("commitIndex", &state["commitIndex"])?,
             match_index: self.indexes(is_leader.then_some(&state["matchIndex"])),
             next_index: self.indexes(is_leader.then_some(&state["nextIndex"])),
@@ -296,7 +298,8 @@ impl Decoder {
                 EffectKind::Save
             }
             Function::Apply => {
-                let in_log = |it| whole_number(it).filter(|it| (1..=last_index).contains(it));
+                let in_log =
+                    |value| whole_number(value).filter(|index| (1..=last_index).contains(index));
                 let (at, expected) = (Place(&Source::Argument("apply")), Expected::LogIndex);
                 let index = at.check("index", first, expected(last_index), in_log)?;
                 EffectKind::Apply(index, command(second))
@@ -314,7 +317,7 @@ impl Decoder {
 
     fn send(&self, peer: &Value, name: &Value, json: Value) -> Result<EffectKind, Invalid> {
         let at = Place(&Source::Argument("send"));
-        let is_peer = |it| self.server(it).filter(|&id| id != self.me);
+        let is_peer = |value| self.server(value).filter(|&id| id != self.me);
         let to = at.check("peer", peer, Expected::Peer, is_peer)?;
         let name = at.check("name", name, Expected::RpcName, rpc_name)?;
         at.check("request", &json, Expected::Object, Value::as_object)?;
@@ -344,14 +347,14 @@ impl Decoder {
 
 fn set_timer(name: &Value, ms: &Value) -> Result<EffectKind, Invalid> {
     let at = Place(&Source::Argument("setTimer"));
-    let timer = at.check("name", name, Expected::TimerName, |it| {
-        match it.as_str()? {
+    let timer = at.check("name", name, Expected::TimerName, |name| {
+        match name.as_str()? {
             "election" => Some(Timer::Election),
             "heartbeat" => Some(Timer::Heartbeat),
             _ => None,
         }
     })?;
-    let is_delay = |it: &Value| it.as_f64().filter(|&ms| ms >= 1.0);
+    let is_delay = |value: &Value| value.as_f64().filter(|&ms| ms >= 1.0);
     let ms = at.check("ms", ms, Expected::Delay, is_delay)?;
     let delay_us = (ms.min(MAX_DELAY_MS) * 1_000.0).round() as u64;
     Ok(EffectKind::SetTimer(timer, delay_us))
@@ -479,9 +482,13 @@ fn bounded(mut crash: Crash) -> Crash {
 
 /// Shortens `text` and replaces its control characters, which could drive a terminal.
 fn printable(text: &str, max_chars: usize) -> String {
-    let mut chars = text
-        .chars()
-        .map(|it| if it.is_control() { ' ' } else { it });
+    let mut chars = text.chars().map(|character| {
+        if character.is_control() {
+            ' '
+        } else {
+            character
+        }
+    });
     let mut shown: String = chars.by_ref().take(max_chars).collect();
     shown.extend(chars.next().map(|_| '…'));
     shown

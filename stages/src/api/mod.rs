@@ -293,10 +293,13 @@ impl Call {
 
     /// Returns the delay in microseconds that the call last set `timer` to.
     pub fn timer_delay_us(&self, timer: Timer) -> Option<u64> {
-        self.effects.iter().rev().find_map(|it| match it.kind {
-            EffectKind::SetTimer(set, delay_us) if set == timer => Some(delay_us),
-            _ => None,
-        })
+        self.effects
+            .iter()
+            .rev()
+            .find_map(|effect| match effect.kind {
+                EffectKind::SetTimer(set, delay_us) if set == timer => Some(delay_us),
+                _ => None,
+            })
     }
 }
 

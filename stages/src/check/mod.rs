@@ -188,7 +188,7 @@ impl Problem {
     /// Returns whether the problem causes only a note in a run of `plan`, instead of a failure.
     pub fn is_tolerated_in(&self, plan: &Plan) -> bool {
         match self {
-            Problem::Stuck { .. } => plan.scenario.is_some_and(|it| it.is_advisory),
+            Problem::Stuck { .. } => plan.scenario.is_some_and(|scenario| scenario.is_advisory),
             Problem::Mistake(Mistake::VoteKeptTimer(_)) => true,
             _ => false,
         }

@@ -72,7 +72,9 @@ impl RuleChecker {
         RuleChecker {
             checks_disk: plan.stage >= Stage::Persistence,
             checks_resends: plan.is_steady(),
-            checks_vote_timer: plan.scenario.is_some_and(|it| it.checks_vote_timer),
+            checks_vote_timer: plan
+                .scenario
+                .is_some_and(|scenario| scenario.checks_vote_timer),
             election_timeout_min_us: cluster.election_timeout.min_us,
             servers: vec![ServerRecord::default(); cluster.servers as usize],
             acknowledged: 0,
@@ -82,9 +84,10 @@ impl RuleChecker {
     /// Checks a call that has ended in the state `after`.
     pub(crate) fn check(&mut self, call: &Call, after: &State) -> Check {
         self.record_mut(call).saved.clone_from(&after.saved);
-        self.check_trigger(call, after).map_err(|it| (it, None))?;
+        self.check_trigger(call, after)
+            .map_err(|mistake| (mistake, None))?;
         self.check_vote_timer(call, after)
-            .map_err(|it| (it, None))?;
+            .map_err(|mistake| (mistake, None))?;
         for effect in &call.effects {
             let result = match effect.kind {
                 EffectKind::Send(to, ref request) => self.check_send(call, after, to, &request.rpc),
@@ -95,14 +98,14 @@ impl RuleChecker {
             result.map_err(|mistake| (mistake, effect.line))?;
         }
         self.check_commit_saved(call, after)
-            .map_err(|it| (it, None))
+            .map_err(|mistake| (mistake, None))
     }
 
     /// Returns the index that a leader has just committed by counting replicas, if that entry is from
     /// an earlier term and a majority has acknowledged it (Figure 8).
     pub(crate) fn old_term_commit(&self, call: &Call, after: &State) -> Option<u64> {
         let (term, index) = (after.term, after.commit_index);
-        let has_entry = |it: &&ServerRecord| it.acknowledged >= (term, index);
+        let has_entry = |record: &&ServerRecord| record.acknowledged >= (term, index);
         let replicas = 1 + self.servers.iter().filter(has_entry).count();
         let is_new = after.role == Role::Leader && index > call.before.commit_index;
         (is_new && after.log.term_at(index)? < term && self.is_majority(replicas)).then_some(index)
@@ -114,7 +117,7 @@ impl RuleChecker {
         let Trigger::Request { from, request } = &call.trigger else {
             return false;
         };
-        matches!(request.rpc, Rpc::RequestVote(it) if self.record(call).leader == Some((it.term, *from)))
+        matches!(request.rpc, Rpc::RequestVote(vote) if self.record(call).leader == Some((vote.term, *from)))
     }
 
     /// Returns whether the server's lease would be valid if no election timeout had been forced.
@@ -200,7 +203,9 @@ impl RuleChecker {
         let has_leader = call.before.role == Role::Leader
             || record.is_following
             || call.time < record.promised_until
-            || record.leader.is_some_and(|it| it.0 == call.before.term);
+            || record
+                .leader
+                .is_some_and(|leader| leader.0 == call.before.term);
         if reply.is_positive || !has_leader {
             check_adopted(call, after, request.term)?;
         }
@@ -222,7 +227,7 @@ impl RuleChecker {
         {
             return Err(Mistake::VoteKeptTimer(candidate));
         }
-        let is_granted = call.reply.as_ref().is_some_and(|it| it.is_positive);
+        let is_granted = call.reply.as_ref().is_some_and(|reply| reply.is_positive);
         if call.timer_delay_us(Timer::Election).is_some() {
             self.record_mut(call).volatile.untimed_vote = None;
         } else if let Trigger::Request { from, request } = &call.trigger
@@ -251,7 +256,7 @@ impl RuleChecker {
         check_appended_entries(call, after, request, reply)?;
         let (term, acknowledged) = self.record(call).acknowledged;
         let changed = after.log.first_difference(&call.before.log);
-        if let Some(index) = changed.filter(|&it| term == after.term && it <= acknowledged) {
+        if let Some(index) = changed.filter(|&index| term == after.term && index <= acknowledged) {
             return Err(Mistake::AcknowledgedEntryRemoved(index));
         }
         self.check_term_saved(after)?;
@@ -365,7 +370,7 @@ impl RuleChecker {
         let previous = std::mem::replace(&mut volatile.applied, index);
         let logged = |index| after.log.get(index).and_then(|entry| entry.command);
         // No-op entries may be skipped.
-        if index <= previous || (previous + 1..index).any(|it| logged(it).is_some()) {
+        if index <= previous || (previous + 1..index).any(|skipped| logged(skipped).is_some()) {
             return Err(Mistake::AppliedOutOfOrder { index, previous });
         }
         if index > after.commit_index.max(call.before.commit_index) {
@@ -402,7 +407,7 @@ impl RuleChecker {
 /// The disk. Before stage 7, memory counts as disk.
 impl RuleChecker {
     fn check_term_saved(&self, state: &State) -> Result<(), Mistake> {
-        let saved = state.saved.as_ref().map_or(0, |it| it.term);
+        let saved = state.saved.as_ref().map_or(0, |saved| saved.term);
         if self.checks_disk && saved < state.term {
             Err(Mistake::NotSaved(Persistent::Term))
         } else {
@@ -411,7 +416,7 @@ impl RuleChecker {
     }
 
     fn check_voted_for(&self, state: &State, candidate: ServerId) -> Result<(), Mistake> {
-        let saved = state.saved.as_ref().and_then(|it| it.voted_for);
+        let saved = state.saved.as_ref().and_then(|saved| saved.voted_for);
         if state.voted_for != Some(candidate) {
             Err(Mistake::VoteNotRecorded(candidate))
         } else if self.checks_disk && saved != Some(candidate) {
@@ -435,8 +440,8 @@ impl RuleChecker {
         if after.role != Role::Leader || index <= call.before.commit_index {
             return Ok(());
         }
-        let has_saved = |it: &&ServerRecord| {
-            first_unsaved(it.saved.as_deref(), &after.log).is_none_or(|first| first > index)
+        let has_saved = |record: &&ServerRecord| {
+            first_unsaved(record.saved.as_deref(), &after.log).is_none_or(|first| first > index)
         };
         if self.is_majority(self.servers.iter().filter(has_saved).count()) {
             Ok(())
@@ -464,7 +469,7 @@ fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
     } else {
         after.log.first_difference(&saved.log).map(Persistent::Log)
     };
-    lost.map_or(Ok(()), |it| Err(Mistake::NotRestored(it)))
+    lost.map_or(Ok(()), |variable| Err(Mistake::NotRestored(variable)))
 }
 
 fn keeps_candidacy(call: &Call, after: &State) -> bool {
@@ -525,7 +530,8 @@ fn check_appended_entries(
         let offset = index.checked_sub(request.prev_log_index + 1)?;
         request.entries.get(offset as usize).copied()
     };
-    if let Some(index) = new_indexes(call, after).find(|&it| after.log.get(it) != sent(it)) {
+    if let Some(index) = new_indexes(call, after).find(|&index| after.log.get(index) != sent(index))
+    {
         return Err(Mistake::MisplacedEntry(index));
     }
     let mut entries = request.indexed_entries();

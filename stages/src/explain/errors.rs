@@ -20,7 +20,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
         (CallError::Crash(Crash::Exception { name, message, .. }), _) => {
             let has_any = |symptoms: &[&str]| {
                 name.as_deref() == Some("KeyError")
-                    || symptoms.iter().any(|it| message.contains(it))
+                    || symptoms.iter().any(|symptom| message.contains(symptom))
             };
             if has_any(&["undefined", "null", "None", "nil ", "out of range"]) {
                 missing_value(history, call, story, has_any(&["'term'", "out of range"]))
@@ -41,7 +41,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
 /// Describes `error` without looking for its cause in earlier calls.
 pub(super) fn describe(call: &Record, error: &CallError) -> Story {
     match error {
-        CallError::Invalid(it) => invalid(call, it),
+        CallError::Invalid(value) => invalid(call, value),
         CallError::Crash(Crash::Exception {
             name,
             message,
@@ -80,10 +80,10 @@ pub(super) fn describe(call: &Record, error: &CallError) -> Story {
 
 fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>) -> Story {
     // Only a plausible type name may become part of the headline.
-    let is_type = |it: &&str| {
-        it.len() <= 40
-            && it.starts_with(|c: char| c.is_ascii_uppercase())
-            && it.chars().all(|c| c.is_ascii_alphanumeric())
+    let is_type = |name: &&str| {
+        name.len() <= 40
+            && name.starts_with(|c: char| c.is_ascii_uppercase())
+            && name.chars().all(|c| c.is_ascii_alphanumeric())
     };
     let exception = match name.filter(is_type) {
         Some(name) => {
@@ -105,7 +105,7 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
         t!("question-undeclared").clone_into(&mut story.question);
         story.rule = t!("rule-declarations");
     }
-    story.quote = Some(message.to_owned()).filter(|it| !it.is_empty());
+    story.quote = Some(message.to_owned()).filter(|quote| !quote.is_empty());
     story
 }
 
@@ -132,19 +132,26 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: b
     if call.trigger == Trigger::Start && call.before.saved.is_none() {
         return story.because(cause!("cause-nothing-saved"));
     }
-    let start = history.up_to(call).find(|it| it.trigger == Trigger::Start);
-    if let Some(start) = start.filter(|it| it.after.role == Role::Leader) {
+    let start = history
+        .up_to(call)
+        .find(|record| record.trigger == Trigger::Start);
+    if let Some(start) = start.filter(|start| start.after.role == Role::Leader) {
         let story = story.because(cause!("cause-restarted-as-leader"));
         let story = story.with_rule(t!("rule-restore"));
         return story.after_outcome(start, t!("outcome-leads"));
     }
     let (calls, term) = (history.in_term(call), call.before.term);
-    let votes = history.quorum(calls.iter().copied().filter(|it| it.receives_vote(term)));
+    let votes = history.quorum(
+        calls
+            .iter()
+            .copied()
+            .filter(|reply| reply.receives_vote(term)),
+    );
     if call.before.role == Role::Candidate && call.receives_vote(term) && votes.is_some() {
         let story = story.because(cause!("cause-new-leader"));
         return story.with_rule(t!("rule-leader-state"));
     }
-    if let Some((_, old, _)) = call.append_reply().filter(|it| it.1.term < term) {
+    if let Some((_, old, _)) = call.append_reply().filter(|reply| reply.1.term < term) {
         let story = story.because(cause!("cause-match-old-term", old = old.term, term));
         return story.with_rule(t!("rule-back-off")).with_context();
     }
@@ -156,7 +163,7 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: b
         story
     } else if call.before.role != Role::Leader {
         story.because(cause!("cause-not-the-leader", server))
-    } else if let Some(higher) = call.message_term().filter(|&it| it > term) {
+    } else if let Some(higher) = call.message_term().filter(|&seen| seen > term) {
         let story = story.because(cause!("cause-higher-term", higher));
         story.with_rule(t!("rule-terms")).with_context()
     } else if is_entry {
@@ -174,8 +181,8 @@ fn wrong_next_index(
     call: &Record,
     story: Story,
 ) -> Story {
-    let mut answers = calls.iter().rev().filter_map(|it| history.sender(it));
-    if let Some(refusal) = answers.find(|it| it.refuses_match()) {
+    let mut answers = calls.iter().rev().filter_map(|reply| history.sender(reply));
+    if let Some(refusal) = answers.find(|answer| answer.refuses_match()) {
         return story
             .because(cause!("cause-wrong-refusal", peer = refusal.server))
             .with_rule(t!("rule-consistency"))
@@ -238,7 +245,7 @@ fn outdated_refusal<'r>(calls: &[&'r Record]) -> Option<(Cause, Vec<&'r Record>)
             continue;
         };
         let index = request.prev_log_index;
-        let covers = |it: &&&Record| match it.append_reply() {
+        let covers = |reply: &&&Record| match reply.append_reply() {
             Some((from, other, _)) if from != peer || other.term != request.term => false,
             Some((_, other, true)) => other.last_index() >= index,
             Some((_, other, false)) => other.prev_log_index <= index,
@@ -246,7 +253,7 @@ fn outdated_refusal<'r>(calls: &[&'r Record]) -> Option<(Cause, Vec<&'r Record>)
         };
         let (earlier, later) = calls.split_at(position);
         let covering: Vec<_> = earlier.iter().rev().filter(covers).take(2).collect();
-        let is_pending = later.iter().all(|it| it.append_to(peer).is_none());
+        let is_pending = later.iter().all(|record| record.append_to(peer).is_none());
         if request.term == call.before.term && !covering.is_empty() && is_pending {
             let steps = covering.into_iter().copied().chain([*call]).collect();
             return Some((cause!("cause-outdated-refusal", peer, index), steps));

@@ -65,7 +65,7 @@ impl<'a> History<'a> {
                 }
             }
             let reply = call.reply.as_ref();
-            senders.extend(reply.map(|it| (Arc::as_ptr(&it.json).addr(), position)));
+            senders.extend(reply.map(|reply| (Arc::as_ptr(&reply.json).addr(), position)));
             let address = match &call.trigger {
                 Trigger::Request { request, .. } => Some(Arc::as_ptr(request).addr()),
                 Trigger::Reply { reply, .. } => Some(Arc::as_ptr(&reply.json).addr()),
@@ -75,7 +75,7 @@ impl<'a> History<'a> {
                 call: call.clone(),
                 position,
                 after: Arc::clone(call.after.as_ref().unwrap_or(&call.before)),
-                sender: address.and_then(|it| senders.get(&it).copied()),
+                sender: address.and_then(|address| senders.get(&address).copied()),
             });
         }
         History {
@@ -105,7 +105,7 @@ impl<'a> History<'a> {
 
     /// Returns the calls of `server`, in order.
     pub(super) fn of(&self, server: ServerId) -> impl DoubleEndedIterator<Item = &Record> {
-        self.calls.iter().filter(move |it| it.server == server)
+        self.calls.iter().filter(move |call| call.server == server)
     }
 
     /// Returns the calls of all servers before `call`, latest first.
@@ -117,14 +117,16 @@ impl<'a> History<'a> {
     pub(super) fn up_to(&self, call: &Record) -> impl Iterator<Item = &Record> + use<'_> {
         let server = call.server;
         let all = self.calls[..=call.position].iter().rev();
-        all.filter(move |it| it.server == server)
+        all.filter(move |call| call.server == server)
     }
 
     /// Returns the calls of the server of `call` from its latest start up to `call`, in order.
     pub(super) fn since_start(&self, call: &Record) -> Vec<&Record> {
         let mut calls: Vec<&Record> = self.up_to(call).collect();
-        let start = calls.iter().position(|it| it.trigger == Trigger::Start);
-        calls.truncate(start.map_or(usize::MAX, |it| it + 1));
+        let start = calls
+            .iter()
+            .position(|record| record.trigger == Trigger::Start);
+        calls.truncate(start.map_or(usize::MAX, |position| position + 1));
         calls.reverse();
         calls
     }
@@ -132,14 +134,16 @@ impl<'a> History<'a> {
     /// Like [`History::since_start`], but only the calls that end in the same term as `call`.
     pub(super) fn in_term(&self, call: &Record) -> Vec<&Record> {
         let mut calls = self.since_start(call);
-        calls.retain(|it| it.after.term == call.after.term);
+        calls.retain(|record| record.after.term == call.after.term);
         calls
     }
 
     /// Returns the call, up to `call`, in which its server entered `term`.
     pub(super) fn adoption(&self, call: &Record, term: u64) -> Option<&Record> {
-        self.up_to(call).find(|it| {
-            it.after.term == term && it.before.term < term && it.trigger != Trigger::Start
+        self.up_to(call).find(|record| {
+            record.after.term == term
+                && record.before.term < term
+                && record.trigger != Trigger::Start
         })
     }
 
@@ -150,7 +154,8 @@ impl<'a> History<'a> {
 
     /// Returns whether the message of `call` was overtaken on its link, or took very long.
     pub(super) fn is_delayed(&self, call: &Record) -> bool {
-        let overtakes = |it: &Record| it.peer() == call.peer() && it.sender > call.sender;
+        let overtakes =
+            |record: &Record| record.peer() == call.peer() && record.sender > call.sender;
         self.sender(call).is_some_and(|sender| {
             sender.time.after_us(LONG_DELAY_US) <= call.time || self.up_to(call).any(overtakes)
         })
@@ -158,10 +163,10 @@ impl<'a> History<'a> {
 
     /// Returns whether the network has already delivered a copy of the message of `call`.
     pub(super) fn is_duplicate(&self, call: &Record) -> bool {
-        let is_copy = |it: &Record| match (&it.trigger, &call.trigger) {
+        let is_copy = |record: &Record| match (&record.trigger, &call.trigger) {
             (Trigger::Request { request: a, .. }, Trigger::Request { request: b, .. })
             | (Trigger::Reply { request: a, .. }, Trigger::Reply { request: b, .. }) => {
-                Arc::ptr_eq(a, b) && it.trigger == call.trigger
+                Arc::ptr_eq(a, b) && record.trigger == call.trigger
             }
             _ => false,
         };
@@ -172,8 +177,8 @@ impl<'a> History<'a> {
     pub(super) fn holders(&self, call: &Record, index: u64, entry: Entry) -> Vec<ServerId> {
         let has_entry = |&server: &ServerId| {
             let mut calls = self.calls[..=call.position].iter();
-            let latest = calls.rfind(|it| it.server == server);
-            latest.is_some_and(|it| it.after.log.get(index) == Some(entry))
+            let latest = calls.rfind(|record| record.server == server);
+            latest.is_some_and(|record| record.after.log.get(index) == Some(entry))
         };
         let servers = (1..=self.size() as u64).map(ServerId);
         servers.filter(has_entry).collect()
@@ -183,13 +188,17 @@ impl<'a> History<'a> {
     /// it up. The delays that it passes to `setTimer` are then not its timeouts.
     pub(super) fn polls_timeout(&self) -> bool {
         let mut idle = BTreeSet::new();
-        self.calls.iter().any(|it| {
-            let state = (it.server, it.before.term, it.before.role == Role::Candidate);
-            let is_idle = it.before == it.after && it.sent().next().is_none();
-            if it.is_timeout() && is_idle && it.before.role != Role::Leader {
+        self.calls.iter().any(|call| {
+            let state = (
+                call.server,
+                call.before.term,
+                call.before.role == Role::Candidate,
+            );
+            let is_idle = call.before == call.after && call.sent().next().is_none();
+            if call.is_timeout() && is_idle && call.before.role != Role::Leader {
                 idle.insert(state);
             }
-            it.is_campaign() && (it.is_tick() || (it.is_timeout() && idle.contains(&state)))
+            call.is_campaign() && (call.is_tick() || (call.is_timeout() && idle.contains(&state)))
         })
     }
 
@@ -200,7 +209,9 @@ impl<'a> History<'a> {
         replies: impl IntoIterator<Item = &'r Record>,
     ) -> Option<Vec<&'r Record>> {
         let mut peers = BTreeSet::new();
-        let distinct = replies.into_iter().filter(|it| peers.insert(it.peer()));
+        let distinct = replies
+            .into_iter()
+            .filter(|reply| peers.insert(reply.peer()));
         let quorum: Vec<_> = distinct.take(self.majority() - 1).collect();
         (quorum.len() + 1 == self.majority()).then_some(quorum)
     }
@@ -223,14 +234,19 @@ impl<'a> History<'a> {
             };
             let kind = FaultKind::new(action, groups);
             let (moment, time) = (world.events(), world.now());
-            for fault in faults.iter_mut().filter(|it| !it.kind.is_active(&world)) {
+            for fault in faults
+                .iter_mut()
+                .filter(|fault| !fault.kind.is_active(&world))
+            {
                 fault.end.get_or_insert(time);
             }
-            if let Some(kind) = kind.filter(|it| it.is_active(&world)) {
+            if let Some(kind) = kind.filter(|kind| kind.is_active(&world)) {
                 add_fault(&mut faults, moment, time, kind);
             }
         }
-        faults.retain(|it| it.end != Some(it.time) || matches!(it.kind, FaultKind::Crash(_)));
+        faults.retain(|fault| {
+            fault.end != Some(fault.time) || matches!(fault.kind, FaultKind::Crash(_))
+        });
         faults
     }
 }
@@ -238,14 +254,15 @@ impl<'a> History<'a> {
 /// Adds a fault, unless it continues an earlier one. Simultaneous cuts of the links to one server
 /// become a single fault.
 fn add_fault(faults: &mut Vec<Fault>, moment: u64, time: Time, kind: FaultKind) {
-    let is_same = |it: &&mut Fault| it.kind == kind && it.end.is_none_or(|end| end == time);
+    let is_same =
+        |fault: &&mut Fault| fault.kind == kind && fault.end.is_none_or(|end| end == time);
     if let Some(earlier) = faults.iter_mut().find(is_same)
         && !matches!(kind, FaultKind::Crash(_))
     {
         earlier.end = None;
         return;
     }
-    if let Some(last) = faults.last_mut().filter(|it| it.time == time)
+    if let Some(last) = faults.last_mut().filter(|fault| fault.time == time)
         && let (FaultKind::Cut(senders, old_to), FaultKind::Cut(from, to)) = (&mut last.kind, &kind)
         && old_to == to
     {
@@ -267,22 +284,22 @@ impl FaultKind {
             (Action::Crash(_), [servers]) => FaultKind::Crash(servers.clone()),
             (Action::Cut { .. }, [from, to]) => FaultKind::Cut(from.clone(), to.clone()),
             (Action::Partition(_), _) => {
-                let sides = groups.iter().filter(|it| !it.is_empty());
-                FaultKind::Partition(sides.min_by_key(|it| it.len())?.clone())
+                let sides = groups.iter().filter(|side| !side.is_empty());
+                FaultKind::Partition(sides.min_by_key(|side| side.len())?.clone())
             }
             _ => return None,
         })
     }
 
     fn is_active(&self, world: &World) -> bool {
-        let is_cut = |from, to| from == to || world.link(from, to).is_some_and(|it| it.cut);
+        let is_cut = |from, to| from == to || world.link(from, to).is_some_and(|link| link.cut);
         let are_cut = |from: &[ServerId], to: &[ServerId]| {
             from.iter().all(|&a| to.iter().all(|&b| is_cut(a, b)))
         };
         match self {
             FaultKind::Crash(servers) => {
                 let mut hosts = servers.iter().filter_map(|&id| world.host(id));
-                hosts.all(|it| !it.is_up())
+                hosts.all(|host| !host.is_up())
             }
             FaultKind::Cut(from, to) => are_cut(from, to),
             FaultKind::Partition(side) => {
@@ -408,12 +425,14 @@ impl Record {
     /// Returns the first index at which the request's entry has another term than the log's.
     pub(super) fn conflict(&self) -> Option<u64> {
         let mut sent = self.append_request()?.1.indexed_entries();
-        sent.find_map(|(index, it)| (self.before.log.term_at(index)? != it.term).then_some(index))
+        sent.find_map(|(index, entry)| {
+            (self.before.log.term_at(index)? != entry.term).then_some(index)
+        })
     }
 
     /// Returns whether the call grants a vote or reports success.
     pub(super) fn agrees(&self) -> bool {
-        self.reply.as_ref().is_some_and(|it| it.is_positive)
+        self.reply.as_ref().is_some_and(|reply| reply.is_positive)
     }
 
     /// Returns whether the call refuses AppendEntries that Figure 2 requires it to accept.
@@ -445,7 +464,9 @@ impl Record {
     }
 
     pub(super) fn saves(&self) -> bool {
-        self.effects.iter().any(|it| it.kind == EffectKind::Save)
+        self.effects
+            .iter()
+            .any(|effect| effect.kind == EffectKind::Save)
     }
 
     pub(super) fn sets(&self, timer: Timer) -> bool {
@@ -461,7 +482,7 @@ impl Record {
 
     /// Returns the AppendEntries requests that the call sends, each with its recipient.
     pub(super) fn sent_appends(&self) -> impl Iterator<Item = (ServerId, &AppendEntries)> {
-        self.sent().filter_map(|(to, it, _)| match &it.rpc {
+        self.sent().filter_map(|(to, sent, _)| match &sent.rpc {
             Rpc::AppendEntries(request) => Some((to, request)),
             _ => None,
         })
@@ -475,7 +496,7 @@ impl Record {
 
     /// Returns the indexes that the call applies.
     pub(super) fn applied(&self) -> impl Iterator<Item = u64> {
-        self.effects.iter().filter_map(|it| match it.kind {
+        self.effects.iter().filter_map(|effect| match effect.kind {
             EffectKind::Apply(index, _) => Some(index),
             _ => None,
         })

@@ -19,7 +19,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         Mistake::TermIgnored(higher) => {
             let adoption = history
                 .sender(call)
-                .and_then(|it| history.adoption(it, higher));
+                .and_then(|sender| history.adoption(sender, higher));
             let has_moved = term != call.before.term;
             story!(
                 call,
@@ -37,17 +37,17 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         Mistake::CandidateKeptRole => {
             let campaign = history
                 .up_to(call)
-                .find(|it| it.is_campaign() && it.position < call.position);
+                .find(|record| record.is_campaign() && record.position < call.position);
             let old = call.before.term;
             story!(call, "candidate-keeps-role", "rule-terms", old, term)
                 .flagging("role")
                 .after(campaign)
         }
         Mistake::StayedCandidate(leader) => {
-            let campaign = history.up_to(call).find(|it| it.is_campaign());
+            let campaign = history.up_to(call).find(|record| record.is_campaign());
             let election = history
                 .of(leader)
-                .find(|it| it.is_elected() && it.after.term == term);
+                .find(|record| record.is_elected() && record.after.term == term);
             let role = role_value(call.after.role);
             story!(call, "stays-candidate", "rule-follow", leader, role, term)
                 .flagging("role")
@@ -55,7 +55,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
                 .after(election)
         }
         Mistake::DeposedByStaleRequest => {
-            let election = history.up_to(call).find(|it| it.is_elected());
+            let election = history.up_to(call).find(|record| record.is_elected());
             story!(
                 call,
                 "leader-resigns",
@@ -157,16 +157,20 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             )
         }
         Mistake::AppliedWrongCommand(index) => {
-            let command = call.after.log.get(index).and_then(|it| it.command);
-            let expected =
-                command.map_or("null".to_owned(), |it| format!("\"{}\"", command_text(it)));
+            let command = call.after.log.get(index).and_then(|entry| entry.command);
+            let expected = command.map_or("null".to_owned(), |command| {
+                format!("\"{}\"", command_text(command))
+            });
             story!(call, "applied-wrong-command", "rule-apply", index, expected)
         }
         Mistake::CommandNotAppended => {
             let has_grown = call.after.log.last_index() > call.before.log.last_index();
             let story = story!(call, "command-not-appended", "rule-command", has_grown);
             let last = call.after.log.last_index();
-            if call.sent_appends().any(|(_, it)| it.last_index() > last) {
+            if call
+                .sent_appends()
+                .any(|(_, request)| request.last_index() > last)
+            {
                 story
                     .because(cause!("cause-sent-but-gone"))
                     .with_rule(t!("rule-append-only"))
@@ -189,7 +193,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
         Mistake::ReadNotAccepted(read) => {
             let arrival = history
                 .up_to(call)
-                .find(|it| it.trigger == Trigger::ClientRead(read));
+                .find(|record| record.trigger == Trigger::ClientRead(read));
             story!(call, "read-not-accepted", "rule-accept-read", read).after(arrival)
         }
         Mistake::StaleRead {
@@ -244,7 +248,9 @@ fn mismatch(history: &History<'_>, call: &Record) -> Story {
             is_heartbeat
         )
     };
-    let theirs = history.sender(call).and_then(|it| it.after.log.get(index));
+    let theirs = history
+        .sender(call)
+        .and_then(|sender| sender.after.log.get(index));
     story
         .after_entry(history, index, log.get(index))
         .after_entry(history, index, theirs)
@@ -252,7 +258,9 @@ fn mismatch(history: &History<'_>, call: &Record) -> Story {
 }
 
 fn not_stored(history: &History<'_>, call: &Record, index: u64) -> Story {
-    let theirs = history.sender(call).and_then(|it| it.after.log.get(index));
+    let theirs = history
+        .sender(call)
+        .and_then(|sender| sender.after.log.get(index));
     let story = match call.after.log.get(index).zip(theirs) {
         Some((own, theirs)) if own.term != theirs.term => story!(
             call,
@@ -273,13 +281,13 @@ fn not_stored(history: &History<'_>, call: &Record, index: u64) -> Story {
 
 fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
     let entry = call.after.log.get(index);
-    let request = call.append_request().map(|(_, it)| it);
+    let request = call.append_request().map(|(_, request)| request);
     let mut sent = request.into_iter().flat_map(AppendEntries::indexed_entries);
-    let story = match sent.find(|&(_, it)| Some(it) == entry) {
+    let story = match sent.find(|&(_, sent_entry)| Some(sent_entry) == entry) {
         Some((proper, _))
             if [&call.before, &call.after]
                 .iter()
-                .all(|it| it.log.get(proper) == entry) =>
+                .all(|state| state.log.get(proper) == entry) =>
         {
             story!(call, "entry-duplicated", "rule-append", index, proper)
                 .after_entry(history, proper, entry)
@@ -293,7 +301,7 @@ fn misplaced(history: &History<'_>, call: &Record, index: u64) -> Story {
         None => {
             let story = story!(call, "entry-altered", "rule-append", index);
             let log = &call.before.log;
-            match (1..=log.last_index()).find(|&it| log.get(it) == entry) {
+            match (1..=log.last_index()).find(|&at| log.get(at) == entry) {
                 Some(old) => story
                     .because(cause!("cause-entry-moved", old))
                     .with_rule(t!("rule-truncate")),
@@ -323,12 +331,12 @@ pub(super) fn removal(history: &History<'_>, call: &Record, index: u64, story: S
 
 pub(super) fn old_term_commit(history: &History<'_>, call: &Record, index: u64) -> Story {
     let (entry, term) = (call.after.log.get(index), call.after.term);
-    let old = entry.map_or(0, |it| it.term);
-    let is_rival = |it: &&Record| {
-        let other = it.after.log.get(index).filter(|other| other.term > old);
-        it.after.role == Role::Leader && other.is_some_and(|other| it.stores(index, other))
+    let old = entry.map_or(0, |entry| entry.term);
+    let is_rival = |record: &&Record| {
+        let other = record.after.log.get(index).filter(|other| other.term > old);
+        record.after.role == Role::Leader && other.is_some_and(|other| record.stores(index, other))
     };
-    let election = history.up_to(call).find(|it| it.is_elected());
+    let election = history.up_to(call).find(|record| record.is_elected());
     story!(call, "old-term-commit", "rule-own-term", index, old, term)
         .after_entry(history, index, entry)
         .after(history.before(call).find(is_rival))
@@ -339,7 +347,7 @@ pub(super) fn old_term_commit(history: &History<'_>, call: &Record, index: u64) 
 
 fn resent(history: &History<'_>, call: &Record, follower: ServerId, index: u64) -> Story {
     let mut calls = history.in_term(call).into_iter();
-    let ack = calls.find(|it| it.peer() == Some(follower) && it.receives_ack(index));
+    let ack = calls.find(|record| record.peer() == Some(follower) && record.receives_ack(index));
     let story = story!(call, "entry-resent", "rule-progress", follower, index)
         .after(ack)
         .marking(Target::Handler);
@@ -352,7 +360,11 @@ fn resent(history: &History<'_>, call: &Record, follower: ServerId, index: u64) 
 
 fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
     let calls = history.since_start(call);
-    let applies = |index| calls.iter().find(|it| it.applied().any(|it| it == index));
+    let applies = |index| {
+        calls
+            .iter()
+            .find(|record| record.applied().any(|applied| applied == index))
+    };
     let (story, earlier) = if index > previous {
         let skipped = entries(previous + 1, index - 1);
         (
@@ -367,7 +379,7 @@ fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64)
     };
     match applies(earlier) {
         Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
-        None => story.after(calls.first().copied().filter(|it| it.moment > 0)),
+        None => story.after(calls.first().copied().filter(|start| start.moment > 0)),
     }
 }
 
@@ -377,11 +389,11 @@ fn persistent(variable: Persistent, state: &State) -> (&'static str, String, Str
     let code = |value: String| format!("`{value}`");
     match variable {
         Persistent::Term => {
-            let on_disk = saved.map_or(0, |it| it.term);
+            let on_disk = saved.map_or(0, |saved| saved.term);
             ("currentTerm", state.term.to_string(), on_disk.to_string())
         }
         Persistent::Vote => {
-            let on_disk = vote_value(saved.and_then(|it| it.voted_for));
+            let on_disk = vote_value(saved.and_then(|saved| saved.voted_for));
             ("votedFor", code(vote_value(state.voted_for)), code(on_disk))
         }
         Persistent::Log(index) => {
@@ -389,7 +401,7 @@ fn persistent(variable: Persistent, state: &State) -> (&'static str, String, Str
                 Some(term) => t!("phrase-entry-of-term", index, term),
                 None => t!("phrase-no-entry", index),
             };
-            let on_disk = saved.and_then(|it| it.log.term_at(index));
+            let on_disk = saved.and_then(|saved| saved.log.term_at(index));
             ("log", entry(state.log.term_at(index)), entry(on_disk))
         }
     }
@@ -397,14 +409,17 @@ fn persistent(variable: Persistent, state: &State) -> (&'static str, String, Str
 
 fn not_saved(history: &History<'_>, call: &Record, variable: Persistent) -> Story {
     let (name, memory, disk) = persistent(variable, &call.after);
-    let changes = |it: &Record| match variable {
-        Persistent::Term => it.before.term != it.after.term,
+    let changes = |record: &Record| match variable {
+        Persistent::Term => record.before.term != record.after.term,
         Persistent::Vote => {
-            it.before.voted_for != it.after.voted_for || it.before.term != it.after.term
+            record.before.voted_for != record.after.voted_for
+                || record.before.term != record.after.term
         }
-        Persistent::Log(index) => it.before.log.get(index) != it.after.log.get(index),
+        Persistent::Log(index) => record.before.log.get(index) != record.after.log.get(index),
     };
-    let culprit = history.up_to(call).find(|it| changes(it) || it.saves());
+    let culprit = history
+        .up_to(call)
+        .find(|record| changes(record) || record.saves());
     let culprit = culprit.unwrap_or(call);
     let handler = culprit.handler();
     let cause = if culprit.saves() {
@@ -434,7 +449,7 @@ fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> S
     state.saved.clone_from(&call.before.saved);
     let (name, memory, disk) = persistent(variable, &state);
     let mut story = story!(call, "not-restored", "rule-restore", name, memory, disk);
-    if let Some(save) = history.up_to(call).skip(1).find(|it| it.saves()) {
+    if let Some(save) = history.up_to(call).skip(1).find(|record| record.saves()) {
         story = story.after_outcome(save, t!("outcome-saves"));
     }
     story.flagging(name).with_context()
@@ -444,20 +459,22 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
     let (server, term) = (call.server, call.after.term);
     let calls = history.since_start(call).into_iter();
     let calls: Vec<_> = calls
-        .skip_while(|it| it.trigger != Trigger::ClientRead(read))
+        .skip_while(|record| record.trigger != Trigger::ClientRead(read))
         .collect();
     let arrival = calls.first().copied().unwrap_or(call);
     let successor = history
         .before(arrival)
-        .find(|it| it.is_elected() && it.after.term > term);
+        .find(|record| record.is_elected() && record.after.term > term);
     // A reply confirms the leadership only if its request was sent after the read arrived.
     let is_early = |reply: &&&Record| {
-        let request = history.sender(reply).and_then(|it| history.sender(it));
-        reply.receives_ack(0) && request.is_some_and(|it| it.position < arrival.position)
+        let request = history
+            .sender(reply)
+            .and_then(|responder| history.sender(responder));
+        reply.receives_ack(0) && request.is_some_and(|request| request.position < arrival.position)
     };
-    let acks = calls.iter().filter(|it| it.receives_ack(0));
+    let acks = calls.iter().filter(|record| record.receives_ack(0));
     let followers = call.with_peers(acks.copied());
-    let leader = successor.map_or(server, |it| it.server);
+    let leader = successor.map_or(server, |election| election.server);
     let cause = match (successor, calls.iter().rfind(is_early)) {
         _ if call.before.role == Role::Leader && term > call.before.term => {
             cause!("cause-read-higher-term", term)
@@ -478,11 +495,11 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
             cause!("cause-read-not-applied", server, is_new)
         }
     };
-    let election = calls.iter().copied().rfind(|it| it.is_elected());
+    let election = calls.iter().copied().rfind(|record| record.is_elected());
     let story = story.because(cause).after(successor).after([arrival]);
     let mut story = story.after(election);
     let mut earlier = history.calls.iter().take(arrival.position);
-    if let Some(write) = earlier.find(|it| it.applied().any(|it| it == index)) {
+    if let Some(write) = earlier.find(|record| record.applied().any(|applied| applied == index)) {
         story = story.after_outcome(write, t!("outcome-applies", index));
     }
     story.with_context()

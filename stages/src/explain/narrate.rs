@@ -32,17 +32,19 @@ pub(super) fn message(call: &Record) -> Option<MessageName> {
     Some(match &call.trigger {
         Trigger::Request { request, .. } => match &request.rpc {
             Rpc::RequestVote(_) => name!("message-vote-request"),
-            Rpc::AppendEntries(it) if it.entries.is_empty() => name!("message-heartbeat"),
-            Rpc::AppendEntries(it) => {
-                let entries = entries(it.prev_log_index + 1, it.last_index());
+            Rpc::AppendEntries(append) if append.entries.is_empty() => name!("message-heartbeat"),
+            Rpc::AppendEntries(append) => {
+                let entries = entries(append.prev_log_index + 1, append.last_index());
                 name!("message-entries", entries)
             }
             Rpc::Custom => name!("message-request", rpc = request.name),
         },
         Trigger::Reply { request, reply, .. } => match (&request.rpc, reply.is_positive) {
             (Rpc::RequestVote(_), true) => name!("message-vote"),
-            (Rpc::AppendEntries(it), true) if it.last_index() == 0 => name!("message-success"),
-            (Rpc::AppendEntries(it), true) => name!("message-ack", index = it.last_index()),
+            (Rpc::AppendEntries(append), true) if append.last_index() == 0 => {
+                name!("message-success")
+            }
+            (Rpc::AppendEntries(append), true) => name!("message-ack", index = append.last_index()),
             (Rpc::Custom, _) => name!("message-reply", rpc = request.name),
             (_, false) => name!("message-refusal"),
         },

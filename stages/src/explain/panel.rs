@@ -165,7 +165,7 @@ impl CallPanel {
         rows.push(effects(call));
         rows.retain(|row| !row.fields.is_empty());
         for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
-            field.name = field.name.as_deref().map(|it| language.name(it));
+            field.name = field.name.as_deref().map(|name| language.name(name));
             // In Go, `null` stands for a different zero value in each place.
             if language == SourceLanguage::Python {
                 field.value = language.name(&field.value);
@@ -232,7 +232,7 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
     let peer = |id: &ServerId| row(t!("panel-peer"), vec![plain(id.to_string())]);
     match &call.trigger {
         Trigger::Start => {
-            let saved = call.before.saved.as_ref().map(|it| &it.json);
+            let saved = call.before.saved.as_ref().map(|saved| &saved.json);
             vec![row(t!("panel-disk"), fields(saved.unwrap_or(&Value::Null)))]
         }
         Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout => Vec::new(),
@@ -269,7 +269,7 @@ fn effects(call: &Call) -> PanelRow {
     for effect in &call.effects {
         let part = match &effect.kind {
             EffectKind::Send(_, request) => {
-                let same = call.sent().filter(|(_, it, _)| it.name == request.name);
+                let same = call.sent().filter(|(_, sent, _)| sent.name == request.name);
                 let mut peers: Vec<ServerId> = same.map(|(to, ..)| to).collect();
                 peers.sort_unstable();
                 peers.dedup();
@@ -299,11 +299,11 @@ fn effects(call: &Call) -> PanelRow {
 }
 
 fn fields(value: &Value) -> Vec<Field> {
-    let Some(object) = value.as_object().filter(|it| !it.is_empty()) else {
+    let Some(object) = value.as_object().filter(|object| !object.is_empty()) else {
         return vec![plain(display(value))];
     };
     let mut all: Vec<_> = object.iter().collect();
-    let rank = |name: &str| FIELD_ORDER.iter().position(|it| *it == name);
+    let rank = |name: &str| FIELD_ORDER.iter().position(|field| *field == name);
     all.sort_by_key(|(name, _)| rank(name).unwrap_or(usize::MAX));
     let field = |(name, value): &(&String, &Value)| Field {
         name: Some(printable(name)),
@@ -369,8 +369,8 @@ fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<Stat
     let rows = names.into_iter().filter_map(|name| {
         let row = StateRow {
             name: language.name(name),
-            before: before.map(|it| variable(it, name, language)),
-            after: after.map(|it| variable(it, name, language)),
+            before: before.map(|state| variable(state, name, language)),
+            after: after.map(|state| variable(state, name, language)),
             is_wrong: wrong == Some(name),
         };
         let is_relevant = match name {
@@ -385,7 +385,12 @@ fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<Stat
 }
 
 fn variable(state: &State, name: &str, language: SourceLanguage) -> StateValue {
-    let terms = |log: &Log| log.entries().iter().map(|it: &Entry| it.term).collect();
+    let terms = |log: &Log| {
+        log.entries()
+            .iter()
+            .map(|entry: &Entry| entry.term)
+            .collect()
+    };
     StateValue::Text(match name {
         "role" => role_value(state.role).to_owned(),
         "currentTerm" => state.term.to_string(),

@@ -214,7 +214,7 @@ fn scenario_title(key: &str) -> &str {
 fn note(trial: &Trial) -> String {
     let scenario = trial.plan().and_then(|plan| plan.scenario);
     let title = trial_title(trial);
-    if scenario.is_some_and(|it| it.checks_vote_timer) {
+    if scenario.is_some_and(|scenario| scenario.checks_vote_timer) {
         t!("pass-note-vote-timer", title)
     } else {
         t!("pass-note", title)

@@ -53,7 +53,8 @@ impl SourceLanguage {
     /// is returned unchanged.
     pub fn name(self, name: &str) -> String {
         let event = name.strip_prefix("on");
-        let is_handler = event.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_uppercase()));
+        let is_handler =
+            event.is_some_and(|event| event.starts_with(|c: char| c.is_ascii_uppercase()));
         let is_ours = is_handler || NAMES.contains(&name);
         match (self, name) {
             (SourceLanguage::Python, "null") => "None".to_owned(),
@@ -90,8 +91,10 @@ pub fn handler_lines(source: &str, handler: &str) -> Option<RangeInclusive<u32>>
     let code = blank_out_text(source, is_python);
     let lines: Vec<&str> = code.split('\n').collect();
     // A later definition replaces an earlier one, but a nested one does not.
-    let definitions = (0..lines.len()).filter(|&it| defines(lines[it], handler));
-    let first = definitions.rev().min_by_key(|&it| indentation(lines[it]))?;
+    let definitions = (0..lines.len()).filter(|&index| defines(lines[index], handler));
+    let first = definitions
+        .rev()
+        .min_by_key(|&index| indentation(lines[index]))?;
     let length = if is_python {
         indented_block(&lines[first..])
     } else {
@@ -106,14 +109,16 @@ pub(super) fn argument_line(source: &str, line: u32, name: &str) -> u32 {
     let code = blank_out_text(source, false);
     let lines: Vec<&str> = code.split('\n').collect();
     let line = (line as usize).min(lines.len());
-    let first = lines[..line].iter().rposition(|it| it.contains("send("));
+    let first = lines[..line]
+        .iter()
+        .rposition(|text| text.contains("send("));
     let call = first.map(|first| first..first + bracketed_block(&lines[first..]));
-    let Some(call) = call.filter(|it| line <= it.end) else {
+    let Some(call) = call.filter(|call| line <= call.end) else {
         return line as u32;
     };
     let has_name = |&index: &usize| {
         let rest = lines[index].trim_start().strip_prefix(name);
-        rest.is_some_and(|it| !it.starts_with(is_word))
+        rest.is_some_and(|rest| !rest.starts_with(is_word))
     };
     call.clone().find(has_name).unwrap_or(call.start) as u32 + 1
 }
@@ -155,10 +160,10 @@ fn bracketed_block(lines: &[&str]) -> usize {
     let mut depth = 0;
     let last = (0..lines.len()).find(|&index| {
         depth += nesting(lines[index]);
-        let mut rest = lines[index + 1..].iter().map(|it| it.trim_start());
+        let mut rest = lines[index + 1..].iter().map(|line| line.trim_start());
         depth <= 0
             && !lines[index].trim_end().ends_with(['=', '>'])
-            && !rest.next().is_some_and(|it| it.starts_with('{'))
+            && !rest.next().is_some_and(|next| next.starts_with('{'))
     });
     last.map_or(1, |index| index + 1)
 }
@@ -269,7 +274,7 @@ mod tests {
     #[test]
     fn only_names_of_the_api_are_translated() {
         let names = |language: SourceLanguage| {
-            ["onRequestVote", "votedFor", "online", "\"votedFor\""].map(|it| language.name(it))
+            ["onRequestVote", "votedFor", "online", "\"votedFor\""].map(|name| language.name(name))
         };
         let python = ["on_request_vote", "voted_for", "online", "\"votedFor\""];
         assert_eq!(names(SourceLanguage::Python), python);

@@ -178,7 +178,7 @@ impl Story {
 
     /// Adds a step for each of `calls`.
     pub(super) fn after<'r>(mut self, calls: impl IntoIterator<Item = &'r Record>) -> Story {
-        let steps = calls.into_iter().map(|it| KeyStep::Call(it.position));
+        let steps = calls.into_iter().map(|call| KeyStep::Call(call.position));
         self.key_steps.extend(steps);
         self
     }
@@ -199,7 +199,7 @@ impl Story {
     ) -> Story {
         let Some(entry) = entry else { return self };
         let earlier = history.calls.iter().take(self.call.unwrap_or(usize::MAX));
-        let mut stores = earlier.filter(|it| it.stores(index, entry));
+        let mut stores = earlier.filter(|call| call.stores(index, entry));
         self = self.after(stores.next());
         if let Some(last) = stores.next_back() {
             let holders = history.holders(last, index, entry);
@@ -213,7 +213,7 @@ impl Story {
     pub(super) fn finish(self, history: &History<'_>, source: Option<&str>) -> Explanation {
         let (language, replay) = (history.language, history.replay);
         let text = |message: &str| Text::new(message, language);
-        let call = self.call.and_then(|it| history.calls.get(it));
+        let call = self.call.and_then(|position| history.calls.get(position));
         let steps = self.steps(history, call);
         let mut label = RunLabel::new(replay);
         if replay.trial.shrunk.is_some() {
@@ -237,7 +237,7 @@ impl Story {
                 rule: text(self.rule),
             },
             label,
-            mark: call.map(|it| mark(history, it, &self.target, source)),
+            mark: call.map(|call| mark(history, call, &self.target, source)),
             variable: self.variable,
             language,
         }
@@ -245,8 +245,8 @@ impl Story {
 
     fn steps(&self, history: &History<'_>, call: Option<&Record>) -> Vec<Step> {
         let delayed = call.filter(|_| self.has_context);
-        let delayed = delayed.and_then(|it| delayed_message(history, it));
-        let is_old = delayed.is_some_and(|it| Some(it.position) == self.call);
+        let delayed = delayed.and_then(|call| delayed_message(history, call));
+        let is_old = delayed.is_some_and(|call| Some(call.position) == self.call);
         let failing = match call {
             Some(call) => {
                 let trigger = narrate::trigger(history, call, is_old);
@@ -260,7 +260,7 @@ impl Story {
             },
         };
         let mut drafts = self.key_drafts(history);
-        if let Some(delay) = delayed.and_then(|it| Draft::delay(history, it)) {
+        if let Some(delay) = delayed.and_then(|call| Draft::delay(history, call)) {
             drafts.push(delay);
         }
         drafts.push(failing);
@@ -281,7 +281,7 @@ impl Story {
             let (KeyStep::Call(position)
             | KeyStep::Outcome(position, _)
             | KeyStep::Text(position, _)) = *step;
-            let is_new = drafts.iter().all(|it| it.call != Some(position));
+            let is_new = drafts.iter().all(|draft| draft.call != Some(position));
             if !is_new || self.call.is_some_and(|last| position >= last) {
                 continue;
             }
@@ -327,13 +327,13 @@ fn delayed_message<'h>(history: &'h History<'_>, call: &'h Record) -> Option<&'h
     let is_reply = matches!(call.trigger, crate::api::Trigger::Reply { .. });
     let request = history.sender(call).filter(|_| is_reply);
     let mut legs = std::iter::once(call).chain(request);
-    legs.find(|it| history.is_delayed(it))
+    legs.find(|leg| history.is_delayed(leg))
         .filter(|_| !history.is_duplicate(call))
 }
 
 /// Adds faults and elections to `drafts`, whose last is the failing step.
 fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
-    let moments = || drafts.iter().map(|it| it.moment);
+    let moments = || drafts.iter().map(|draft| draft.moment);
     let (first, last) = (moments().min().unwrap_or(0), moments().max().unwrap_or(0));
     let faults = history.faults(last.saturating_sub(1));
     let faults = faults.iter().rev().map(|fault| Draft {
@@ -343,20 +343,20 @@ fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
         text: narrate::fault(fault),
     });
     let elections = history.calls.iter().rev();
-    let elections = elections.filter(|it| it.moment < last && it.is_elected());
-    let elections = elections.map(|it| Draft::new(it, narrate::call(history, it)));
-    let is_told = |it: &Draft| drafts.iter().any(|other| other.text.contains(&it.text));
-    let all = faults.chain(elections).filter(|it| !is_told(it));
-    let (mut earlier, mut between): (Vec<_>, Vec<_>) = all.partition(|it| it.moment <= first);
+    let elections = elections.filter(|call| call.moment < last && call.is_elected());
+    let elections = elections.map(|call| Draft::new(call, narrate::call(history, call)));
+    let is_told = |draft: &Draft| drafts.iter().any(|other| other.text.contains(&draft.text));
+    let all = faults.chain(elections).filter(|draft| !is_told(draft));
+    let (mut earlier, mut between): (Vec<_>, Vec<_>) = all.partition(|draft| draft.moment <= first);
     between.truncate(MAX_VISIBLE_STEPS.saturating_sub(drafts.len()));
-    earlier.sort_by_key(|it| std::cmp::Reverse(it.moment));
+    earlier.sort_by_key(|draft| std::cmp::Reverse(draft.moment));
     earlier.truncate(MAX_STEPS.saturating_sub(drafts.len() + between.len()));
     drafts.splice(0..0, earlier.into_iter().chain(between));
 }
 
 /// Sorts the drafts, and joins those of one event.
 fn merge(history: &History<'_>, mut drafts: Vec<Draft>) -> Vec<Step> {
-    drafts.sort_by_key(|it| it.moment);
+    drafts.sort_by_key(|draft| draft.moment);
     drafts.dedup_by(|later, first| {
         let is_same_event = later.moment == first.moment;
         if is_same_event {
@@ -394,20 +394,20 @@ fn mark(history: &History<'_>, call: &Record, target: &Target, source: Option<&s
     let handler = history.language.name(&call.handler());
     let is_failing = history.failure.call == Some(call.position);
     // The line comes from the program, so it may be anything.
-    let lines = source.map_or(u32::MAX, |it| it.lines().count() as u32);
+    let lines = source.map_or(u32::MAX, |source| source.lines().count() as u32);
     let line = history.failure.line;
-    let line = line.filter(|it| is_failing && (1..=lines).contains(it));
+    let line = line.filter(|line| is_failing && (1..=lines).contains(line));
     Mark {
         line: match (target, source) {
             (Target::Handler, _) => None,
             (Target::Sent(name), Some(source))
                 if history.language == SourceLanguage::JavaScript =>
             {
-                line.map(|it| argument_line(source, it, name))
+                line.map(|line| argument_line(source, line, name))
             }
             _ => line,
         },
-        handler_lines: source.and_then(|it| handler_lines(it, &handler)),
+        handler_lines: source.and_then(|source| handler_lines(source, &handler)),
         handler,
     }
 }

@@ -31,13 +31,15 @@ impl Text {
     /// Parses a message, and translates the names of our API to `language`.
     pub fn new(message: &str, language: SourceLanguage) -> Text {
         let parts = message.split('`').enumerate();
-        let spans = parts.filter(|(_, it)| !it.is_empty()).map(|(index, part)| {
-            let part = part.replace(LITERAL_BACKTICK, "`");
-            match index % 2 {
-                0 => Span::Plain(part),
-                _ => Span::Code(language.name(&part)),
-            }
-        });
+        let spans = parts
+            .filter(|(_, part)| !part.is_empty())
+            .map(|(index, part)| {
+                let part = part.replace(LITERAL_BACKTICK, "`");
+                match index % 2 {
+                    0 => Span::Plain(part),
+                    _ => Span::Code(language.name(&part)),
+                }
+            });
         Text(spans.collect())
     }
 
@@ -75,7 +77,9 @@ impl Span {
 /// Formats the text without markup.
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|it| f.write_str(it.as_str()))
+        self.0
+            .iter()
+            .try_for_each(|span| f.write_str(span.as_str()))
     }
 }
 

@@ -26,7 +26,7 @@ pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
 fn observation(call: Option<&Record>, violation: &Violation) -> Story {
     let details = capitalize(&describe::detail(&violation.detail)) + ".";
     Story {
-        call: call.map(|it| it.position),
+        call: call.map(|call| call.position),
         headline: t!("violation").to_owned(),
         step: t!("violation.step").to_owned(),
         mark: t!("violation.label").to_owned(),
@@ -39,7 +39,7 @@ fn observation(call: Option<&Record>, violation: &Violation) -> Story {
 
 /// Finds a server that is a leader, or has committed entries, before the first event.
 fn wrong_start(history: &History<'_>) -> Option<Story> {
-    let mut starts = history.calls.iter().take_while(|it| it.moment == 0);
+    let mut starts = history.calls.iter().take_while(|call| call.moment == 0);
     starts.find_map(|call| {
         let (name, value) = match (call.after.role, call.after.commit_index) {
             (Role::Leader, _) => ("role", "\"leader\"".to_owned()),
@@ -61,7 +61,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             of(second)?;
             let election = history
                 .of(first)
-                .find(|it| it.is_elected() && it.after.term == term.0);
+                .find(|record| record.is_elected() && record.after.term == term.0);
             story!(call, "two-leaders", "rule-majority", term, first)
                 .after(election)
                 .flagging("role")
@@ -148,7 +148,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             let first = history
                 .calls
                 .iter()
-                .find(|it| it.applied().any(|it| it == index))?;
+                .find(|record| record.applied().any(|applied| applied == index))?;
             let story = story!(
                 call,
                 "applied-differently",
@@ -184,8 +184,9 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
         }
         ViolationDetail::AppendFromNonLeader { server, term } => {
             of(server)?;
-            let steps_down =
-                |it: &&Record| it.before.role == Role::Leader && it.after.role != Role::Leader;
+            let steps_down = |record: &&Record| {
+                record.before.role == Role::Leader && record.after.role != Role::Leader
+            };
             let role = role_value(call.after.role);
             let story = story!(
                 call,
@@ -218,7 +219,7 @@ fn two_votes(
     let has_vote = |state: &crate::api::State| (state.term, state.voted_for) == (term, Some(first));
     let vote = history
         .up_to(call)
-        .find(|it| has_vote(&it.after) && !has_vote(&it.before));
+        .find(|record| has_vote(&record.after) && !has_vote(&record.before));
     let name = |id| {
         if id == call.server {
             t!("phrase-itself").to_owned()
@@ -226,7 +227,7 @@ fn two_votes(
             servers(&[id])
         }
     };
-    let forgets = |it: &&Record| has_vote(&it.before) && !has_vote(&it.after);
+    let forgets = |record: &&Record| has_vote(&record.before) && !has_vote(&record.after);
     let story = story!(
         call,
         "two-votes",
@@ -260,16 +261,24 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     let (term, majority) = (call.after.term, history.majority());
     let calls = history.in_term(call);
     let select = |is_selected: &dyn Fn(&Record) -> bool| -> Vec<&Record> {
-        calls.iter().copied().filter(|it| is_selected(it)).collect()
+        calls
+            .iter()
+            .copied()
+            .filter(|record| is_selected(record))
+            .collect()
     };
-    let is_old = |it: &Record| matches!(it.vote_reply(), Some((_, old, true)) if old.term < term);
-    let (votes, late) = (select(&|it| it.receives_vote(term)), select(&is_old));
+    let is_old =
+        |record: &Record| matches!(record.vote_reply(), Some((_, old, true)) if old.term < term);
+    let (votes, late) = (
+        select(&|record| record.receives_vote(term)),
+        select(&is_old),
+    );
     let mut voters = call.with_peers(votes.iter().copied());
     if calls
         .iter()
-        .all(|it| it.after.voted_for != Some(call.server))
+        .all(|record| record.after.voted_for != Some(call.server))
     {
-        voters.retain(|&it| it != call.server);
+        voters.retain(|&voter| voter != call.server);
     }
     let (count, size) = (voters.len(), history.size());
     let story = story!(
@@ -285,10 +294,10 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     .after(calls.first().copied())
     .after(votes.iter().copied())
     .flagging("role");
-    let earlier = history.since_start(call).into_iter().rfind(|it| {
-        it.after.term < term
-            && it.receives_vote(it.before.term)
-            && it.peer().is_some_and(|it| !voters.contains(&it))
+    let earlier = history.since_start(call).into_iter().rfind(|record| {
+        record.after.term < term
+            && record.receives_vote(record.before.term)
+            && record.peer().is_some_and(|peer| !voters.contains(&peer))
     });
     match (call.vote_reply(), late.last(), earlier) {
         _ if call.before.role == Role::Follower => story.because(cause!("cause-not-a-candidate")),
@@ -321,7 +330,7 @@ fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
 
 /// Checks whether a leader would commit `index` if it sorted its servers' indexes as strings.
 fn text_sort(history: &History<'_>, call: &Record, index: u64) -> Option<Cause> {
-    let matches = call.after.match_index.iter().map(|&(_, it)| it);
+    let matches = call.after.match_index.iter().map(|&(_, matched)| matched);
     let mut all: Vec<u64> = matches.chain([call.after.log.last_index()]).collect();
     all.sort_unstable();
     let position = history.size() - history.majority();
@@ -408,7 +417,9 @@ fn follower_commit(call: &Record, story: Story) -> Story {
 fn wrong_match(history: &History<'_>, call: &Record, follower: ServerId, index: u64) -> Story {
     let story =
         story!(call, "wrong-match", "rule-progress", follower, index).flagging("matchIndex");
-    let request = history.sender(call).and_then(|it| history.sender(it));
+    let request = history
+        .sender(call)
+        .and_then(|responder| history.sender(responder));
     let story = match call.append_reply() {
         _ if call.is_elected() => story
             .because(cause!("cause-match-at-election"))

@@ -50,8 +50,9 @@ impl Engine for QuickJs {
         self.interrupts.set(0);
         self.context.with(|context| {
             let functions = self.functions.clone().restore(&context);
-            let function = functions.and_then(|it| it.get::<_, Function<'_>>(function));
-            let reply = function.and_then(|it| it.call((argument,)));
+            let function =
+                functions.and_then(|functions| functions.get::<_, Function<'_>>(function));
+            let reply = function.and_then(|function| function.call((argument,)));
             let reply = reply.map_err(|_| {
                 context.catch();
                 EngineError::OutOfMemory

@@ -66,7 +66,8 @@ impl Simulator {
         let remaining = request.actions.strip_prefix(&self.performed[..]);
         let continues = |world: &World| {
             let is_ahead = |&(number, ..): &(u64, u64, String)| number >= world.events();
-            world.seed() == request.seed && remaining.is_some_and(|it| it.iter().all(is_ahead))
+            world.seed() == request.seed
+                && remaining.is_some_and(|actions| actions.iter().all(is_ahead))
         };
         if let Some(world) = self.world.take().filter(continues) {
             return world;

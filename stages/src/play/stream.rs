@@ -202,7 +202,10 @@ impl Stream {
             actions.insert(0, Action::Abandon);
         }
         if actions.iter().any(calls_handler) {
-            let earlier = run.actions().iter().filter(|it| it.number < run.moment());
+            let earlier = run
+                .actions()
+                .iter()
+                .filter(|action| action.number < run.moment());
             let added = (run.moment()..).zip(actions.iter().cloned());
             let added = added.map(|(number, action)| RunAction {
                 number,
@@ -251,7 +254,7 @@ impl Stream {
         if self.requested.is_some() || self.error.is_some() {
             return None;
         }
-        let encode = |it: &RunAction| (it.number, it.time.0, it.action.to_string());
+        let encode = |action: &RunAction| (action.number, action.time.0, action.action.to_string());
         let (seed, actions) = (id.0, id.1.iter().map(encode).collect());
         self.requested = Some(id);
         Some(Output::Send(Request {

@@ -28,9 +28,12 @@ pub fn status(world: &World, playhead: Playhead, stage: Stage) -> (String, Strin
     } else {
         observed_status(world)
     };
-    let is_reelecting = world.hosts().iter().any(|it| it.node().term().0 > 1);
-    let is_writing = world.clients().iter().any(|it| it.current().is_some());
-    let has_crash = world.hosts().iter().any(|it| !it.is_up());
+    let is_reelecting = world.hosts().iter().any(|host| host.node().term().0 > 1);
+    let is_writing = world
+        .clients()
+        .iter()
+        .any(|client| client.current().is_some());
+    let has_crash = world.hosts().iter().any(|host| !host.is_up());
     let sentences = [
         (!details.is_empty()).then_some(&*details),
         (stage < Stage::Persistence && has_crash).then(|| t!("play-hint-restarts")),
@@ -63,7 +66,8 @@ pub fn counterexample(run: &Run, stage: Stage) -> Option<Counterexample> {
     let mut violations = worst_violation(latest)
         .into_iter()
         .chain(latest.violations());
-    let violation = violations.find(|it| !matches!(it.detail, ViolationDetail::Aborted(_)))?;
+    let violation =
+        violations.find(|violation| !matches!(violation.detail, ViolationDetail::Aborted(_)))?;
     let failure = RecordedFailure::Violation(violation.clone());
     let mut counterexample = explain_recording(run, &failure);
     if lacks_log_rules(stage) && may_need_log_rules(run, violation) {
@@ -95,7 +99,9 @@ pub fn properties(world: &World) -> PropertiesView {
     all.sort_by_key(|property| !property.is_theorem());
     for property in all {
         match safety_verdict(world, property) {
-            Verdict::Violated(RecordedFailure::Violation(it)) => view.violated.push(finding(it)),
+            Verdict::Violated(RecordedFailure::Violation(violation)) => {
+                view.violated.push(finding(violation))
+            }
             Verdict::Violated(RecordedFailure::Liveness(..)) => {}
             Verdict::Warned(warning) => {
                 view.warnings.push(finding(warning));
@@ -127,7 +133,11 @@ fn add_unchecked(view: &mut PropertiesView, name: &'static str, reason: Reason) 
         Reason::Missing(Requirement::Core) => t!("play-unchecked-core"),
         Reason::Missing(_) => t!("play-unchecked-features"),
     };
-    match view.unchecked.iter_mut().find(|it| it.reason == reason) {
+    match view
+        .unchecked
+        .iter_mut()
+        .find(|group| group.reason == reason)
+    {
         Some(group) => group.names.push(name),
         None => view.unchecked.push(UncheckedGroup {
             reason: reason.to_owned(),

@@ -68,8 +68,10 @@ pub struct Plan {
 impl Trial {
     /// Returns the hand-written scenarios of `stage`, followed by its first `seeds` seeds.
     pub fn all(stage: Stage, seeds: u32) -> impl Iterator<Item = Trial> {
-        let scenarios = SCENARIOS.iter().filter(move |it| it.first_stage <= stage);
-        let scenarios = scenarios.map(|it| Origin::Scenario(it.key.to_owned()));
+        let scenarios = SCENARIOS
+            .iter()
+            .filter(move |scenario| scenario.first_stage <= stage);
+        let scenarios = scenarios.map(|scenario| Origin::Scenario(scenario.key.to_owned()));
         let origins = scenarios.chain((1..=seeds).map(Origin::Seed));
         origins.map(move |origin| Trial {
             stage,
@@ -85,7 +87,8 @@ impl Trial {
     /// Panics if the stage has no such scenario, which a test rules out.
     pub fn example(stage: Stage) -> Trial {
         let mut scenarios = SCENARIOS.iter();
-        let example = scenarios.find(|it| it.first_stage == stage && it.is_example);
+        let example =
+            scenarios.find(|scenario| scenario.first_stage == stage && scenario.is_example);
         let key = example.expect("every stage has an example").key;
         Trial {
             stage,
@@ -115,7 +118,8 @@ impl Trial {
         match (&self.origin, &self.shrunk) {
             (Origin::Scenario(key), None) => {
                 let mut all = SCENARIOS.iter();
-                let scenario = all.find(|it| it.key == key && it.first_stage <= self.stage)?;
+                let scenario =
+                    all.find(|scenario| scenario.key == key && scenario.first_stage <= self.stage)?;
                 Some(scenario.plan(self.stage))
             }
             (Origin::Seed(seed), None) => {
@@ -153,12 +157,12 @@ impl Plan {
 
     /// Returns whether the leader must keep its term for a while after reaching the goal.
     pub fn is_steady(&self) -> bool {
-        self.scenario.is_some_and(|it| it.is_steady)
+        self.scenario.is_some_and(|scenario| scenario.is_steady)
     }
 
     /// Returns whether the goal must be reached without a client's help.
     pub(crate) fn is_quiet(&self) -> bool {
-        self.scenario.is_some_and(|it| it.is_quiet)
+        self.scenario.is_some_and(|scenario| scenario.is_quiet)
     }
 
     /// Returns the complete scenario. The recovery phase has the usual latency, and a client tests
@@ -201,9 +205,9 @@ impl Plan {
 
     fn has_fair_settings(&self) -> bool {
         let (cluster, link) = (&self.faults.cluster, self.faults.cluster.link);
-        let only_delays = |it: &InitialLink| {
-            let stragglers = it.change.stragglers;
-            it.change
+        let only_delays = |link: &InitialLink| {
+            let stragglers = link.change.stragglers;
+            link.change
                 == LinkChange {
                     stragglers,
                     ..LinkChange::default()
@@ -234,7 +238,9 @@ impl Plan {
         let Some(steps) = steps.collect::<Option<Vec<_>>>() else {
             return false;
         };
-        let settle = steps.iter().position(|(_, it)| **it == Action::SettleAll);
+        let settle = steps
+            .iter()
+            .position(|(_, action)| **action == Action::SettleAll);
         let (faults, recovery) = steps.split_at(settle.unwrap_or(steps.len()));
         let is_recovery_fair = match recovery {
             [] | [_] => true,

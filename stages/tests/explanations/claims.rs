@@ -67,13 +67,13 @@ impl<'a> Claim<'a> {
         let duration = split(" ms", 1.0)
             .or_else(|| split(" s", 1_000.0))
             .or_else(|| split(" µs", 0.001));
-        let (pattern, numbers) = pattern(duration.as_ref().map_or(sentence, |it| &it.0));
+        let (pattern, numbers) = pattern(duration.as_ref().map_or(sentence, |(text, _)| &text));
         Claim {
             replay,
             step,
             pattern,
             numbers,
-            duration_ms: duration.map(|it| it.1),
+            duration_ms: duration.map(|(_, ms)| ms),
         }
     }
 
@@ -91,9 +91,12 @@ impl<'a> Claim<'a> {
         let is_cut = |world: &World, from, to| world.link(from, to).unwrap().cut;
         let holds = |world: &World| {
             if self.pattern.contains(" crash") {
-                Some(ids.iter().all(|&it| !world.host(it).unwrap().is_up()))
+                Some(ids.iter().all(|&id| !world.host(id).unwrap().is_up()))
             } else if self.pattern.contains(" isolated") || self.pattern.contains(" separated") {
-                let mut rest = world.hosts().iter().filter(|it| !ids.contains(&it.id()));
+                let mut rest = world
+                    .hosts()
+                    .iter()
+                    .filter(|host| !ids.contains(&host.id()));
                 Some(rest.all(|a| {
                     ids.iter()
                         .all(|&b| is_cut(world, a.id(), b) && is_cut(world, b, a.id()))
@@ -155,10 +158,10 @@ impl<'a> Claim<'a> {
         let world = self.world();
         let hosts = world.hosts().iter().filter(|host| {
             let mut calls = self.replay.calls[..=self.step.call.unwrap()].iter();
-            let last = calls.rfind(|it| it.server == host.id()).unwrap();
+            let last = calls.rfind(|call| call.server == host.id()).unwrap();
             last.after.as_ref().unwrap().log.term_at(index) == Some(term)
         });
-        hosts.map(|it| it.id().0).collect()
+        hosts.map(|host| host.id().0).collect()
     }
 
     /// Checks that a message of this event arrives after a later one, or after 100 ms.
@@ -170,8 +173,8 @@ impl<'a> Claim<'a> {
         let sent_in = self.step.moment - 1;
         while let Some(event) = world.step() {
             let mut calls = self.replay.calls.iter();
-            let Some(arrival) = calls.find(|it| {
-                it.moment == event.number + 1 && it.server.0 == to && peer(it) == Some(from)
+            let Some(arrival) = calls.find(|call| {
+                call.moment == event.number + 1 && call.server.0 == to && peer(call) == Some(from)
             }) else {
                 continue;
             };
@@ -190,7 +193,7 @@ impl<'a> Claim<'a> {
     fn trigger(&self, call: &Call, predicate: &str) -> Option<bool> {
         let mut earlier = self.replay.calls[..self.step.call?]
             .iter()
-            .filter(|it| it.server == call.server);
+            .filter(|other| other.server == call.server);
         Some(match predicate {
             "starts" => call.trigger == Trigger::Start && earlier.next().is_none(),
             "restarts" => call.trigger == Trigger::Start && earlier.next().is_some(),
@@ -209,7 +212,7 @@ impl<'a> Claim<'a> {
                 (!message.ends_with("(term #)") || numbers.pop() == term)
                     && (!message.contains("from server #") || numbers.pop() == peer(call))
                     && (!message.contains("duplicate")
-                        || earlier.any(|it| it.trigger == call.trigger))
+                        || earlier.any(|other| other.trigger == call.trigger))
                     && is_message(call, message, &numbers)
             }
         })
@@ -217,13 +220,15 @@ impl<'a> Claim<'a> {
 
     fn outcome(&self, call: &Call, after: &State, predicate: &str, n: &[u64]) -> Option<bool> {
         let before = &call.before;
-        let verdict = call.reply.as_ref().map(|it| it.is_positive);
-        let has = |kind: &dyn Fn(&EffectKind) -> bool| call.effects.iter().any(|it| kind(&it.kind));
-        let applies = |index| has(&|it| matches!(*it, EffectKind::Apply(at, _) if at == index));
-        let answers = has(&|it| matches!(it, EffectKind::Answer(_)));
+        let verdict = call.reply.as_ref().map(|reply| reply.is_positive);
+        let has = |kind: &dyn Fn(&EffectKind) -> bool| {
+            call.effects.iter().any(|effect| kind(&effect.kind))
+        };
+        let applies = |index| has(&|kind| matches!(*kind, EffectKind::Apply(at, _) if at == index));
+        let answers = has(&|kind| matches!(kind, EffectKind::Answer(_)));
         let timer_ms = |timer| call.timer_delay_us(timer).map(|us| us / 1_000);
         let appends = || {
-            call.sent().filter_map(|(to, it, _)| match &it.rpc {
+            call.sent().filter_map(|(to, sent, _)| match &sent.rpc {
                 Rpc::AppendEntries(request) => Some((to.0, request)),
                 _ => None,
             })
@@ -233,8 +238,8 @@ impl<'a> Claim<'a> {
             |term| after.role == Role::Candidate && after.term == term && before.term < term;
         let is_changed = |index| after.log.get(index) != before.log.get(index);
         let commits = |index| before.commit_index < index && index <= after.commit_index;
-        let saves_all = after.saved.as_ref().is_some_and(|it| {
-            (it.term, it.voted_for, &it.log) == (after.term, after.voted_for, &after.log)
+        let saves_all = after.saved.as_ref().is_some_and(|saved| {
+            (saved.term, saved.voted_for, &saved.log) == (after.term, after.voted_for, &after.log)
         });
         Some(match predicate {
             "becomes leader" => is_elected,
@@ -344,19 +349,19 @@ impl<'a> Claim<'a> {
             "sends AppendEntries" | "sends the wrong entry for index #" => appends().count() > 0,
             "sends no heartbeat to server #" => appends().all(|(to, _)| to != n[0]),
             "retries with prevLogIndex #" => {
-                appends().any(|(to, it)| Some(to) == peer(call) && it.prev_log_index == n[0])
+                appends().any(|(to, sent)| Some(to) == peer(call) && sent.prev_log_index == n[0])
             }
             "sends server # a request that ends at index #" => {
-                appends().any(|(to, it)| to == n[0] && it.last_index() == n[1])
+                appends().any(|(to, sent)| to == n[0] && sent.last_index() == n[1])
             }
             "sends a request that ends at index #" => {
-                appends().any(|(_, it)| it.last_index() == n[0])
+                appends().any(|(_, sent)| sent.last_index() == n[0])
             }
             "sends server # a request without entries" => {
-                appends().any(|(to, it)| to == n[0] && it.entries.is_empty())
+                appends().any(|(to, sent)| to == n[0] && sent.entries.is_empty())
             }
             "sends entry # to server # again" => appends()
-                .any(|(to, it)| to == n[1] && it.indexed_entries().any(|(at, _)| at == n[0])),
+                .any(|(to, sent)| to == n[1] && sent.indexed_entries().any(|(at, _)| at == n[0])),
             "never tries an earlier index" => self
                 .later_requests(call)
                 .all(|(previous, _)| Some(previous) >= request_field(call, "prevLogIndex")),
@@ -373,9 +378,9 @@ impl<'a> Claim<'a> {
             | "applies another entry #"
             | "applies its own entry #" => applies(n[0]),
             "applies the wrong command" => has(
-                &|it| matches!(*it, EffectKind::Apply(at, command) if after.log.get(at).unwrap().command != command),
+                &|kind| matches!(*kind, EffectKind::Apply(at, command) if after.log.get(at).unwrap().command != command),
             ),
-            "saves its state" => has(&|it| *it == EffectKind::Save),
+            "saves its state" => has(&|kind| *kind == EffectKind::Save),
             "answers read #" | "answers the read without entry #" => answers,
             "has a majority, but does not answer" => !answers,
             "does not return"
@@ -404,7 +409,7 @@ impl<'a> Claim<'a> {
             _ if predicate.starts_with("runs ") => predicate.contains(&*call.trigger.handler()),
             _ => {
                 let field = predicate.strip_prefix("sends ")?.strip_suffix(" #")?;
-                call.sent().any(|(_, it, _)| it.json[field] == n[0])
+                call.sent().any(|(_, sent, _)| sent.json[field] == n[0])
             }
         })
     }
@@ -416,12 +421,13 @@ impl<'a> Claim<'a> {
             .replay
             .calls
             .iter()
-            .filter(|it| it.moment > call.moment);
-        let received =
-            later.filter(|it| Some(it.server.0) == peer(call) && peer(it) == Some(call.server.0));
-        received.filter_map(|it| match &it.trigger {
+            .filter(|other| other.moment > call.moment);
+        let received = later.filter(|other| {
+            Some(other.server.0) == peer(call) && peer(other) == Some(call.server.0)
+        });
+        received.filter_map(|other| match &other.trigger {
             Trigger::Request { request, .. } => match &request.rpc {
-                Rpc::AppendEntries(it) => Some((it.prev_log_index, it.last_index())),
+                Rpc::AppendEntries(other) => Some((other.prev_log_index, other.last_index())),
                 _ => None,
             },
             _ => None,
@@ -433,19 +439,22 @@ impl<'a> Claim<'a> {
         let (calls, n) = (&self.replay.calls, &self.numbers[..]);
         let call = &calls[self.step.call?];
         let start = self.replay.plan.recovery_at();
-        let elections = calls.iter().filter(|it| {
-            it.before.role != Role::Leader
-                && it.after.as_ref().is_ok_and(|it| it.role == Role::Leader)
+        let elections = calls.iter().filter(|other| {
+            other.before.role != Role::Leader
+                && other
+                    .after
+                    .as_ref()
+                    .is_ok_and(|state| state.role == Role::Leader)
         });
         let recent = elections
             .clone()
-            .filter(|it| Some(it.time) >= start)
+            .filter(|other| Some(other.time) >= start)
             .count() as u64;
-        let own = || calls.iter().filter(|it| it.server == call.server);
+        let own = || calls.iter().filter(|other| other.server == call.server);
         let supporters = |name: &str, last: u64| {
-            let replies = own().filter(|it| it.moment <= call.moment).filter_map(|it| match &it.trigger {
+            let replies = own().filter(|other| other.moment <= call.moment).filter_map(|other| match &other.trigger {
                 Trigger::Reply { from, request, reply } if reply.is_positive && request.name == name => {
-                    let covers = !matches!(&request.rpc, Rpc::AppendEntries(it) if it.last_index() < last);
+                    let covers = !matches!(&request.rpc, Rpc::AppendEntries(other) if other.last_index() < last);
                     (covers && request.json["term"] == call.before.term).then_some(*from)
                 }
                 _ => None,
@@ -455,8 +464,8 @@ impl<'a> Claim<'a> {
         let size = self.replay.plan.faults.cluster.servers;
         let mut delays_ms = calls
             .iter()
-            .filter(|it| Some(it.time) >= start)
-            .filter_map(|it| Some(it.timer_delay_us(Timer::Election)? / 1_000));
+            .filter(|other| Some(other.time) >= start)
+            .filter_map(|other| Some(other.timer_delay_us(Timer::Election)? / 1_000));
         Some(match self.pattern.as_str() {
             "No leader was elected within # seconds" => elections.count() == 0,
             "No new leader was elected within # seconds" => recent == 0,
@@ -467,13 +476,13 @@ impl<'a> Claim<'a> {
             "In term #, it had only its own vote, but a majority is #" => call
                 .after
                 .as_ref()
-                .is_ok_and(|it| it.voted_for == Some(call.server)),
+                .is_ok_and(|state| state.voted_for == Some(call.server)),
             "onStart did not call setTimer for it, so the server kept waiting instead of starting an election" =>
             {
-                let later = own().filter(|it| it.moment > call.moment);
+                let later = own().filter(|other| other.moment > call.moment);
                 later
-                    .filter(|it| it.before.role == Role::Follower)
-                    .all(|it| it.sent().count() == 0)
+                    .filter(|other| other.before.role == Role::Follower)
+                    .all(|other| other.sent().count() == 0)
             }
             "Server # won # of # votes, but did not become leader" => {
                 [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] > size
@@ -483,34 +492,33 @@ impl<'a> Claim<'a> {
             }
             "Every election timeout was T" => {
                 // Code that polls a deadline has other delays, so also accept the time it took.
-                let campaigns =
-                    own().filter(|it| it.sent().any(|(_, it, _)| it.name == "RequestVote"));
+                let campaigns = own()
+                    .filter(|other| other.sent().any(|(_, sent, _)| sent.name == "RequestVote"));
                 let times: Vec<_> = campaigns
-                    .map(|it| it.time)
-                    .filter(|&it| Some(it) >= start)
+                    .map(|other| other.time)
+                    .filter(|&time| Some(time) >= start)
                     .collect();
                 let is_timeout = |ms| Some(ms) == self.duration_ms;
                 delays_ms.all(is_timeout)
                     || times
                         .windows(2)
-                        .all(|it| is_timeout((it[1].0 - it[0].0) / 1_000))
+                        .all(|pair| is_timeout((pair[1].0 - pair[0].0) / 1_000))
             }
             "It committed entry #, but never applied it" => own()
-                .flat_map(|it| &it.effects)
-                .all(|it| !matches!(it.kind, EffectKind::Apply(at, _) if at == n[0])),
+                .flat_map(|other| &other.effects)
+                .all(|effect| !matches!(effect.kind, EffectKind::Apply(at, _) if at == n[0])),
             "Server # refused # requests in a row, and none had a prevLogIndex below #" => {
-                let requests = calls
-                    .iter()
-                    .rev()
-                    .filter(|it| it.server.0 == n[0] && it.trigger.handler() == "onAppendEntries");
+                let requests = calls.iter().rev().filter(|other| {
+                    other.server.0 == n[0] && other.trigger.handler() == "onAppendEntries"
+                });
                 let refused: Vec<_> = requests
-                    .take_while(|it| it.result["success"] == false)
+                    .take_while(|other| other.result["success"] == false)
                     .take(n[1] as usize)
                     .collect();
                 refused.len() as u64 == n[1]
                     && refused
                         .iter()
-                        .all(|it| request_field(it, "prevLogIndex") >= Some(n[2]))
+                        .all(|other| request_field(other, "prevLogIndex") >= Some(n[2]))
             }
             _ => return None,
         })
@@ -554,14 +562,14 @@ fn is_message(call: &Call, words: &str, numbers: &[u64]) -> bool {
         (_, Some(false)) => is(&["refusal"]),
         (Rpc::RequestVote(_), None) => is(&["vote request"]),
         (Rpc::RequestVote(_), Some(true)) => is(&["vote"]),
-        (Rpc::AppendEntries(it), Some(true)) => {
+        (Rpc::AppendEntries(append), Some(true)) => {
             is(&["reply", "acknowledgment"])
-                || (is(&["heartbeat reply"]) && it.entries.is_empty())
-                || (is(&["acknowledgment of entry #"]) && numbers[0] == it.last_index())
+                || (is(&["heartbeat reply"]) && append.entries.is_empty())
+                || (is(&["acknowledgment of entry #"]) && numbers[0] == append.last_index())
         }
-        (Rpc::AppendEntries(it), None) if it.entries.is_empty() => is(&["heartbeat"]),
-        (Rpc::AppendEntries(it), None) => {
-            let range = [it.prev_log_index + 1, it.last_index()];
+        (Rpc::AppendEntries(append), None) if append.entries.is_empty() => is(&["heartbeat"]),
+        (Rpc::AppendEntries(append), None) => {
+            let range = [append.prev_log_index + 1, append.last_index()];
             is(&["request"])
                 || (is(&["entry #"]) && range == [numbers[0]; 2])
                 || (is(&["entries # and #", "entries # to #"]) && numbers.starts_with(&range))

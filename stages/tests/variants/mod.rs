@@ -90,7 +90,7 @@ pub(crate) fn resigning_leader() -> String {
 /// Returns the bug or design called `name`.
 pub(crate) fn named(name: &str) -> Variant {
     let mut all = bugs().into_iter().chain(designs());
-    all.find(|it| it.name == name).expect(name)
+    all.find(|variant| variant.name == name).expect(name)
 }
 
 /// Returns the stage, name and edits of each variant in `table`.
@@ -121,7 +121,9 @@ fn edited(stage: Stage, edits: &'static str) -> Result<String, &'static str> {
 
 fn apply_all(lines: &mut Vec<&'static str>, edits: &'static str) -> Result<(), &'static str> {
     for base in edits.lines().filter_map(|line| line.strip_prefix("< ")) {
-        let (.., edits) = sections(DESIGNS).find(|it| it.1 == base).ok_or(base)?;
+        let (.., edits) = sections(DESIGNS)
+            .find(|section| section.1 == base)
+            .ok_or(base)?;
         apply_all(lines, edits)?;
     }
     for edit in edits.split("\n@@").skip(1) {
@@ -134,12 +136,12 @@ fn apply_all(lines: &mut Vec<&'static str>, edits: &'static str) -> Result<(), &
 fn apply(lines: &mut Vec<&'static str>, function: &str, edit: &'static str) -> Option<()> {
     let side = |sign| {
         edit.lines()
-            .filter_map(move |it| it.strip_prefix([sign, ' ']))
+            .filter_map(move |line| line.strip_prefix([sign, ' ']))
     };
     let old: Vec<&str> = side('-').map(str::trim).collect();
     let declaration = format!("function {function}(");
-    let scope = match lines.iter().position(|it| it.starts_with(&declaration)) {
-        Some(first) => first..first + 1 + lines[first..].iter().position(|it| *it == "}")?,
+    let scope = match lines.iter().position(|line| line.starts_with(&declaration)) {
+        Some(first) => first..first + 1 + lines[first..].iter().position(|line| *line == "}")?,
         None if !function.is_empty() => return None,
         None if old.is_empty() => lines.len()..lines.len(),
         None => 0..lines.len(),
@@ -147,7 +149,7 @@ fn apply(lines: &mut Vec<&'static str>, function: &str, edit: &'static str) -> O
     let replaced = if old.is_empty() {
         scope
     } else {
-        let text = |at: usize| lines[at..scope.end].iter().map(|it| it.trim());
+        let text = |at: usize| lines[at..scope.end].iter().map(|line| line.trim());
         let is_match = |at: &usize| text(*at).take(old.len()).eq(old.iter().copied());
         let [at] = scope.clone().filter(is_match).collect::<Vec<_>>()[..] else {
             return None;

@@ -26,11 +26,15 @@ pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -
         Brief::Progress(test) => ("progress", test.id, progress(test)),
         Brief::Result(result) => match &*result.outcome {
             Outcome::Passed(pass, run) => {
-                let steps = run.explanation().map(|it| steps(frame, result, it, jump));
+                let steps = run
+                    .explanation()
+                    .map(|explanation| steps(frame, result, explanation, jump));
                 ("pass", result.id, passed(pass, steps.as_ref()))
             }
             Outcome::Failed(run) => {
-                let explained = run.explanation().map(|it| failure(frame, result, it, jump));
+                let explained = run
+                    .explanation()
+                    .map(|explanation| failure(frame, result, explanation, jump));
                 ("failure", result.id, explained.unwrap_or_default())
             }
             outcome => ("notice", result.id, render_notice(outcome)),
@@ -60,7 +64,7 @@ pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
         };
         return Some((test.id, text.to_owned()));
     }
-    let result = state.result().filter(|it| state.is_latest(it))?;
+    let result = state.result().filter(|result| state.is_latest(result))?;
     let text = match &*result.outcome {
         Outcome::Passed(pass, _) => PassSummary::new(pass, LANGUAGE).headline,
         Outcome::Failed(run) => run.explanation()?.headline.to_string(),
@@ -189,7 +193,10 @@ fn failure(
     jump: &Callback<Option<&'static str>>,
 ) -> Html {
     let hints = [&explanation.hint.question, &explanation.hint.rule];
-    let hint = result.hint.checked_sub(1).and_then(|it| hints.get(it));
+    let hint = result
+        .hint
+        .checked_sub(1)
+        .and_then(|index| hints.get(index));
     html! {
         <>
             { headline(Some("is-failure"), &explanation.headline) }

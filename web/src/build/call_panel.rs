@@ -31,9 +31,9 @@ pub(super) fn render(frame: &Frame<'_>, run: &TestedRun, call: Option<&ShownCall
 
 fn event(frame: &Frame<'_>, run: &TestedRun) -> Html {
     let explanation = run.explanation();
-    let index = explanation.and_then(|it| it.step_at(frame.moment?));
+    let index = explanation.and_then(|explanation| explanation.step_at(frame.moment?));
     let step = index.map(|index| index + 1);
-    let is_failure = step == explanation.map(|it| it.steps.len());
+    let is_failure = step == explanation.map(|explanation| explanation.steps.len());
     html! {
         <div class="call-values">
             <h2>{ step_number(step, is_failure) }<span>{ frame.event }</span></h2>
@@ -56,7 +56,7 @@ fn details(player: &Player, run: &TestedRun, call: &ShownCall) -> Html {
                     }
                 </dl>
             </div>
-            { run.replay.calls.get(panel.position).map(|it| state_table(&panel.state, it)) }
+            { run.replay.calls.get(panel.position).map(|call| state_table(&panel.state, call)) }
         </>
     }
 }
@@ -103,21 +103,21 @@ fn console(player: &Player, lines: &[ConsoleLine]) -> Html {
 
 fn state_table(rows: &[StateRow], call: &Call) -> Html {
     let committed_before = call.before.commit_index;
-    let committed_after = call.after.as_ref().map_or(0, |it| it.commit_index);
+    let committed_after = call.after.as_ref().map_or(0, |state| state.commit_index);
     let row = |row: &StateRow| {
         let class = classes!((row.has_changed() || row.is_wrong).then_some("is-changed"));
         html! {
             <tr {class} data-variable={row.name.clone()}>
                 <th scope="row"><code>{ &row.name }</code></th>
-                <td>{ row.before.as_ref().map(|it| value(it, committed_before)) }</td>
-                <td class={row.is_wrong.then_some("is-wrong")}>{ row.after.as_ref().map(|it| value(it, committed_after)) }</td>
+                <td>{ row.before.as_ref().map(|before| value(before, committed_before)) }</td>
+                <td class={row.is_wrong.then_some("is-wrong")}>{ row.after.as_ref().map(|after| value(after, committed_after)) }</td>
             </tr>
         }
     };
     let headings = [t!("tab-state"), t!("tab-before"), t!("tab-after")];
     html! {
         <table>
-            <thead><tr>{ for headings.map(|it| html! { <th scope="col">{ it }</th> }) }</tr></thead>
+            <thead><tr>{ for headings.map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
             <tbody>{ for rows.iter().map(row) }</tbody>
         </table>
     }

@@ -158,8 +158,10 @@ pub(super) fn open_link(player: &Player, fragment: &str) {
 
 /// Identifies the run to show: the ID of its test, or 0 for the idle cluster.
 pub(super) fn run_id(state: &State) -> u64 {
-    let result = state.result().filter(|it| it.outcome.run().is_some());
-    result.map_or(0, |it| it.id)
+    let result = state
+        .result()
+        .filter(|result| result.outcome.run().is_some());
+    result.map_or(0, |result| result.id)
 }
 
 /// Returns whether the player has the run of `state`.
@@ -173,7 +175,7 @@ pub(super) fn open_run(player: &Player) {
     if is_run_open(&state) {
         return;
     }
-    match state.result().and_then(|it| it.outcome.run()) {
+    match state.result().and_then(|result| result.outcome.run()) {
         Some(run) => run.open(player),
         None => open_idle_cluster(player),
     }
@@ -183,7 +185,7 @@ pub(super) fn open_run(player: &Player) {
 /// Seeks to the next or previous numbered step. A run without steps has notable events instead.
 pub(super) fn seek_step(player: &Player, is_forward: bool) {
     let state = state();
-    let run = state.result().and_then(|it| it.outcome.run());
+    let run = state.result().and_then(|result| result.outcome.run());
     let Some(explanation) = run.and_then(|run| run.explanation()) else {
         return if is_forward {
             player.next_notable();

@@ -241,7 +241,7 @@ impl Shown {
                 is_failure: mark.is_failure,
             }),
             error: props.syntax_error,
-            jump: jump.map(|it| (it.function, it.serial)),
+            jump: jump.map(|jump| (jump.function, jump.serial)),
         }
     }
 

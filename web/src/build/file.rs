@@ -104,7 +104,7 @@ pub(super) fn use_saved_file() -> SavedFile {
     use_effect_with((), move |()| {
         let subscriber = Callback::from(move |()| update.force_update());
         SUBSCRIBERS.with_borrow_mut(|all| all.push(subscriber.clone()));
-        move || SUBSCRIBERS.with_borrow_mut(|all| all.retain(|it| *it != subscriber))
+        move || SUBSCRIBERS.with_borrow_mut(|all| all.retain(|other| *other != subscriber))
     });
     SavedFile::get()
 }
@@ -138,7 +138,7 @@ pub(super) fn backup_items(file: SavedFile) -> Html {
         html! { <button type="button" data-action="restore-file" {onclick}>{ label }</button> }
     };
     let items: Vec<Html> = STORE.with_borrow(|store| {
-        let others = store.backups().filter(|it| it.source != *source);
+        let others = store.backups().filter(|backup| backup.source != *source);
         others.rev().map(item).collect()
     });
     html! { if !items.is_empty() { <hr />{ for items } } }
@@ -146,10 +146,11 @@ pub(super) fn backup_items(file: SavedFile) -> Html {
 
 /// Renders the notices that the file is not saved, and that a version can be brought back.
 pub(super) fn notices(file: SavedFile) -> Html {
-    let (is_saved, displaced) = STORE.with_borrow(|it| (it.is_saved(), it.displaced().cloned()));
+    let (is_saved, displaced) =
+        STORE.with_borrow(|store| (store.is_saved(), store.displaced().cloned()));
     html! {
         <>
-            <div role="status">{ displaced.map(|it| displaced_notice(file, &it)) }</div>
+            <div role="status">{ displaced.map(|displaced| displaced_notice(file, &displaced)) }</div>
             <div role="alert">
                 if !is_saved {
                     <div class="code-notice" data-part="unsaved">
@@ -164,8 +165,8 @@ pub(super) fn notices(file: SavedFile) -> Html {
 
 fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
     let (text, label, backup) = match displaced {
-        Displaced::Replaced(it) => (t!("file-replaced"), t!("file-replaced.undo"), it),
-        Displaced::Conflict(it) => (t!("file-conflict"), t!("file-conflict.undo"), it),
+        Displaced::Replaced(backup) => (t!("file-replaced"), t!("file-replaced.undo"), backup),
+        Displaced::Conflict(backup) => (t!("file-conflict"), t!("file-conflict.undo"), backup),
     };
     let dismiss = |_: MouseEvent| change(Store::dismiss_displaced);
     html! {
@@ -223,7 +224,7 @@ fn open() -> Store<LocalStorage> {
 
 fn change(act: impl FnOnce(&mut Store<LocalStorage>)) {
     STORE.with_borrow_mut(act);
-    protect_unsaved(STORE.with_borrow(|it| (!it.is_saved()).then(|| it.source())));
+    protect_unsaved(STORE.with_borrow(|store| (!store.is_saved()).then(|| store.source())));
     for subscriber in SUBSCRIBERS.with_borrow(Vec::clone) {
         subscriber.emit(());
     }
@@ -231,7 +232,9 @@ fn change(act: impl FnOnce(&mut Store<LocalStorage>)) {
 
 /// Guards code that exists only in memory against a reload and a crash.
 fn protect_unsaved(source: Option<Rc<str>>) {
-    let file = source.as_deref().map(|it| (t!("file-download"), it));
+    let file = source
+        .as_deref()
+        .map(|source| (t!("file-download"), source));
     platform::set_unsaved_file(FILE_NAME, file);
     let window = platform::window().filter(|_| source.is_some());
     UNLOAD_WARNING.set(window.map(|window| {

@@ -80,7 +80,7 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
 /// lab, the tab receives a link as `pending_lab_query`, and publishes its parameters as a [`LabState`].
 #[hook]
 fn use_run_and_url(ui: &UiContext, state: &State) {
-    let query = use_memo(state.shared().cloned(), |it| url_query(it.as_ref()));
+    let query = use_memo(state.shared().cloned(), |shared| url_query(shared.as_ref()));
     let ui = ui.clone();
     use_effect(move || {
         // The player changes tabs before the UI state does.

@@ -18,7 +18,7 @@ pub(super) fn render(frame: &Frame<'_>) -> Html {
     let source = frame.code.source.clone();
     let items = html! {
         <>
-            { for Stage::ALL.map(|it| stage_item(it, it == stage)) }
+            { for Stage::ALL.map(|item| stage_item(item, item == stage)) }
             <hr />
             { item("play-with-cluster", t!("tab-play"), frame.play()) }
             if read_only.is_none() {

@@ -209,7 +209,7 @@ impl State {
 
     /// Shows the progress of test `id`, if it is still running.
     pub(super) fn show_progress(&mut self, id: u64) {
-        if let Some(test) = self.test.as_mut().filter(|it| it.id == id) {
+        if let Some(test) = self.test.as_mut().filter(|test| test.id == id) {
             test.is_slow = true;
             self.pane = Pane::Cluster;
         }
@@ -217,7 +217,7 @@ impl State {
 
     /// Handles an event of test `id`. Returns the result if the event ends the running test.
     pub(super) fn on_event(&mut self, id: u64, event: TestEvent) -> Option<TestResult> {
-        let test = self.test.as_mut().filter(|it| it.id == id)?;
+        let test = self.test.as_mut().filter(|test| test.id == id)?;
         test.is_disconnected = event == TestEvent::Unavailable(Unavailable::Disconnected);
         let outcome = match event {
             TestEvent::Progress(progress) => {
@@ -381,7 +381,7 @@ mod tests {
         state.on_event(id, TestEvent::Progress(Progress::Shrinking));
         assert_eq!(shown_result(&state), Some(1));
         state.show_progress(id);
-        assert!(matches!(state.brief(), Brief::Progress(it) if it.progress.is_some()));
+        assert!(matches!(state.brief(), Brief::Progress(test) if test.progress.is_some()));
         state.stop_test();
         assert_eq!(shown_result(&state), Some(1));
         assert!(!state.is_latest(state.result().unwrap()));
@@ -397,7 +397,7 @@ mod tests {
         state.show_progress(stopped);
         assert!(state.on_event(stopped, failure()).is_none());
         assert!(matches!(state.brief(), Brief::Task));
-        assert_eq!(state.test().map(|it| it.id), Some(running));
+        assert_eq!(state.test().map(|test| test.id), Some(running));
     }
 
     #[test]

@@ -64,7 +64,9 @@ impl TestedRun {
 
     /// Returns the name of the run.
     pub(super) fn label(&self) -> RunLabel {
-        let own = self.explanation().map(|it| it.label.clone());
+        let own = self
+            .explanation()
+            .map(|explanation| explanation.label.clone());
         own.unwrap_or_else(|| RunLabel::new(&self.replay))
     }
 
@@ -92,13 +94,15 @@ impl TestedRun {
             None => call_panel(&self.replay, moment, LANGUAGE),
         };
         let panel = match server {
-            Some(server) if current.as_ref().is_none_or(|it| it.server != server) => {
+            Some(server) if current.as_ref().is_none_or(|panel| panel.server != server) => {
                 server_panel(&self.replay, server, moment, LANGUAGE)?
             }
             _ => current?,
         };
-        let steps = explanation.map_or(&[][..], |it| &it.steps);
-        let index = steps.iter().rposition(|it| it.call == Some(panel.position));
+        let steps = explanation.map_or(&[][..], |explanation| &explanation.steps);
+        let index = steps
+            .iter()
+            .rposition(|step| step.call == Some(panel.position));
         let step = index.map(|index| index + 1);
         Some(ShownCall {
             panel,
@@ -110,7 +114,7 @@ impl TestedRun {
     /// Returns the lines to mark for `call`: the line at fault if that is known, or else the handler.
     pub(super) fn mark(&self, call: &ShownCall) -> Option<Mark> {
         let failing = self.explanation().filter(|_| call.is_failure);
-        let line = failing.and_then(|it| it.mark.as_ref()?.line);
+        let line = failing.and_then(|explanation| explanation.mark.as_ref()?.line);
         let lines = match line {
             Some(line) => line..=line,
             None => handler_lines(&self.source, &call.panel.handler)?,
@@ -124,7 +128,9 @@ impl TestedRun {
 
     /// Returns the numbered steps for the timeline.
     pub(super) fn step_markers(&self) -> Vec<StepMarker> {
-        let steps = self.explanation().map_or(&[][..], |it| &it.steps);
+        let steps = self
+            .explanation()
+            .map_or(&[][..], |explanation| &explanation.steps);
         let markers = steps.iter().zip(1..).map(|(step, number)| StepMarker {
             time_us: step.time.0,
             breaks_rule: number == steps.len(),

@@ -18,7 +18,7 @@ pub(super) fn rich(text: &Text) -> Html {
 
 /// Renders a message from the user's code or from the engine.
 pub(super) fn quote(message: Option<&String>) -> Html {
-    let message = message.filter(|it| !it.is_empty());
+    let message = message.filter(|message| !message.is_empty());
     html! { if let Some(message) = message { <p class="quote"><code>{ message }</code></p> } }
 }
 

@@ -125,7 +125,7 @@ impl<'a> Frame<'a> {
         Frame {
             ui,
             state,
-            is_edited: state.result().is_some_and(|it| it.code != code),
+            is_edited: state.result().is_some_and(|result| result.code != code),
             code,
             moment: controller::is_run_open(state).then_some(position.moment),
             event: &position.event,
@@ -181,15 +181,15 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
     let mark = marked.and_then(|(run, call)| run.mark(call));
     // Withdrawing the error during a test makes the cursor move to it again afterwards.
     let outcome = state.result().filter(|_| state.test().is_none());
-    let outcome = outcome.map(|it| &*it.outcome);
+    let outcome = outcome.map(|result| &*result.outcome);
     // Yew matches children by position, so an absent one would make it create the editor again.
     html! {
         <div class="code">
             <h1 class="hidden">{ t!("tab-code") }</h1>
             { read_only_notice(frame) }
             <CodeEditor {mark} {jump} on_run={on_run.clone()}
-                read_only={state.read_only().map(|it| it.code().source)}
-                tested={state.result().map(|it| Rc::clone(&it.code.source))}
+                read_only={state.read_only().map(|read_only| read_only.code().source)}
+                tested={state.result().map(|result| Rc::clone(&result.code.source))}
                 syntax_error={outcome.and_then(Outcome::error_position)} />
             { outcome.filter(|_| !frame.is_edited).map(load_error).unwrap_or_default() }
             { run.map(|run| call_panel::render(frame, run, call.as_ref())).unwrap_or_default() }
@@ -264,9 +264,10 @@ fn run_button(frame: &Frame<'_>, on_run: &Callback<()>) -> Html {
 
 fn cluster(frame: &Frame<'_>) -> Html {
     let explanation = frame.run().and_then(TestedRun::explanation);
-    let step = explanation.and_then(|it| it.steps.get(it.step_at(frame.moment?)?));
+    let step = explanation
+        .and_then(|explanation| explanation.steps.get(explanation.step_at(frame.moment?)?));
     let step = step.filter(|_| !frame.position.is_playing);
-    let highlights = step.map(|it| it.highlights.clone()).unwrap_or_default();
+    let highlights = step.map(|step| step.highlights.clone()).unwrap_or_default();
     let options = Rc::new(DisplayOptions {
         selection: frame.ui.state.selection,
         violation_labels: highlights.servers,
@@ -314,7 +315,10 @@ fn transport(frame: &Frame<'_>) -> Html {
 #[hook]
 fn use_jump() -> (Option<Jump>, Callback<Option<&'static str>>) {
     let jump = use_state(|| None::<Jump>);
-    let (serial, set_jump) = (jump.as_ref().map_or(0, |it| it.serial + 1), jump.setter());
+    let (serial, set_jump) = (
+        jump.as_ref().map_or(0, |jump| jump.serial + 1),
+        jump.setter(),
+    );
     let on_jump = Callback::from(move |function: Option<&'static str>| {
         set_jump.set(Some(Jump { function, serial }));
         if function.is_some() {
@@ -341,10 +345,10 @@ fn use_selection_reset(ui: &UiContext, position: (u64, u64)) {
 fn use_focus_rescue() -> NodeRef {
     let work = use_node_ref();
     let container = work.cast::<Element>();
-    let focused = platform::document().and_then(|it| it.active_element());
+    let focused = platform::document().and_then(|document| document.active_element());
     let inside = container
         .zip(focused)
-        .filter(|(it, focused)| it.contains(Some(focused)));
+        .filter(|(container, focused)| container.contains(Some(focused)));
     // Of several renderings in a row, only the last runs its effect, and by then the focus is lost.
     let had_focus = use_mut_ref(|| None);
     if inside.is_some() {

@@ -38,12 +38,12 @@ fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
     let stories = recovery.non_leaders().filter_map(|last| {
         let calls = history.since_start(last).into_iter().rev();
-        let timeouts = calls.filter(|it| it.is_timeout());
-        let idle = timeouts.map_while(|it| Some((it, bad_campaign(history, it)?)));
+        let timeouts = calls.filter(|call| call.is_timeout());
+        let idle = timeouts.map_while(|call| Some((call, bad_campaign(history, call)?)));
         // Code that polls a deadline ignores its timer too, but not for long.
         let is_early = |call: &Record| call.time.after_us(LONG_US) < history.failure.time;
         let (first, story) = idle.last().filter(|(call, _)| is_early(call))?;
-        Some(story.after(history.up_to(first).find(|it| it.is_campaign())))
+        Some(story.after(history.up_to(first).find(|call| call.is_campaign())))
     });
     stories.min_by_key(|story| story.call)
 }
@@ -54,7 +54,11 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
     asked.sort_unstable();
     asked.dedup();
     // With an RPC such as PreVote, the election starts in a later call.
-    if before.role == Role::Leader || call.sent().any(|(_, it, _)| it.rpc == Rpc::Custom) {
+    if before.role == Role::Leader
+        || call
+            .sent()
+            .any(|(_, request, _)| request.rpc == Rpc::Custom)
+    {
         return None;
     }
     let (term, role) = (after.term, role_value(after.role));
@@ -81,15 +85,15 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
 /// Finds a candidate that has received the votes of a majority, and has not become the leader.
 fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
-    let mut campaigns = recovery.calls().filter(|it| it.is_campaign());
+    let mut campaigns = recovery.calls().filter(|call| call.is_campaign());
     campaigns.find_map(|campaign| {
         let term = campaign.after.term;
         let calls = || {
             let later = history.calls[campaign.position..].iter();
-            let own = later.filter(|it| it.server == campaign.server);
-            own.take_while(|it| it.after.term == term)
+            let own = later.filter(|call| call.server == campaign.server);
+            own.take_while(|call| call.after.term == term)
         };
-        let votes = history.quorum(calls().filter(|it| it.receives_vote(term)))?;
+        let votes = history.quorum(calls().filter(|call| call.receives_vote(term)))?;
         let call = *votes.last().filter(|_| !calls().any(Record::is_elected))?;
         let (count, size, role) = (votes.len() + 1, history.size(), role_value(call.after.role));
         let story = story!(
@@ -101,9 +105,9 @@ fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
             size,
             role
         );
-        let quit =
-            calls().find(|it| it.before.role == Role::Candidate && it.after.role == Role::Follower);
-        let story = match quit.filter(|it| it.position <= call.position) {
+        let quit = calls()
+            .find(|call| call.before.role == Role::Candidate && call.after.role == Role::Follower);
+        let story = match quit.filter(|quit| quit.position <= call.position) {
             // Another server has won this term, so the candidate was right to give up.
             Some(quit) if quit.append_request().is_some() => return None,
             Some(quit) => story
@@ -135,9 +139,9 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
         // A server that knows of a working leader may refuse (dissertation §4.2.3).
         let mut recent = history
             .up_to(call)
-            .take_while(|it| it.time.after_us(history.min_timeout_us()) > call.time);
+            .take_while(|record| record.time.after_us(history.min_timeout_us()) > call.time);
         let has_leader =
-            before.role == Role::Leader || recent.any(|it| it.append_request().is_some());
+            before.role == Role::Leader || recent.any(|record| record.append_request().is_some());
         if !is_free || theirs < own || (has_leader && call.after.term < term) {
             return None;
         }
@@ -166,7 +170,7 @@ pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
     if history
         .calls
         .iter()
-        .any(|it| it.is_tick() && it.is_campaign())
+        .any(|call| call.is_tick() && call.is_campaign())
     {
         return None;
     }
@@ -174,7 +178,7 @@ pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
         let calls = history.since_start(last);
         let latest = calls
             .iter()
-            .rfind(|it| it.sets(Timer::Election) || it.is_timeout());
+            .rfind(|call| call.sets(Timer::Election) || call.is_timeout());
         match latest {
             None => {
                 let start = calls.first()?;
@@ -199,7 +203,7 @@ fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
         let call = recovery
             .history
             .up_to(last)
-            .find(|it| it.sets(Timer::Election))?;
+            .find(|call| call.sets(Timer::Election))?;
         let delay_us = call.timer_delay_us(Timer::Election)?;
         let delay = duration(delay_us);
         (delay_us > LONG_US).then(|| story!(call, "timeout-too-long", "rule-random-timeout", delay))
@@ -212,13 +216,13 @@ fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
     recovery.non_leaders().find_map(|last| {
         let calls = history
             .up_to(last)
-            .take_while(|it| !it.is_timeout() && it.time >= recovery.start);
-        let mut restarts: Vec<_> = calls.filter(|it| it.sets(Timer::Election)).collect();
+            .take_while(|call| !call.is_timeout() && call.time >= recovery.start);
+        let mut restarts: Vec<_> = calls.filter(|call| call.sets(Timer::Election)).collect();
         restarts.reverse();
         // The tests hold back the timers of some servers. Such a timer expires without a call.
         let is_in_time = |pair: &[&Record]| {
             let delay_us = pair[0].timer_delay_us(Timer::Election);
-            delay_us.is_some_and(|it| pair[1].time <= pair[0].time.after_us(it))
+            delay_us.is_some_and(|delay_us| pair[1].time <= pair[0].time.after_us(delay_us))
         };
         let span_us = restarts.last()?.time.0 - restarts.first()?.time.0;
         if span_us < RECOVERY_LIMIT_US / 2 || !restarts.windows(2).all(is_in_time) {
@@ -257,11 +261,11 @@ fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
 fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
     let delays_us: Vec<u64> = if recovery.history.polls_timeout() {
         let mut latest = BTreeMap::new();
-        let campaigns = recovery.calls().filter(|it| it.is_campaign());
-        let gap_us = |it: &Record| Some(it.time.0 - latest.insert(it.server, it.time)?.0);
+        let campaigns = recovery.calls().filter(|call| call.is_campaign());
+        let gap_us = |call: &Record| Some(call.time.0 - latest.insert(call.server, call.time)?.0);
         campaigns.filter_map(gap_us).collect()
     } else {
-        let delay_us = |it: &Record| it.timer_delay_us(Timer::Election);
+        let delay_us = |call: &Record| call.timer_delay_us(Timer::Election);
         recovery.calls().filter_map(delay_us).collect()
     };
     Some((*delays_us.iter().min()?, *delays_us.iter().max()?))
@@ -269,8 +273,8 @@ fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
 
 fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
     let (_, longest_us) = timeouts(recovery)?;
-    let mut campaigns = recovery.calls().filter(|it| it.is_campaign());
-    let call = campaigns.find(|it| it.sets(Timer::Election))?;
+    let mut campaigns = recovery.calls().filter(|call| call.is_campaign());
+    let call = campaigns.find(|call| call.sets(Timer::Election))?;
     let delay = duration(call.timer_delay_us(Timer::Election)?);
     (longest_us <= 2 * ROUND_TRIP_US)
         .then(|| story!(call, "timeout-too-short", "rule-random-timeout", delay))
@@ -279,9 +283,9 @@ fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
 /// Finds split votes among servers whose timeouts hardly differ.
 fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
     let (shortest_us, longest_us) = timeouts(recovery)?;
-    let campaigns = || recovery.calls().filter(|it| it.is_campaign());
+    let campaigns = || recovery.calls().filter(|call| call.is_campaign());
     let term = campaigns().next()?.after.term + 1;
-    let rivals: Vec<_> = campaigns().filter(|it| it.after.term == term).collect();
+    let rivals: Vec<_> = campaigns().filter(|call| call.after.term == term).collect();
     let call = *rivals
         .last()
         .filter(|_| rivals.len() > 1 && longest_us - shortest_us < ROUND_TRIP_US)?;
@@ -304,8 +308,8 @@ fn no_campaign(recovery: &Recovery<'_>) -> Option<Story> {
     if recovery.calls().any(Record::is_campaign) {
         return None;
     }
-    let mut timeouts = recovery.calls().filter(|it| it.is_timeout());
-    let call = timeouts.find(|it| it.after.role == Role::Follower)?;
+    let mut timeouts = recovery.calls().filter(|call| call.is_timeout());
+    let call = timeouts.find(|call| call.after.role == Role::Follower)?;
     let (_, request, _) = call.sent().next()?;
     Some(story!(
         call,

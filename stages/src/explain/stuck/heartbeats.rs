@@ -13,9 +13,9 @@ pub(super) fn end_of_term<'h>(
     servers: &[ServerId],
     election: &Record,
 ) -> Option<&'h Record> {
-    history.calls[election.position..].iter().find(|it| {
-        let has_quit = it.server == election.server && it.after.role != Role::Leader;
-        servers.contains(&it.server) && (it.after.term > election.after.term || has_quit)
+    history.calls[election.position..].iter().find(|call| {
+        let has_quit = call.server == election.server && call.after.role != Role::Leader;
+        servers.contains(&call.server) && (call.after.term > election.after.term || has_quit)
     })
 }
 
@@ -44,14 +44,14 @@ pub(super) fn not_following(
     leader: ServerId,
     follower: ServerId,
 ) -> Option<Story> {
-    let election = history.of(leader).rfind(|it| it.is_elected())?;
+    let election = history.of(leader).rfind(|call| call.is_elected())?;
     let story = silence(history, election, follower, history.failure.time)?;
     Some(story.after([election]))
 }
 
 /// Returns whether `call` handles AppendEntries from `leader` in `term`.
 pub(super) fn is_from(call: &Record, leader: ServerId, term: u64) -> bool {
-    matches!(call.append_request(), Some((from, it)) if (from, it.term) == (leader, term))
+    matches!(call.append_request(), Some((from, request)) if (from, request.term) == (leader, term))
 }
 
 /// Explains a leader that gives up its role without having seen a higher term.
@@ -79,7 +79,7 @@ fn timer_ignored(
 ) -> Option<Story> {
     let call = history
         .up_to(timeout)
-        .find(|it| is_from(it, leader, term))?;
+        .find(|record| is_from(record, leader, term))?;
     let gap_us = timeout.time.0 - call.time.0;
     if gap_us >= history.min_timeout_us() {
         return None;
@@ -113,19 +113,23 @@ pub(super) fn silence(
 ) -> Option<Story> {
     let calls = history
         .of(election.server)
-        .skip_while(|it| it.position < election.position);
+        .skip_while(|call| call.position < election.position);
     let calls: Vec<_> = calls
-        .take_while(|it| it.time <= end && it.after.role == Role::Leader)
+        .take_while(|call| call.time <= end && call.after.role == Role::Leader)
         .collect();
-    let sent = calls.iter().rfind(|it| it.append_to(follower).is_some());
-    let since = sent.map_or(election.time, |it| it.time);
+    let sent = calls
+        .iter()
+        .rfind(|call| call.append_to(follower).is_some());
+    let since = sent.map_or(election.time, |call| call.time);
     if end < since.after_us(history.min_timeout_us() * 2 / 3) {
         return None;
     }
-    let idle_tick = calls.iter().find(|it| it.is_tick() && it.time > since);
+    let idle_tick = calls
+        .iter()
+        .find(|call| call.is_tick() && call.time > since);
     let timer = calls
         .iter()
-        .rfind(|it| it.is_tick() || it.sets(Timer::Heartbeat));
+        .rfind(|call| call.is_tick() || call.sets(Timer::Heartbeat));
     let gap = duration(end.0 - since.0);
     Some(match (idle_tick, timer) {
         (Some(call), _) => story!(call, "heartbeat-not-sent", "rule-heartbeats", follower, gap),

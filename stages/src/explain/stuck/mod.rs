@@ -39,7 +39,7 @@ impl<'a> Recovery<'a> {
     fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Record> + use<'a> {
         let (servers, start) = (self.servers, self.start);
         let all = self.history.calls.iter();
-        all.filter(move |it| it.time >= start && servers.contains(&it.server))
+        all.filter(move |call| call.time >= start && servers.contains(&call.server))
     }
 
     /// Returns the last call of each connected server that is not a leader at the end.
@@ -48,8 +48,8 @@ impl<'a> Recovery<'a> {
         let last = self
             .servers
             .iter()
-            .filter_map(move |&it| history.of(it).next_back());
-        last.filter(|it| it.after.role != Role::Leader)
+            .filter_map(move |&server| history.of(server).next_back());
+        last.filter(|call| call.after.role != Role::Leader)
     }
 }
 
@@ -61,16 +61,16 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
         start,
     };
     let seconds = RECOVERY_LIMIT_US / 1_000_000;
-    let elections: Vec<_> = recovery.calls().filter(|it| it.is_elected()).collect();
+    let elections: Vec<_> = recovery.calls().filter(|call| call.is_elected()).collect();
     let is_brief = |election: &&Record| {
         let end = heartbeats::end_of_term(history, servers, election);
-        end.map_or(history.failure.time, |it| it.time) < election.time.after_us(LONG_US)
+        end.map_or(history.failure.time, |call| call.time) < election.time.after_us(LONG_US)
     };
     if elections.len() >= MANY_ELECTIONS
         && elections.iter().all(is_brief)
         && let Some(story) = elections
             .iter()
-            .find_map(|it| heartbeats::challenge(history, servers, it))
+            .find_map(|election| heartbeats::challenge(history, servers, election))
     {
         return story.under(t!("stuck-unstable", count = elections.len(), seconds));
     }
@@ -123,8 +123,8 @@ pub(super) fn unstable(history: &History<'_>, call: &Record, leader: ServerId, t
     let servers: Vec<_> = (1..=history.size() as u64).map(ServerId).collect();
     let election = history
         .of(leader)
-        .rfind(|it| it.is_elected() && it.after.term == term);
-    let story = election.and_then(|it| heartbeats::challenge(history, &servers, it));
+        .rfind(|record| record.is_elected() && record.after.term == term);
+    let story = election.and_then(|election| heartbeats::challenge(history, &servers, election));
     let story = story.unwrap_or_else(|| observation(history, &[call.server]));
     story.under(t!("stuck-challenged", leader))
 }
@@ -134,7 +134,7 @@ pub(super) fn observation(history: &History<'_>, servers: &[ServerId]) -> Story 
     let Some(call) = history
         .calls
         .iter()
-        .rfind(|it| servers.contains(&it.server))
+        .rfind(|call| servers.contains(&call.server))
     else {
         return Story::default();
     };

@@ -20,11 +20,11 @@ struct Exchange<'a> {
 
 impl<'a> Exchange<'a> {
     fn new(history: &'a History<'a>, leader: ServerId, follower: ServerId) -> Option<Self> {
-        let election = history.of(leader).rfind(|it| it.is_elected())?;
+        let election = history.of(leader).rfind(|call| call.is_elected())?;
         let calls = history
             .of(follower)
-            .filter(|it| is_from(it, leader, election.after.term));
-        let requests = calls.filter_map(|it| Some((it, it.append_request()?.1)));
+            .filter(|call| is_from(call, leader, election.after.term));
+        let requests = calls.filter_map(|call| Some((call, call.append_request()?.1)));
         Some(Exchange {
             history,
             election,
@@ -41,19 +41,19 @@ impl<'a> Exchange<'a> {
         let other = self
             .requests
             .iter()
-            .rposition(|(call, it)| !is_included(call, it));
-        &self.requests[other.map_or(0, |it| it + 1)..]
+            .rposition(|(call, request)| !is_included(call, request));
+        &self.requests[other.map_or(0, |position| position + 1)..]
     }
 
     /// Returns the leader's call that handles the reply of `call`.
     fn reply_to(&self, call: &Record) -> Option<&'a Record> {
         let history = self.history;
         let mut calls = history.calls[call.position..].iter();
-        calls.find(|it| {
-            it.append_reply().is_some()
+        calls.find(|record| {
+            record.append_reply().is_some()
                 && history
-                    .sender(it)
-                    .is_some_and(|it| it.position == call.position)
+                    .sender(record)
+                    .is_some_and(|sender| sender.position == call.position)
         })
     }
 
@@ -66,7 +66,7 @@ impl<'a> Exchange<'a> {
     fn refusals(&self) -> Option<Story> {
         let refused = self.tail(|call, _| !call.agrees());
         let (leader, follower, count) = (self.election.server, self.follower, refused.len());
-        if let Some((call, request)) = refused.iter().find(|(it, _)| it.refuses_match()) {
+        if let Some((call, request)) = refused.iter().find(|(call, _)| call.refuses_match()) {
             let (index, term) = (request.prev_log_index, request.prev_log_term);
             let story = story!(
                 call,
@@ -78,9 +78,15 @@ impl<'a> Exchange<'a> {
             );
             return Some(story.after([self.election]));
         }
-        let index = refused.iter().map(|(_, it)| it.prev_log_index).min()?;
-        let mut lowest = refused.iter().filter(|(_, it)| it.prev_log_index == index);
-        let (refusal, call) = lowest.find_map(|(it, _)| Some((*it, self.reply_to(it)?)))?;
+        let index = refused
+            .iter()
+            .map(|(_, request)| request.prev_log_index)
+            .min()?;
+        let mut lowest = refused
+            .iter()
+            .filter(|(_, request)| request.prev_log_index == index);
+        let (refusal, call) =
+            lowest.find_map(|(refusal, _)| Some((*refusal, self.reply_to(refusal)?)))?;
         let story = story!(call, "no-back-off", "rule-back-off", follower, count, index);
         // Before log repair, a leader never needs to go back.
         let story = if self.history.replay.plan.stage.has_one_leader() {
@@ -108,11 +114,17 @@ pub(in crate::explain) fn endless_refusals(
 }
 
 pub(super) fn append(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
-    let call = recovery.calls().find(|it| {
-        let is_command = matches!(it.trigger, Trigger::ClientRequest(_));
-        is_command && it.server == leader && it.before.role == Role::Leader && it.result != true
+    let call = recovery.calls().find(|call| {
+        let is_command = matches!(call.trigger, Trigger::ClientRequest(_));
+        is_command
+            && call.server == leader
+            && call.before.role == Role::Leader
+            && call.result != true
     })?;
-    let election = recovery.history.up_to(call).find(|it| it.is_elected());
+    let election = recovery
+        .history
+        .up_to(call)
+        .find(|record| record.is_elected());
     Some(
         story!(
             call,
@@ -136,16 +148,17 @@ pub(super) fn replicate(
     }
     let log = &history.of(leader).next_back()?.after.log;
     let own = &history.of(follower).next_back()?.after.log;
-    let index = log.first_difference(own).filter(|&it| it <= last)?;
+    let index = log.first_difference(own).filter(|&index| index <= last)?;
     let is_without = |call: &Record, request: &AppendEntries| {
         let had_entry = history
             .sender(call)
-            .is_some_and(|it| it.after.log.last_index() >= index);
+            .is_some_and(|sender| sender.after.log.last_index() >= index);
         had_entry && request.last_index() < index
     };
     let requests = exchange.tail(is_without);
     let mut examples = requests.iter();
-    let &(first, request) = examples.find(|(call, it)| it.entries.is_empty() || call.agrees())?;
+    let &(first, request) =
+        examples.find(|(call, request)| request.entries.is_empty() || call.agrees())?;
     let count = requests.len();
     let story = if request.entries.is_empty() {
         story!(
@@ -179,9 +192,9 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
     let last = history.of(leader).next_back()?;
     let (state, size) = (&last.after, history.size());
     let mut pending = state.commit_index + 1..=state.log.last_index();
-    let index = pending.find(|&it| state.log.term_at(it) == Some(state.term))?;
+    let index = pending.find(|&index| state.log.term_at(index) == Some(state.term))?;
     let calls = history.in_term(last).into_iter();
-    let acks = history.quorum(calls.filter(|it| it.receives_ack(index)))?;
+    let acks = history.quorum(calls.filter(|call| call.receives_ack(index)))?;
     let (call, count) = (*acks.last()?, acks.len() + 1);
     let commit = call.after.commit_index;
     let story = story!(
@@ -202,7 +215,7 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
         None if state
             .log
             .term_at(commit + 1)
-            .is_some_and(|it| it < state.term) =>
+            .is_some_and(|term| term < state.term) =>
         {
             story
                 .because(cause!("cause-old-entry-first", index = commit + 1))
@@ -211,7 +224,7 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
         }
         None => story.flagging("commitIndex"),
     };
-    let election = history.up_to(call).find(|it| it.is_elected());
+    let election = history.up_to(call).find(|record| record.is_elected());
     Some(
         story
             .after(election)
@@ -233,15 +246,18 @@ pub(super) fn follower_commit(
     let index = last.min(history.of(follower).next_back()?.after.commit_index + 1);
     let commit = history
         .of(leader)
-        .find(|it| it.after.commit_index >= index)?;
+        .find(|call| call.after.commit_index >= index)?;
     let is_informed = |call: &Record| {
         history
             .sender(call)
-            .is_some_and(|it| it.position > commit.position)
+            .is_some_and(|sender| sender.position > commit.position)
     };
     let requests = exchange.tail(|call, _| call.agrees() && is_informed(call));
-    let is_sufficient = |it: &AppendEntries| it.leader_commit.min(it.last_index()) >= index;
-    let story = if let Some((call, request)) = requests.iter().find(|(_, it)| is_sufficient(it)) {
+    let is_sufficient =
+        |request: &AppendEntries| request.leader_commit.min(request.last_index()) >= index;
+    let story = if let Some((call, request)) =
+        requests.iter().find(|(_, request)| is_sufficient(request))
+    {
         let (sent, own) = (request.leader_commit, call.after.commit_index);
         let is_heartbeat = request.entries.is_empty();
         story!(
@@ -283,15 +299,19 @@ pub(super) fn follower_commit(
 pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
     let last = history.of(server).next_back()?;
     let calls = history.since_start(last);
-    let applied = calls.iter().flat_map(|it| it.applied()).max().unwrap_or(0);
+    let applied = calls
+        .iter()
+        .flat_map(|call| call.applied())
+        .max()
+        .unwrap_or(0);
     let has_command = |index| {
         last.after
             .log
             .get(index)
-            .is_some_and(|it| it.command.is_some())
+            .is_some_and(|entry| entry.command.is_some())
     };
-    let index = (applied + 1..=last.after.commit_index).find(|&it| has_command(it))?;
-    let call = calls.iter().find(|it| it.after.commit_index >= index)?;
+    let index = (applied + 1..=last.after.commit_index).find(|&index| has_command(index))?;
+    let call = calls.iter().find(|call| call.after.commit_index >= index)?;
     let story = story!(
         call,
         "not-applied",
@@ -304,16 +324,16 @@ pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
 
 pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
     let history = recovery.history;
-    let election = history.of(leader).rfind(|it| it.is_elected())?;
+    let election = history.of(leader).rfind(|call| call.is_elected())?;
     let calls = || {
         recovery
             .calls()
-            .filter(|it| it.server == leader && it.position > election.position)
+            .filter(|call| call.server == leader && call.position > election.position)
     };
-    let reads = || calls().filter(|it| matches!(it.trigger, Trigger::ClientRead(_)));
+    let reads = || calls().filter(|call| matches!(call.trigger, Trigger::ClientRead(_)));
     let state = &calls().next_back()?.after;
     let lacks_entry = state.log.last_term() != state.term;
-    let Some(read) = reads().find(|it| it.result == true) else {
+    let Some(read) = reads().find(|call| call.result == true) else {
         let call = reads().next()?;
         let story = story!(
             call,
@@ -330,8 +350,10 @@ pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
         return Some(story);
     }
     let confirms = |reply: &&Record| {
-        let request = history.sender(reply).and_then(|it| history.sender(it));
-        reply.receives_ack(0) && request.is_some_and(|it| it.position >= read.position)
+        let request = history
+            .sender(reply)
+            .and_then(|responder| history.sender(responder));
+        reply.receives_ack(0) && request.is_some_and(|request| request.position >= read.position)
     };
     let acks = history.quorum(calls().filter(confirms))?;
     let story = story!(acks.last()?, "read-not-answered", "rule-read");

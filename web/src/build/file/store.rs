@@ -144,7 +144,7 @@ impl<S: Storage> Store<S> {
         }
         // A conflict happens while the user is typing, so its notice must outlast the next key.
         self.displaced
-            .take_if(|it| matches!(it, Displaced::Replaced(_)));
+            .take_if(|displaced| matches!(displaced, Displaced::Replaced(_)));
         self.text = Some(text.into());
         self.synchronize();
     }
@@ -178,7 +178,7 @@ impl<S: Storage> Store<S> {
         self.refresh();
         self.passed.insert(stage);
         self.write(PASSED_KEY, &self.passed);
-        self.last_failure.take_if(|it| it.stage == stage);
+        self.last_failure.take_if(|trial| trial.stage == stage);
         self.write(FAILURE_KEY, &self.last_failure);
     }
 
@@ -243,7 +243,8 @@ impl<S: Storage> Store<S> {
         if is_starting_file(&backup.source) || backup.source.trim().is_empty() {
             return None;
         }
-        self.unsaved_backups.retain(|it| it.source != backup.source);
+        self.unsaved_backups
+            .retain(|other| other.source != backup.source);
         self.unsaved_backups.push(backup.clone());
         Some(backup)
     }
@@ -259,7 +260,11 @@ impl<S: Storage> Store<S> {
     /// Returns whether the storage now has a backup with this text.
     fn write_backup(&mut self, backup: &Backup) -> bool {
         self.backups = self.read_backups();
-        if self.backups.iter().any(|it| it.source == backup.source) {
+        if self
+            .backups
+            .iter()
+            .any(|other| other.source == backup.source)
+        {
             return true;
         }
         let is_written = self.write(&backup_key(self.backups.len()), backup);
@@ -294,12 +299,13 @@ fn backup_key(index: usize) -> String {
 }
 
 fn is_starting_file(text: &str) -> bool {
-    Stage::ALL.iter().any(|it| it.starting_file() == text)
+    Stage::ALL.iter().any(|stage| stage.starting_file() == text)
 }
 
 /// Returns whether an edit removes most lines, as typing after "select all" does.
 fn discards_most(old: &str, new: &str) -> bool {
-    let [old, new] = [old, new].map(|it| it.lines().map(str::trim).collect::<BTreeSet<_>>());
+    let [old, new] =
+        [old, new].map(|source| source.lines().map(str::trim).collect::<BTreeSet<_>>());
     old.difference(&new).count() > FEW_LINES.max(old.len() / 2)
 }
 
@@ -342,12 +348,17 @@ mod tests {
 
     /// Returns a file that has no line in common with that of another name.
     fn code(name: &str) -> String {
-        let lines: Vec<_> = (0..20).map(|it| format!("let {name}{it};")).collect();
+        let lines: Vec<_> = (0..20)
+            .map(|number| format!("let {name}{number};"))
+            .collect();
         lines.join("\n")
     }
 
     fn backups(store: &Store<&Browser>) -> Vec<String> {
-        store.backups().map(|it| it.source.clone()).collect()
+        store
+            .backups()
+            .map(|backup| backup.source.clone())
+            .collect()
     }
 
     fn trial(stage: Stage) -> Trial {
@@ -403,7 +414,9 @@ mod tests {
             tab.edit(&code(name));
             tab.replace(Stage::Election.starting_file(), Stage::Election);
             let displaced = tab.displaced();
-            assert!(matches!(displaced, Some(Displaced::Replaced(it)) if it.source == code(name)));
+            assert!(
+                matches!(displaced, Some(Displaced::Replaced(backup)) if backup.source == code(name))
+            );
         }
         assert_eq!(backups(&browser.open_tab()), [code("a"), code("b")]);
     }

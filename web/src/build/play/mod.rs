@@ -153,7 +153,7 @@ impl Play {
         let Some(retry) = self
             .retry
             .take()
-            .filter(|it| it.position == self.position())
+            .filter(|retry| retry.position == self.position())
         else {
             return;
         };

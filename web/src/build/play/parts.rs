@@ -58,7 +58,7 @@ fn Caption(props: &CaptionProps) -> Html {
     use_effect_with(section.clone(), |section| {
         // The button that opened the cluster is gone, and has taken the focus with it.
         let section = section.cast::<web_sys::Element>();
-        if let Some(section) = section.filter(|it| !platform::has_focus_elsewhere(it)) {
+        if let Some(section) = section.filter(|section| !platform::has_focus_elsewhere(section)) {
             platform::focus(&section);
         }
     });

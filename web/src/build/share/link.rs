@@ -49,7 +49,7 @@ impl SharedCode {
         SharedCode {
             stage,
             source,
-            trial: trial.filter(|it| it.stage == stage),
+            trial: trial.filter(|trial| trial.stage == stage),
             has_unknown_trial: false,
         }
     }
@@ -80,7 +80,12 @@ impl SharedCode {
                 Origin::Seed(seed) => seed.to_string(),
             };
             pairs.push(("trial", name));
-            pairs.extend(trial.shrunk.as_deref().map(|it| ("faults", compress(it))));
+            pairs.extend(
+                trial
+                    .shrunk
+                    .as_deref()
+                    .map(|faults| ("faults", compress(faults))),
+            );
         }
         pairs.push(("stage", self.stage.to_string()));
         share_link::query(&pairs)
@@ -187,8 +192,10 @@ mod tests {
     #[test]
     fn the_example_in_the_book_opens() {
         let book = include_str!("../../../../docs/javascript-api.md");
-        let mut links = book.lines().filter_map(|it| it.strip_prefix("index.html#"));
-        let fragment = links.find(|it| it.contains("&code=")).unwrap();
+        let mut links = book
+            .lines()
+            .filter_map(|line| line.strip_prefix("index.html#"));
+        let fragment = links.find(|link| link.contains("&code=")).unwrap();
         let expected = shared("let currentTerm = 0;\n", Origin::Seed(4), None);
         assert_eq!(SharedCode::decode(fragment), Ok(Some(expected)));
     }
@@ -255,7 +262,7 @@ mod tests {
             let mut code = compress(source);
             let position = index.index(code.len());
             code.replace_range(position..=position, &letter);
-            prop_assert!(decompress(&code).ok().is_none_or(|it| it == source));
+            prop_assert!(decompress(&code).ok().is_none_or(|decoded| decoded == source));
         }
     }
 }
