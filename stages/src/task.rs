@@ -172,7 +172,8 @@ fn declaration<'a>(file: &'a str, name: &str) -> Option<&'a str> {
 /// Replaces each comment and string with a space. Regular expressions are not recognized, so a
 /// quotation mark counts only if the same line closes it.
 fn without_comments_and_strings(source: &str) -> String {
-    let (mut code, mut rest) = (String::new(), source);
+    let mut code = String::new();
+    let mut rest = source;
     while let Some(first) = rest.chars().next() {
         let line = || rest.lines().next().unwrap_or_default();
         let skipped = match first {

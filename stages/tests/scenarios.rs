@@ -154,7 +154,7 @@ fn describe(call: &Call) -> Vec<String> {
     ];
     let events = events
         .into_iter()
-        .filter(|(has_happened, _)| has_happened)
+        .filter(|&(has_happened, _)| has_happened)
         .map(|(_, event)| event);
     let events = describe_message(call).into_iter().chain(events);
     events
@@ -196,7 +196,7 @@ fn every_scenario_tells_its_story() {
             assert_eq!(outcome.failure, None, "{trial:?}");
             assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
             let key = trial.plan().unwrap().scenario.unwrap().key;
-            let (_, story) = STORIES.iter().find(|(name, _)| name == key).expect(key);
+            let (_, story) = STORIES.iter().find(|(name, _)| *name == key).expect(key);
             let events: Vec<String> = outcome.calls.iter().flat_map(describe).collect();
             let mut rest = events.iter();
             let mut expected = story.split("; ").map(|event| format!(" {event} "));

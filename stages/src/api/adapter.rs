@@ -214,12 +214,17 @@ impl HandlerNode {
                 Some(Trigger::ElectionTimeout { is_forced: true })
             }
             Input::Message { from, .. } => {
-                let (from, message) = (ServerId(from), message?);
+                let from = ServerId(from);
+                let message = message?;
                 let request = Arc::clone(&message.request);
                 let Some(reply) = message.reply.clone() else {
                     return Some(Trigger::Request { from, request });
                 };
-                (message.incarnation == self.setup.incarnation).then_some(Trigger::Reply {
+                // A server that has restarted no longer knows the request.
+                if message.incarnation != self.setup.incarnation {
+                    return None;
+                }
+                Some(Trigger::Reply {
                     from,
                     request,
                     reply,
@@ -298,7 +303,8 @@ impl HandlerNode {
     }
 
     fn server(&self) -> Server {
-        let (setup, me) = (&self.setup, self.setup.id);
+        let setup = &self.setup;
+        let me = self.setup.id;
         let ids = setup.voters.iter().copied();
         Server {
             me,
@@ -331,9 +337,13 @@ impl HandlerNode {
             .effects
             .iter()
             .any(|effect| effect.kind == EffectKind::Save);
-        let is_durable = has_saved && self.shared.stage >= Stage::Persistence;
-        let saved = after.saved.clone().filter(|_| is_durable);
-        let mut outputs = Vec::from_iter(saved.map(|saved| Output::Save(Opaque::new(saved))));
+        let mut outputs = Vec::new();
+        if has_saved
+            && self.shared.stage >= Stage::Persistence
+            && let Some(saved) = &after.saved
+        {
+            outputs.push(Output::Save(Opaque::new(Arc::clone(saved))));
+        }
         outputs.extend(
             call.effects
                 .iter()
@@ -372,8 +382,8 @@ impl HandlerNode {
             next_index: state
                 .next_index
                 .iter()
-                .find(|(server, _)| server == id)
-                .map(|(_, index)| index),
+                .find(|(server, _)| *server == id)
+                .map(|&(_, index)| index),
         };
         Status {
             term: state.term,
@@ -420,8 +430,8 @@ fn response(call: &Call, incarnation: u32) -> Option<Output> {
             let reply = Some(call.reply.clone()?);
             Some(send(from, Arc::clone(request), reply, incarnation))
         }
-        Trigger::ClientRequest(number) | Trigger::ClientRead(number) => {
-            (call.result != true).then_some(Output::Reject(number))
+        Trigger::ClientRequest(number) | Trigger::ClientRead(number) if call.result != true => {
+            Some(Output::Reject(number))
         }
         _ => None,
     }
@@ -441,10 +451,9 @@ fn send(to: ServerId, request: Arc<Request>, reply: Option<Reply>, incarnation: 
 
 fn describe(rpc: &Rpc, reply: Option<&Reply>) -> MessageInfo {
     // A vote or an acknowledgment counts for the term of its request.
-    let term = |reply: &Reply| {
-        rpc.term()
-            .filter(|_| reply.is_positive)
-            .unwrap_or(reply.term)
+    let term = |reply: &Reply| match rpc.term() {
+        Some(term) if reply.is_positive => term,
+        _ => reply.term,
     };
     match (rpc, reply) {
         (Rpc::RequestVote(request), None) => MessageInfo::RequestVote {

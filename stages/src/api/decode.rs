@@ -157,14 +157,16 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
         return Ok(());
     }
     let mut envelope = Envelope::parse(reply).map_err(|error| {
-        let (handler, error) = (call.trigger.handler(), printable(&error, MAX_TEXT_CHARS));
+        let handler = call.trigger.handler();
+        let error = printable(&error, MAX_TEXT_CHARS);
         ProgramError::Failed(format!("the outcome of {handler} cannot be read: {error}"))
     })?;
     if envelope.effects.len() > MAX_EFFECTS {
         call.after = Err(too_much);
         return Ok(());
     }
-    let (me, saved) = (call.server, call.before.saved.clone());
+    let me = call.server;
+    let saved = call.before.saved.clone();
     let mut decoder = Decoder { me, servers, saved };
     let state = decoder.state(&envelope.state, &call.before.log);
     let last_index = state
@@ -212,8 +214,10 @@ fn reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
     let verdict = match rpc {
         Rpc::RequestVote(_) => "voteGranted",
         Rpc::AppendEntries(_) => "success",
+        // The learner's own RPCs need no reply.
+        Rpc::Custom if value.is_null() => return Ok(None),
         Rpc::Custom => {
-            return Ok((!value.is_null()).then_some(Reply {
+            return Ok(Some(Reply {
                 json,
                 term: 0,
                 is_positive: false,
@@ -289,7 +293,8 @@ impl Decoder {
     fn effect(&mut self, mut effect: RawEffect, last_index: u64) -> Result<EffectKind, Invalid> {
         effect.args.resize(3, Value::Null);
         let third = effect.args[2].take();
-        let (first, second) = (&effect.args[0], &effect.args[1]);
+        let first = &effect.args[0];
+        let second = &effect.args[1];
         Ok(match effect.call {
             Function::Send => self.send(first, second, third)?,
             Function::SetTimer => set_timer(first, second)?,
@@ -300,7 +305,8 @@ impl Decoder {
             Function::Apply => {
                 let in_log =
                     |value| whole_number(value).filter(|index| (1..=last_index).contains(index));
-                let (at, expected) = (Place(&Source::Argument("apply")), Expected::LogIndex);
+                let at = Place(&Source::Argument("apply"));
+                let expected = Expected::LogIndex;
                 let index = at.check("index", first, expected(last_index), in_log)?;
                 EffectKind::Apply(index, command(second))
             }

@@ -287,7 +287,8 @@ impl Call {
     /// Returns the message with which the call's `error` aborts a run.
     pub(crate) fn error_message(&self, error: &CallError) -> String {
         let line = error.line().map(|line| format!(" on line {line}"));
-        let (handler, line) = (self.trigger.handler(), line.unwrap_or_default());
+        let handler = self.trigger.handler();
+        let line = line.unwrap_or_default();
         format!("{handler}: {error}{line}")
     }
 
@@ -379,7 +380,8 @@ impl Log {
 
 impl Default for Log {
     fn default() -> Log {
-        let (term, command) = (0, None);
+        let term = 0;
+        let command = None;
         Log(Arc::new([Entry { term, command }]))
     }
 }

@@ -104,11 +104,20 @@ impl RuleChecker {
     /// Returns the index that a leader has just committed by counting replicas, if that entry is from
     /// an earlier term and a majority has acknowledged it (Figure 8).
     pub(crate) fn old_term_commit(&self, call: &Call, after: &State) -> Option<u64> {
-        let (term, index) = (after.term, after.commit_index);
-        let has_entry = |record: &&ServerRecord| record.acknowledged >= (term, index);
+        let index = after.commit_index;
+        if after.role != Role::Leader || index <= call.before.commit_index {
+            return None;
+        }
+        if after.log.term_at(index)? >= after.term {
+            return None;
+        }
+        // Without a majority, the bug is in the counting, and the entry's term is beside the point.
+        let has_entry = |record: &&ServerRecord| record.acknowledged >= (after.term, index);
         let replicas = 1 + self.servers.iter().filter(has_entry).count();
-        let is_new = after.role == Role::Leader && index > call.before.commit_index;
-        (is_new && after.log.term_at(index)? < term && self.is_majority(replicas)).then_some(index)
+        if !self.is_majority(replicas) {
+            return None;
+        }
+        Some(index)
     }
 
     /// Returns whether the call granted a vote to the known leader of the term. Such a vote decides
@@ -117,7 +126,10 @@ impl RuleChecker {
         let Trigger::Request { from, request } = &call.trigger else {
             return false;
         };
-        matches!(request.rpc, Rpc::RequestVote(vote) if self.record(call).leader == Some((vote.term, *from)))
+        let Rpc::RequestVote(vote) = request.rpc else {
+            return false;
+        };
+        self.record(call).leader == Some((vote.term, *from))
     }
 
     /// Returns whether the server's lease would be valid if no election timeout had been forced.
@@ -184,7 +196,8 @@ impl RuleChecker {
         let record = self.record_mut(call);
         record.is_following = false;
         let until = record.promised_until;
-        if let Some((term, leader)) = record.leader.filter(|_| is_forced) {
+        // A forced timeout may come before the end of the promise that a lease relies on.
+        if is_forced && let Some((term, leader)) = record.leader {
             let lease = &mut self.servers[leader.0 as usize - 1].broken_lease;
             *lease = (*lease).max(Some((term, until)));
         }
@@ -255,14 +268,18 @@ impl RuleChecker {
         }
         check_appended_entries(call, after, request, reply)?;
         let (term, acknowledged) = self.record(call).acknowledged;
-        let changed = after.log.first_difference(&call.before.log);
-        if let Some(index) = changed.filter(|&index| term == after.term && index <= acknowledged) {
+        // The leader of this term may have counted those entries toward a commit (§5.3).
+        if term == after.term
+            && let Some(index) = after.log.first_difference(&call.before.log)
+            && index <= acknowledged
+        {
             return Err(Mistake::AcknowledgedEntryRemoved(index));
         }
         self.check_term_saved(after)?;
         if request.term == after.term {
             let record = self.record_mut(call);
-            (record.leader, record.is_following) = (Some((request.term, leader)), true);
+            record.leader = Some((request.term, leader));
+            record.is_following = true;
             self.renew_promise(call);
         }
         if reply.is_positive {
@@ -305,15 +322,18 @@ impl RuleChecker {
     fn check_command(&mut self, call: &Call, after: &State, command: u64) -> Result<(), Mistake> {
         let mut entries = after.log.entries().iter().rev();
         let is_appended = entries.any(|entry| entry.command == Some(command));
-        match (is_appended, call.result == true) {
-            (false, true) => Err(Mistake::CommandNotAppended),
-            (true, false) => Err(Mistake::CommandNotAccepted),
-            _ => {
-                let accepted = is_appended.then_some(command);
-                self.record_mut(call).volatile.commands.extend(accepted);
-                Ok(())
-            }
+        let is_accepted = call.result == true;
+        if is_accepted && !is_appended {
+            return Err(Mistake::CommandNotAppended);
         }
+        if is_appended && !is_accepted {
+            return Err(Mistake::CommandNotAccepted);
+        }
+        // The client gets its response when this server applies the command.
+        if is_accepted {
+            self.record_mut(call).volatile.commands.insert(command);
+        }
+        Ok(())
     }
 }
 
@@ -348,7 +368,8 @@ impl RuleChecker {
         follower: ServerId,
         request: &AppendEntries,
     ) -> Result<(), Mistake> {
-        let (term, index) = (request.term, request.prev_log_index + 1);
+        let term = request.term;
+        let index = request.prev_log_index + 1;
         let acknowledgments = &self.record(call).volatile.acknowledgments;
         let mut times = acknowledgments.range((term, follower, index)..=(term, follower, u64::MAX));
         let is_old = times.any(|(_, time)| time.after_us(RESEND_LIMIT_US) < call.time);
@@ -427,11 +448,13 @@ impl RuleChecker {
     }
 
     fn check_log_saved(&self, state: &State, last: u64) -> Result<(), Mistake> {
-        let unsaved = first_unsaved(state.saved.as_deref(), &state.log);
-        match unsaved.filter(|&index| self.checks_disk && index <= last) {
-            Some(index) => Err(Mistake::NotSaved(Persistent::Log(index))),
-            None => Ok(()),
+        if self.checks_disk
+            && let Some(index) = first_unsaved(state.saved.as_deref(), &state.log)
+            && index <= last
+        {
+            return Err(Mistake::NotSaved(Persistent::Log(index)));
         }
+        Ok(())
     }
 
     /// A leader may count itself toward a majority only for entries that it has saved.
@@ -462,14 +485,16 @@ fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
     let Some(saved) = &call.before.saved else {
         return check_created_entries(call, after);
     };
-    let lost = if after.term != saved.term {
-        Some(Persistent::Term)
-    } else if after.voted_for != saved.voted_for {
-        Some(Persistent::Vote)
-    } else {
-        after.log.first_difference(&saved.log).map(Persistent::Log)
-    };
-    lost.map_or(Ok(()), |variable| Err(Mistake::NotRestored(variable)))
+    if after.term != saved.term {
+        return Err(Mistake::NotRestored(Persistent::Term));
+    }
+    if after.voted_for != saved.voted_for {
+        return Err(Mistake::NotRestored(Persistent::Vote));
+    }
+    if let Some(index) = after.log.first_difference(&saved.log) {
+        return Err(Mistake::NotRestored(Persistent::Log(index)));
+    }
+    Ok(())
 }
 
 fn keeps_candidacy(call: &Call, after: &State) -> bool {
@@ -511,8 +536,10 @@ fn new_indexes<'a>(call: &'a Call, after: &'a State) -> impl Iterator<Item = u64
 
 fn check_created_entries(call: &Call, after: &State) -> Result<(), Mistake> {
     let is_own = |index| after.role == Role::Leader && after.log.term_at(index) == Some(after.term);
-    let wrong = new_indexes(call, after).find(|&index| !is_own(index));
-    wrong.map_or(Ok(()), |index| Err(Mistake::EntryCreatedWrongly(index)))
+    if let Some(index) = new_indexes(call, after).find(|&index| !is_own(index)) {
+        return Err(Mistake::EntryCreatedWrongly(index));
+    }
+    Ok(())
 }
 
 fn check_appended_entries(
@@ -546,17 +573,17 @@ fn check_fields<const N: usize>(
     rpc: &'static str,
     fields: [(&'static str, u64, u64); N],
 ) -> Result<(), Mistake> {
-    let wrong = fields
-        .into_iter()
-        .find(|(_, found, expected)| found != expected);
-    wrong.map_or(Ok(()), |(field, found, expected)| {
-        Err(Mistake::WrongField {
-            rpc,
-            field,
-            found,
-            expected,
-        })
-    })
+    for (field, found, expected) in fields {
+        if found != expected {
+            return Err(Mistake::WrongField {
+                rpc,
+                field,
+                found,
+                expected,
+            });
+        }
+    }
+    Ok(())
 }
 
 fn check_vote_request(me: ServerId, state: &State, request: &RequestVote) -> Result<(), Mistake> {
@@ -578,8 +605,10 @@ fn check_append_request(
     state: &State,
     request: &AppendEntries,
 ) -> Result<(), Mistake> {
-    let (commit, previous) = (request.leader_commit, request.prev_log_index);
+    let commit = request.leader_commit;
+    let previous = request.prev_log_index;
     let previous_term = state.log.term_at(previous).unwrap_or_default();
+    // A leader may send a lower `prevLogIndex` or `leaderCommit` than its own, but no higher one.
     let fields = [
         ("term", request.term, state.term),
         ("leaderId", request.leader_id, me.0),
@@ -592,7 +621,10 @@ fn check_append_request(
         ("leaderCommit", commit, commit.min(state.commit_index)),
     ];
     check_fields("AppendEntries", fields)?;
-    let mut entries = request.indexed_entries();
-    let wrong = entries.find(|&(index, entry)| state.log.get(index) != Some(entry));
-    wrong.map_or(Ok(()), |(index, _)| Err(Mistake::SentWrongEntry(index)))
+    for (index, entry) in request.indexed_entries() {
+        if state.log.get(index) != Some(entry) {
+            return Err(Mistake::SentWrongEntry(index));
+        }
+    }
+    Ok(())
 }

@@ -92,7 +92,8 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
         }
         None => t!("phrase-exception").to_owned(),
     };
-    let (has_line, line) = (line.is_some(), line.unwrap_or_default());
+    let has_line = line.is_some();
+    let line = line.unwrap_or_default();
     let mut story = story!(
         call,
         "exception",
@@ -112,9 +113,11 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
 /// Adds the unusual circumstance of a call that has accessed a missing value, if there is one.
 /// `is_entry` tells whether that value seems to be a log entry.
 fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: bool) -> Story {
-    let (server, last) = (call.server, call.before.log.last_index());
+    let server = call.server;
+    let last = call.before.log.last_index();
     if let Some((_, request)) = call.append_request() {
-        let (index, commit) = (request.prev_log_index, request.leader_commit);
+        let index = request.prev_log_index;
+        let commit = request.leader_commit;
         let end = last.max(request.last_index());
         return if index > last {
             let story = story.because(cause!("cause-beyond-log", index, server, last));
@@ -140,7 +143,8 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: b
         let story = story.with_rule(t!("rule-restore"));
         return story.after_outcome(start, t!("outcome-leads"));
     }
-    let (calls, term) = (history.in_term(call), call.before.term);
+    let calls = history.in_term(call);
+    let term = call.before.term;
     let votes = history.quorum(
         calls
             .iter()
@@ -194,7 +198,8 @@ fn wrong_next_index(
     }
     match (call.append_reply(), pending_reply(calls)) {
         (Some((peer, request, false)), _) => {
-            let (index, last) = (request.prev_log_index, call.before.log.last_index());
+            let index = request.prev_log_index;
+            let last = call.before.log.last_index();
             let cause = match large_hint(history, call) {
                 Some(hint) => cause!("cause-large-hint", peer, hint, last),
                 None => cause!("cause-refusal", peer, index, last),
@@ -263,7 +268,8 @@ fn outdated_refusal<'r>(calls: &[&'r Record]) -> Option<(Cause, Vec<&'r Record>)
 }
 
 fn invalid(call: &Record, invalid: &Invalid) -> Story {
-    let (path, expected) = (&invalid.path, expectation(invalid.expected));
+    let path = &invalid.path;
+    let expected = expectation(invalid.expected);
     let problem = match &invalid.found {
         Some(found) => t!("invalid-value", path, found = escape(found), expected),
         // Here `null` is valid, so the value is missing.
@@ -370,11 +376,9 @@ pub(super) fn flood(history: &History<'_>) -> Story {
     let Some((calls, sent, call)) = totals.into_values().max_by_key(weight) else {
         return Story::default();
     };
-    let (calls, sent, time) = (
-        grouped(calls),
-        grouped(sent),
-        duration(history.failure.time.0),
-    );
+    let calls = grouped(calls);
+    let sent = grouped(sent);
+    let time = duration(history.failure.time.0);
     let story = story!(call, "flood", "rule-flood", calls, sent, time);
     let refusals = match call.append_reply() {
         Some((peer, _, false)) => stuck::endless_refusals(history, call.server, peer),

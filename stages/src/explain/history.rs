@@ -213,7 +213,10 @@ impl<'a> History<'a> {
             .into_iter()
             .filter(|reply| peers.insert(reply.peer()));
         let quorum: Vec<_> = distinct.take(self.majority() - 1).collect();
-        (quorum.len() + 1 == self.majority()).then_some(quorum)
+        if quorum.len() + 1 < self.majority() {
+            return None;
+        }
+        Some(quorum)
     }
 
     /// Plays the first `moment` events, and returns their faults.
@@ -233,7 +236,8 @@ impl<'a> History<'a> {
                 continue;
             };
             let kind = FaultKind::new(action, groups);
-            let (moment, time) = (world.events(), world.now());
+            let moment = world.events();
+            let time = world.now();
             for fault in faults
                 .iter_mut()
                 .filter(|fault| !fault.kind.is_active(&world))
@@ -491,7 +495,8 @@ impl Record {
     /// Returns the first AppendEntries request that the call sends to `follower`.
     pub(super) fn append_to(&self, follower: ServerId) -> Option<&AppendEntries> {
         let mut sent = self.sent_appends();
-        sent.find_map(|(to, request)| (to == follower).then_some(request))
+        let (_, request) = sent.find(|&(to, _)| to == follower)?;
+        Some(request)
     }
 
     /// Returns the indexes that the call applies.

@@ -14,7 +14,8 @@ use crate::check::{Mistake, Persistent};
 use crate::t;
 
 pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) -> Story {
-    let (term, peer) = (call.after.term, call.peer().unwrap_or(call.server));
+    let term = call.after.term;
+    let peer = call.peer().unwrap_or(call.server);
     match mistake {
         Mistake::TermIgnored(higher) => {
             let adoption = history
@@ -220,11 +221,9 @@ fn mismatch(history: &History<'_>, call: &Record) -> Story {
     let Some((_, request)) = call.append_request() else {
         return Story::default();
     };
-    let (index, expected, log) = (
-        request.prev_log_index,
-        request.prev_log_term,
-        &call.before.log,
-    );
+    let index = request.prev_log_index;
+    let expected = request.prev_log_term;
+    let log = &call.before.log;
     let is_heartbeat = request.entries.is_empty();
     let story = if !call.agrees() {
         story!(call, "mismatch-stored", "rule-consistency").flagging("log")
@@ -330,7 +329,8 @@ pub(super) fn removal(history: &History<'_>, call: &Record, index: u64, story: S
 }
 
 pub(super) fn old_term_commit(history: &History<'_>, call: &Record, index: u64) -> Story {
-    let (entry, term) = (call.after.log.get(index), call.after.term);
+    let entry = call.after.log.get(index);
+    let term = call.after.term;
     let old = entry.map_or(0, |entry| entry.term);
     let is_rival = |record: &&Record| {
         let other = record.after.log.get(index).filter(|other| other.term > old);
@@ -456,7 +456,8 @@ fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> S
 }
 
 fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story: Story) -> Story {
-    let (server, term) = (call.server, call.after.term);
+    let server = call.server;
+    let term = call.after.term;
     let calls = history.since_start(call).into_iter();
     let calls: Vec<_> = calls
         .skip_while(|record| record.trigger != Trigger::ClientRead(read))
@@ -486,7 +487,8 @@ fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story
         }
         (Some(_), Some(_)) => cause!("cause-read-old-replies", leader),
         (Some(_), None) if followers.len() > 1 => {
-            let (confirmed, majority) = (servers(&followers), history.majority());
+            let confirmed = servers(&followers);
+            let majority = history.majority();
             cause!("cause-read-minority", leader, confirmed, majority)
         }
         (Some(_), None) => cause!("cause-read-unconfirmed", leader, server),

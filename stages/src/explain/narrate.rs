@@ -87,7 +87,9 @@ pub(super) fn trigger(history: &History<'_>, call: &Record, is_old: bool) -> Str
 
 /// Describes a call that is not at fault.
 pub(super) fn call(history: &History<'_>, call: &Record) -> String {
-    let (server, term, index) = (call.server, call.after.term, call.after.log.last_index());
+    let server = call.server;
+    let term = call.after.term;
+    let index = call.after.log.last_index();
     match (&call.trigger, call.vote_request()) {
         _ if call.is_elected() => t!("step-elected", server, term),
         _ if call.is_campaign() => t!("step-campaigns", server, term),
@@ -106,7 +108,8 @@ pub(super) fn call(history: &History<'_>, call: &Record) -> String {
 
 /// Describes the most important result of a call, as a sentence that starts with "It".
 fn outcome(call: &Record) -> Option<String> {
-    let (before, after) = (&call.before, &call.after);
+    let before = &call.before;
+    let after = &call.after;
     let last = after.log.last_index();
     let retry = match call.append_reply() {
         Some((peer, _, false)) => call.append_to(peer),
@@ -137,7 +140,8 @@ fn outcome(call: &Record) -> Option<String> {
 pub(super) fn fault(fault: &Fault) -> String {
     let names = |ids: &[ServerId]| capitalize(&servers(ids));
     let duration_us = fault.end.map_or(0, |end| end.0 - fault.time.0);
-    let (is_over, time) = (duration_us > 0, duration(duration_us));
+    let is_over = duration_us > 0;
+    let time = duration(duration_us);
     match &fault.kind {
         FaultKind::Crash(ids) => t!(
             "fault-crash",

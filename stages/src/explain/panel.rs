@@ -108,8 +108,10 @@ pub enum StateValue {
 /// [`event_caption`] describes such an event.
 pub fn call_panel(replay: &Replay, moment: u64, language: SourceLanguage) -> Option<CallPanel> {
     let position = replay.calls.partition_point(|call| call.moment < moment);
-    let is_at_moment = replay.calls.get(position)?.moment == moment;
-    CallPanel::new(replay, is_at_moment.then_some(position)?, None, language)
+    if replay.calls.get(position)?.moment != moment {
+        return None;
+    }
+    CallPanel::new(replay, position, None, language)
 }
 
 /// Returns the panel for the last call of `server` within the first `moment` events.
@@ -143,7 +145,8 @@ pub fn event_caption(event: &Event) -> String {
         EventKind::ClientActed { .. } => Some(t!("panel-client-timer")),
         EventKind::Delivered { message, .. } => match message.servers() {
             Some((from, server)) => return t!("panel-reply-dropped", from, server),
-            None => matches!(message.to, Address::Client(_)).then(|| t!("panel-client-response")),
+            None if matches!(message.to, Address::Client(_)) => Some(t!("panel-client-response")),
+            None => None,
         },
         _ => None,
     };
@@ -159,7 +162,8 @@ impl CallPanel {
         language: SourceLanguage,
     ) -> Option<CallPanel> {
         let call = replay.calls.get(position)?;
-        let (server, handler) = (call.server, call.trigger.handler());
+        let server = call.server;
+        let handler = call.trigger.handler();
         let title = t!("panel-title", server, handler, time = millis(call.time));
         let mut rows = arguments(call);
         rows.push(effects(call));
@@ -240,7 +244,10 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
         Trigger::Request { from, request } => {
             let request_row = row(t!("panel-request"), fields(&request.json));
             let mut rows = vec![request_row, result(t!("panel-reply"))];
-            rows.extend(request.rpc.term().is_none().then(|| peer(from)));
+            // Only the requests of Figure 2 name their sender in a field.
+            if request.rpc.term().is_none() {
+                rows.push(peer(from));
+            }
             rows
         }
         Trigger::Reply {
@@ -310,7 +317,9 @@ fn fields(value: &Value) -> Vec<Field> {
         value: display(value),
     };
     let mut shown: Vec<Field> = all.iter().take(MAX_FIELDS).map(field).collect();
-    shown.extend((all.len() > MAX_FIELDS).then(|| plain("…".to_owned())));
+    if all.len() > MAX_FIELDS {
+        shown.push(plain("…".to_owned()));
+    }
     shown
 }
 

@@ -76,7 +76,9 @@ impl SourceLanguage {
 fn snake_case(name: &str) -> String {
     let mut snake = String::new();
     for c in name.chars() {
-        snake.extend(c.is_ascii_uppercase().then_some('_'));
+        if c.is_ascii_uppercase() {
+            snake.push('_');
+        }
         snake.push(c.to_ascii_lowercase());
     }
     snake
@@ -129,7 +131,8 @@ fn is_word(c: char) -> bool {
 
 fn defines(line: &str, name: &str) -> bool {
     line.match_indices(name).any(|(at, _)| {
-        let (before, after) = (&line[..at], &line[at + name.len()..]);
+        let before = &line[..at];
+        let after = &line[at + name.len()..];
         let keyword = before.trim_end().rsplit(|c| !is_word(c)).next();
         let is_method = before.starts_with("func") && before.trim_end().ends_with(')');
         let is_declared = match keyword {
@@ -170,7 +173,8 @@ fn bracketed_block(lines: &[&str]) -> usize {
 
 /// Returns the number of lines up to the last one that is indented more than the first.
 fn indented_block(lines: &[&str]) -> usize {
-    let (mut depth, mut length) = (nesting(lines[0]), 1);
+    let mut depth = nesting(lines[0]);
+    let mut length = 1;
     for (index, line) in lines.iter().enumerate().skip(1) {
         if line.trim().is_empty() {
             continue;
@@ -192,7 +196,8 @@ fn blank_out_text(source: &str, is_python: bool) -> String {
         &[("//", "\n"), ("/*", "*/"), ("`", "`")]
     };
     let delimiters = [delimiters, &[("\"", "\""), ("'", "'")]].concat();
-    let (mut code, mut rest) = (String::new(), source);
+    let mut code = String::new();
+    let mut rest = source;
     while let Some(next) = rest.chars().next() {
         let opening = delimiters.iter().find(|(open, _)| rest.starts_with(open));
         let length = opening.map_or(next.len_utf8(), |(open, close)| {
@@ -213,7 +218,8 @@ fn blank_out_text(source: &str, is_python: bool) -> String {
 
 /// Returns the length of a comment or string up to and including `close`.
 fn text_length(text: &str, close: &str) -> usize {
-    let (is_comment, is_one_line) = (matches!(close, "\n" | "*/"), matches!(close, "\"" | "'"));
+    let is_comment = matches!(close, "\n" | "*/");
+    let is_one_line = matches!(close, "\"" | "'");
     let mut chars = text.char_indices();
     while let Some((at, c)) = chars.next() {
         if text[at..].starts_with(close) {

@@ -14,7 +14,7 @@ use super::{
     Explanation, Highlights, Hint, MAX_VISIBLE_STEPS, Mark, RunLabel, Step, Text, handler_lines,
     narrate,
 };
-use crate::api::Entry;
+use crate::api::{Entry, Trigger};
 use crate::i18n::CATALOG;
 use crate::t;
 
@@ -203,7 +203,8 @@ impl Story {
         self = self.after(stores.next());
         if let Some(last) = stores.next_back() {
             let holders = history.holders(last, index, entry);
-            let (servers, count) = (capitalize(&servers(&holders)), holders.len());
+            let servers = capitalize(&servers(&holders));
+            let count = holders.len();
             let text = t!("step-replicated", servers, count, index, term = entry.term);
             self.key_steps.push(KeyStep::Text(last.position, text));
         }
@@ -211,7 +212,8 @@ impl Story {
     }
 
     pub(super) fn finish(self, history: &History<'_>, source: Option<&str>) -> Explanation {
-        let (language, replay) = (history.language, history.replay);
+        let language = history.language;
+        let replay = history.replay;
         let text = |message: &str| Text::new(message, language);
         let call = self.call.and_then(|position| history.calls.get(position));
         let steps = self.steps(history, call);
@@ -244,8 +246,10 @@ impl Story {
     }
 
     fn steps(&self, history: &History<'_>, call: Option<&Record>) -> Vec<Step> {
-        let delayed = call.filter(|_| self.has_context);
-        let delayed = delayed.and_then(|call| delayed_message(history, call));
+        let delayed = match call {
+            Some(call) if self.has_context => delayed_message(history, call),
+            _ => None,
+        };
         let is_old = delayed.is_some_and(|call| Some(call.position) == self.call);
         let failing = match call {
             Some(call) => {
@@ -311,7 +315,8 @@ impl Draft {
 
     /// Returns the step in which the message that `call` handles is sent.
     fn delay(history: &History<'_>, call: &Record) -> Option<Draft> {
-        let (sender, message) = (history.sender(call)?, narrate::message(call)?.any);
+        let sender = history.sender(call)?;
+        let message = narrate::message(call)?.any;
         let text = t!(
             "step-delays",
             message,
@@ -324,17 +329,26 @@ impl Draft {
 
 /// Returns `call` if its message was delayed, or else the call that answered a delayed request.
 fn delayed_message<'h>(history: &'h History<'_>, call: &'h Record) -> Option<&'h Record> {
-    let is_reply = matches!(call.trigger, crate::api::Trigger::Reply { .. });
-    let request = history.sender(call).filter(|_| is_reply);
-    let mut legs = std::iter::once(call).chain(request);
-    legs.find(|leg| history.is_delayed(leg))
-        .filter(|_| !history.is_duplicate(call))
+    // The step of a duplicate says so, which explains its lateness.
+    if history.is_duplicate(call) {
+        return None;
+    }
+    if history.is_delayed(call) {
+        return Some(call);
+    }
+    if !matches!(call.trigger, Trigger::Reply { .. }) {
+        return None;
+    }
+    history
+        .sender(call)
+        .filter(|responder| history.is_delayed(responder))
 }
 
 /// Adds faults and elections to `drafts`, whose last is the failing step.
 fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
     let moments = || drafts.iter().map(|draft| draft.moment);
-    let (first, last) = (moments().min().unwrap_or(0), moments().max().unwrap_or(0));
+    let first = moments().min().unwrap_or(0);
+    let last = moments().max().unwrap_or(0);
     let faults = history.faults(last.saturating_sub(1));
     let faults = faults.iter().rev().map(|fault| Draft {
         moment: fault.moment,

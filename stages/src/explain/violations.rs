@@ -51,14 +51,13 @@ fn wrong_start(history: &History<'_>) -> Option<Story> {
 }
 
 fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Option<Story> {
-    let of = |server: ServerId| (server == call.server).then_some(());
+    // A violation by another server is not this call's fault, and gets no diagnosis.
     Some(match detail {
         ViolationDetail::TwoLeaders {
             term,
             first,
             second,
-        } => {
-            of(second)?;
+        } if second == call.server => {
             let election = history
                 .of(first)
                 .find(|record| record.is_elected() && record.after.term == term.0);
@@ -80,22 +79,17 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             term,
             first,
             second,
-        } => {
-            of(voter)?;
-            two_votes(history, call, term.0, first, second)
-        }
+        } if voter == call.server => two_votes(history, call, term.0, first, second),
         ViolationDetail::VoteForOutdated {
             voter,
             candidate,
             theirs,
             own,
-        } => {
-            of(voter)?;
-            let (index, is_same_term) = (own.index.0, own.term == theirs.term);
-            let (own, theirs) = (
-                log_end(index, own.term.0),
-                log_end(theirs.index.0, theirs.term.0),
-            );
+        } if voter == call.server => {
+            let index = own.index.0;
+            let is_same_term = own.term == theirs.term;
+            let own = log_end(index, own.term.0);
+            let theirs = log_end(theirs.index.0, theirs.term.0);
             story!(
                 call,
                 "outdated-vote",
@@ -114,36 +108,30 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
         {
             story!(call, "leader-of-other-term", "rule-terms", term).flagging("role")
         }
-        ViolationDetail::LeadsWithoutQuorum { leader, .. } => {
-            of(leader)?;
+        ViolationDetail::LeadsWithoutQuorum { leader, .. } if leader == call.server => {
             no_quorum(history, call)
         }
         ViolationDetail::TermWrong {
             server,
             term,
             before,
-        } if call.trigger != Trigger::Start => {
-            of(server)?;
+        } if call.trigger != Trigger::Start && server == call.server => {
             story!(call, "term-decreased", "rule-terms", term, before)
                 .after(history.adoption(call, before.0))
                 .flagging("currentTerm")
         }
-        ViolationDetail::LeaderRemoved { leader, index, .. } => {
-            of(leader)?;
+        ViolationDetail::LeaderRemoved { leader, index, .. } if leader == call.server => {
             let story = story!(call, "leader-removed", "rule-append-only", index);
             removal(history, call, index.0, story)
         }
-        ViolationDetail::CommittedRemoved { server, index, .. } => {
-            of(server)?;
+        ViolationDetail::CommittedRemoved { server, index, .. } if server == call.server => {
             let story = story!(call, "removed-committed", "rule-truncate", index);
             removal(history, call, index.0, story)
         }
-        ViolationDetail::LogsDiffer { server, .. } => {
-            of(server)?;
+        ViolationDetail::LogsDiffer { server, .. } if server == call.server => {
             tail_kept(history, call)?
         }
-        ViolationDetail::AppliedDifferently { server, index } => {
-            of(server)?;
+        ViolationDetail::AppliedDifferently { server, index } if server == call.server => {
             let index = index.0;
             let first = history
                 .calls
@@ -161,8 +149,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
                 .after_outcome(first, t!("outcome-applies-other", index))
                 .flagging("commitIndex")
         }
-        ViolationDetail::CommitUnjustified { server, commit, .. } => {
-            of(server)?;
+        ViolationDetail::CommitUnjustified { server, commit, .. } if server == call.server => {
             early_commit(history, call, commit.0)?.flagging("commitIndex")
         }
         ViolationDetail::IndicesOutOfOrder {
@@ -170,20 +157,13 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             commit,
             last,
             ..
-        } if commit > last => {
-            of(server)?;
-            commit_beyond_log(call)
-        }
+        } if commit > last && server == call.server => commit_beyond_log(call),
         ViolationDetail::MatchNotStored {
             leader,
             follower,
             match_index,
-        } => {
-            of(leader)?;
-            wrong_match(history, call, follower, match_index.0)
-        }
-        ViolationDetail::AppendFromNonLeader { server, term } => {
-            of(server)?;
+        } if leader == call.server => wrong_match(history, call, follower, match_index.0),
+        ViolationDetail::AppendFromNonLeader { server, term } if server == call.server => {
             let steps_down = |record: &&Record| {
                 record.before.role == Role::Leader && record.after.role != Role::Leader
             };
@@ -258,7 +238,8 @@ fn two_votes(
 }
 
 fn no_quorum(history: &History<'_>, call: &Record) -> Story {
-    let (term, majority) = (call.after.term, history.majority());
+    let term = call.after.term;
+    let majority = history.majority();
     let calls = history.in_term(call);
     let select = |is_selected: &dyn Fn(&Record) -> bool| -> Vec<&Record> {
         calls
@@ -269,10 +250,8 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     };
     let is_old =
         |record: &Record| matches!(record.vote_reply(), Some((_, old, true)) if old.term < term);
-    let (votes, late) = (
-        select(&|record| record.receives_vote(term)),
-        select(&is_old),
-    );
+    let votes = select(&|record| record.receives_vote(term));
+    let late = select(&is_old);
     let mut voters = call.with_peers(votes.iter().copied());
     if calls
         .iter()
@@ -280,7 +259,8 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     {
         voters.retain(|&voter| voter != call.server);
     }
-    let (count, size) = (voters.len(), history.size());
+    let count = voters.len();
+    let size = history.size();
     let story = story!(
         call,
         "no-quorum",
@@ -311,7 +291,8 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
 
 /// Explains a follower that has replaced a conflicting entry, but not the entries after it.
 fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
-    let (conflict, index) = (call.conflict()?, call.append_request()?.1.last_index() + 1);
+    let conflict = call.conflict()?;
+    let index = call.append_request()?.1.last_index() + 1;
     let entry = call.after.log.get(index)?;
     let story = story!(
         call,
@@ -338,21 +319,32 @@ fn text_sort(history: &History<'_>, call: &Record, index: u64) -> Option<Cause> 
     as_text.sort_by_key(u64::to_string);
     let is_cause =
         all.len() == history.size() && as_text[position] == index && all[position] < index;
-    is_cause.then(|| cause!("cause-text-sort", indexes = join(&all, ", ")))
+    if !is_cause {
+        return None;
+    }
+    Some(cause!("cause-text-sort", indexes = join(&all, ", ")))
 }
 
 fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
     let Some(entry) = call.after.log.get(index) else {
         return Some(commit_beyond_log(call));
     };
-    let (holders, majority) = (history.holders(call, index, entry), history.majority());
+    let holders = history.holders(call, index, entry);
+    let majority = history.majority();
     if call.after.role != Role::Leader {
         let story = story!(call, "follower-commit", "rule-follower-commit", index);
         return Some(follower_commit(call, story).after_entry(history, index, Some(entry)));
-    } else if holders.len() >= majority {
-        return (entry.term < call.after.term).then(|| old_term_commit(history, call, index));
     }
-    let (count, holders, size) = (holders.len(), servers(&holders), history.size());
+    if holders.len() >= majority {
+        // A majority suffices for an entry of the leader's own term (§5.4.2).
+        if entry.term >= call.after.term {
+            return None;
+        }
+        return Some(old_term_commit(history, call, index));
+    }
+    let count = holders.len();
+    let holders = servers(&holders);
+    let size = history.size();
     let story = story!(
         call,
         "minority-commit",
@@ -380,7 +372,8 @@ fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Stor
 }
 
 fn commit_beyond_log(call: &Record) -> Story {
-    let (commit, last) = (call.after.commit_index, call.after.log.last_index());
+    let commit = call.after.commit_index;
+    let last = call.after.log.last_index();
     let story = story!(
         call,
         "commit-beyond-log",
@@ -396,10 +389,8 @@ fn follower_commit(call: &Record, story: Story) -> Story {
     let Some((_, request)) = call.append_request() else {
         return story;
     };
-    let (story, commit) = (
-        story.with_rule(t!("rule-follower-commit")),
-        call.after.commit_index,
-    );
+    let story = story.with_rule(t!("rule-follower-commit"));
+    let commit = call.after.commit_index;
     if !call.agrees() {
         story.because(cause!("cause-commit-on-refusal"))
     } else if commit > request.leader_commit {

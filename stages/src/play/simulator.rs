@@ -149,10 +149,8 @@ impl Collector {
 
 impl Program for Collector {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
-        let (key, reply) = (
-            self.keys.advance(invocation),
-            self.program.call(invocation)?,
-        );
+        let key = self.keys.advance(invocation);
+        let reply = self.program.call(invocation)?;
         let current = hash(&reply);
         match self.known.borrow_mut().insert(key, current) {
             Some(earlier) if earlier != current => self.has_diverged.set(true),

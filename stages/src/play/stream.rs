@@ -81,7 +81,8 @@ struct RunId(u64, Vec<RunAction>);
 impl Stream {
     /// Creates a stream with the features of `stage`. Images show its runs as `name`.
     pub fn new(stage: Stage, name: &str) -> Stream {
-        let (replies, ready) = (Rc::new(Replies::default()), ReadyStates::default());
+        let replies = Rc::new(Replies::default());
+        let ready = ReadyStates::default();
         let cluster = Cluster::new(Rc::clone(&replies) as _, name, stage, false);
         Stream {
             stage,
@@ -223,7 +224,9 @@ impl Stream {
     }
 
     fn look_ahead(&mut self, run: &Run, moment: u64) -> Option<Output> {
-        let (seed, actions, latest) = (run.seed(), run.actions(), run.latest());
+        let seed = run.seed();
+        let actions = run.actions();
+        let latest = run.latest();
         let is_ready = self.ready.borrow().contains(&latest.digest().value());
         if !is_ready && latest.next_time().is_some() && self.has_event(run, run.frontier()) {
             // The worker has passed this moment, but in another state.
@@ -255,7 +258,8 @@ impl Stream {
             return None;
         }
         let encode = |action: &RunAction| (action.number, action.time.0, action.action.to_string());
-        let (seed, actions) = (id.0, id.1.iter().map(encode).collect());
+        let seed = id.0;
+        let actions = id.1.iter().map(encode).collect();
         self.requested = Some(id);
         Some(Output::Send(Request {
             seed,

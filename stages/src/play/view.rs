@@ -34,24 +34,33 @@ pub fn status(world: &World, playhead: Playhead, stage: Stage) -> (String, Strin
         .iter()
         .any(|client| client.current().is_some());
     let has_crash = world.hosts().iter().any(|host| !host.is_up());
-    let sentences = [
-        (!details.is_empty()).then_some(&*details),
-        (stage < Stage::Persistence && has_crash).then(|| t!("play-hint-restarts")),
-        (stage == Stage::Election && is_reelecting).then(|| t!("play-hint-heartbeats")),
-        (stage == Stage::Replication && is_writing).then(|| t!("play-hint-responses")),
-    ];
-    (headline, i18n::join(sentences.into_iter().flatten(), " "))
+    let mut sentences = Vec::new();
+    if !details.is_empty() {
+        sentences.push(details.as_str());
+    }
+    if stage < Stage::Persistence && has_crash {
+        sentences.push(t!("play-hint-restarts"));
+    }
+    if stage == Stage::Election && is_reelecting {
+        sentences.push(t!("play-hint-heartbeats"));
+    }
+    if stage == Stage::Replication && is_writing {
+        sentences.push(t!("play-hint-responses"));
+    }
+    (headline, i18n::join(sentences, " "))
 }
 
 /// Returns what the user should know about a cluster of `stage`.
 pub fn hint(stage: Stage) -> String {
-    let sentences = [
-        Some(t!("play-hint-select")),
-        (stage < Stage::Replication).then(|| t!("play-hint-writes")),
-        lacks_log_rules(stage).then(|| t!("play-hint-elections")),
-        Some(t!("play-hint-edits")),
-    ];
-    i18n::join(sentences.into_iter().flatten(), " ")
+    let mut sentences = vec![t!("play-hint-select")];
+    if stage < Stage::Replication {
+        sentences.push(t!("play-hint-writes"));
+    }
+    if lacks_log_rules(stage) {
+        sentences.push(t!("play-hint-elections"));
+    }
+    sentences.push(t!("play-hint-edits"));
+    i18n::join(sentences, " ")
 }
 
 /// Returns whether `stage` has logs, but not yet the rules that protect them from any election.
@@ -100,7 +109,7 @@ pub fn properties(world: &World) -> PropertiesView {
     for property in all {
         match safety_verdict(world, property) {
             Verdict::Violated(RecordedFailure::Violation(violation)) => {
-                view.violated.push(finding(violation))
+                view.violated.push(finding(violation));
             }
             Verdict::Violated(RecordedFailure::Liveness(..)) => {}
             Verdict::Warned(warning) => {

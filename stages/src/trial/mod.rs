@@ -146,13 +146,17 @@ impl Plan {
             faults,
             scenario: None,
         };
-        (plan.has_fair_settings() && plan.has_fair_steps()).then_some(plan)
+        if !plan.has_fair_settings() || !plan.has_fair_steps() {
+            return None;
+        }
+        Some(plan)
     }
 
     /// Returns the time at which the recovery phase starts, if there is one.
     pub fn recovery_at(&self) -> Option<Time> {
         let mut steps = self.faults.steps.iter().filter_map(timed_action);
-        steps.find_map(|(time, action)| (*action == Action::SettleAll).then_some(time))
+        let (time, _) = steps.find(|(_, action)| **action == Action::SettleAll)?;
+        Some(time)
     }
 
     /// Returns whether the leader must keep its term for a while after reaching the goal.
@@ -174,25 +178,36 @@ impl Plan {
         let Some((position, time)) = position.zip(self.recovery_at()) else {
             return scenario;
         };
-        let (from, to, key) = (Selector::All, Selector::All, "x".to_owned());
+        let key = "x".to_owned();
         let change = LinkChange {
             latency: Some(LinkSettings::default().latency),
             ..LinkChange::default()
         };
         let step = |action| ScenarioStep::at(time, action);
-        let set_latency = step(Action::SetLink { from, to, change });
+        let set_latency = step(Action::SetLink {
+            from: Selector::All,
+            to: Selector::All,
+            change,
+        });
         scenario.steps.insert(position + 1, set_latency);
+        // The client has one request at a time.
         if self.goal >= Stage::Replication && self.has_requests() {
             scenario.steps.push(step(Action::Abandon));
         }
         // The read comes first, because a write would commit an entry of the leader's term for it.
         if self.goal >= Stage::Reads {
-            let (key, mode, to) = (key.clone(), ReadMode::Index, None);
-            scenario.steps.push(step(Action::Read { key, mode, to }));
+            scenario.steps.push(step(Action::Read {
+                key: key.clone(),
+                mode: ReadMode::Index,
+                to: None,
+            }));
         }
         if self.goal >= Stage::Replication && !self.is_quiet() {
-            let (value, to) = ("last".to_owned(), None);
-            scenario.steps.push(step(Action::Write { key, value, to }));
+            scenario.steps.push(step(Action::Write {
+                key,
+                value: "last".to_owned(),
+                to: None,
+            }));
         }
         scenario.until = time;
         scenario
@@ -204,7 +219,8 @@ impl Plan {
     }
 
     fn has_fair_settings(&self) -> bool {
-        let (cluster, link) = (&self.faults.cluster, self.faults.cluster.link);
+        let cluster = &self.faults.cluster;
+        let link = self.faults.cluster.link;
         let only_delays = |link: &InitialLink| {
             let stragglers = link.change.stragglers;
             link.change
@@ -257,9 +273,15 @@ impl Plan {
         let Action::Partition(groups) = action else {
             return false;
         };
-        let lowest = ServerId(1 + u64::from(self.stage.has_one_leader()));
-        matches!(&groups[..], [one, rest]
-            if matches!(one[..], [Selector::Server(id)] if id >= lowest) && rest[..] == [Selector::Rest])
+        let [one, rest] = &groups[..] else {
+            return false;
+        };
+        let ([Selector::Server(id)], [Selector::Rest]) = (&one[..], &rest[..]) else {
+            return false;
+        };
+        // If only server 1 campaigns, the majority needs it.
+        let lowest = if self.stage.has_one_leader() { 2 } else { 1 };
+        *id >= ServerId(lowest)
     }
 
     fn allows(&self, action: &Action) -> bool {

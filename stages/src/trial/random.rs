@@ -57,7 +57,8 @@ impl Generator {
 
     /// Returns random times with one of the mean gaps in `gaps_ms`.
     fn times_ms<const N: usize>(&mut self, gaps_ms: [u64; N]) -> Vec<u64> {
-        let (gap_ms, end_ms) = (self.rng.choose(gaps_ms), self.recovery_ms);
+        let gap_ms = self.rng.choose(gaps_ms);
+        let end_ms = self.recovery_ms;
         let next = |ms: &u64| Some(ms + self.rng.between(1, 2 * gap_ms));
         let times = std::iter::successors(Some(FIRST_STEP_MS), next).skip(1);
         times.take_while(|&ms| ms < end_ms).collect()
@@ -65,7 +66,8 @@ impl Generator {
 
     fn network(&mut self) -> String {
         let mut percent = |options| u64::from(self.is_enabled()) * self.rng.choose(options);
-        let (loss, duplicate) = (percent([5, 15, 30]), percent([10, 20, 30]));
+        let loss = percent([5, 15, 30]);
+        let duplicate = percent([10, 20, 30]);
         let stragglers = percent([5, 20, 40]);
         let latency = match stragglers {
             0 => "10ms",
@@ -109,8 +111,9 @@ impl Generator {
             for ms in self.times_ms([60, 150, 400]) {
                 for id in 1..=self.servers {
                     let ms = ms + self.rng.between(0, 14);
-                    let step = self.rng.percent(40).then(|| (ms, format!("timeout {id}")));
-                    self.steps.extend(step);
+                    if self.rng.percent(40) {
+                        self.steps.push((ms, format!("timeout {id}")));
+                    }
                 }
             }
         }

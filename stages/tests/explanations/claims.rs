@@ -67,7 +67,7 @@ impl<'a> Claim<'a> {
         let duration = split(" ms", 1.0)
             .or_else(|| split(" s", 1_000.0))
             .or_else(|| split(" µs", 0.001));
-        let (pattern, numbers) = pattern(duration.as_ref().map_or(sentence, |(text, _)| &text));
+        let (pattern, numbers) = pattern(duration.as_ref().map_or(sentence, |(text, _)| text));
         Claim {
             replay,
             step,
@@ -452,9 +452,17 @@ impl<'a> Claim<'a> {
             .count() as u64;
         let own = || calls.iter().filter(|other| other.server == call.server);
         let supporters = |name: &str, last: u64| {
-            let replies = own().filter(|other| other.moment <= call.moment).filter_map(|other| match &other.trigger {
-                Trigger::Reply { from, request, reply } if reply.is_positive && request.name == name => {
-                    let covers = !matches!(&request.rpc, Rpc::AppendEntries(other) if other.last_index() < last);
+            let earlier = own().filter(|other| other.moment <= call.moment);
+            let replies = earlier.filter_map(|other| match &other.trigger {
+                Trigger::Reply {
+                    from,
+                    request,
+                    reply,
+                } if reply.is_positive && request.name == name => {
+                    let covers = match &request.rpc {
+                        Rpc::AppendEntries(append) => append.last_index() >= last,
+                        _ => true,
+                    };
                     (covers && request.json["term"] == call.before.term).then_some(*from)
                 }
                 _ => None,

@@ -49,7 +49,8 @@ fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
 }
 
 fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
-    let (before, after) = (&call.before, &call.after);
+    let before = &call.before;
+    let after = &call.after;
     let mut asked: Vec<_> = call.sent().map(|(to, ..)| to).collect();
     asked.sort_unstable();
     asked.dedup();
@@ -61,7 +62,8 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
     {
         return None;
     }
-    let (term, role) = (after.term, role_value(after.role));
+    let term = after.term;
+    let role = role_value(after.role);
     Some(if term == before.term && before.role == Role::Candidate {
         story!(call, "no-new-election", "rule-retry", term).flagging("currentTerm")
     } else if term == before.term {
@@ -94,8 +96,13 @@ fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
             own.take_while(|call| call.after.term == term)
         };
         let votes = history.quorum(calls().filter(|call| call.receives_vote(term)))?;
-        let call = *votes.last().filter(|_| !calls().any(Record::is_elected))?;
-        let (count, size, role) = (votes.len() + 1, history.size(), role_value(call.after.role));
+        if calls().any(Record::is_elected) {
+            return None;
+        }
+        let call = *votes.last()?;
+        let count = votes.len() + 1;
+        let size = history.size();
+        let role = role_value(call.after.role);
         let story = story!(
             call,
             "votes-ignored",
@@ -129,12 +136,14 @@ fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
 fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
     recovery.calls().find_map(|call| {
-        let (candidate, request) = call.vote_request().filter(|_| !call.agrees())?;
-        let (before, term) = (&call.before, request.term);
-        let (own, theirs) = (
-            (before.log.last_term(), before.log.last_index()),
-            (request.last_log_term, request.last_log_index),
-        );
+        let (candidate, request) = call.vote_request()?;
+        if call.agrees() {
+            return None;
+        }
+        let before = &call.before;
+        let term = request.term;
+        let own = (before.log.last_term(), before.log.last_index());
+        let theirs = (request.last_log_term, request.last_log_index);
         let is_free = term > before.term || (term == before.term && before.voted_for.is_none());
         // A server that knows of a working leader may refuse (dissertation §4.2.3).
         let mut recent = history
@@ -152,7 +161,8 @@ fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
                 .with_rule(t!("rule-terms"))
                 .flagging("votedFor"),
             _ if history.replay.plan.stage >= Stage::Restriction => {
-                let (own, theirs) = (log_end(own.1, own.0), log_end(theirs.1, theirs.0));
+                let own = log_end(own.1, own.0);
+                let theirs = log_end(theirs.1, theirs.0);
                 story
                     .because(cause!("cause-logs", own, theirs))
                     .with_rule(t!("rule-up-to-date"))
@@ -205,8 +215,16 @@ fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
             .up_to(last)
             .find(|call| call.sets(Timer::Election))?;
         let delay_us = call.timer_delay_us(Timer::Election)?;
+        if delay_us <= LONG_US {
+            return None;
+        }
         let delay = duration(delay_us);
-        (delay_us > LONG_US).then(|| story!(call, "timeout-too-long", "rule-random-timeout", delay))
+        Some(story!(
+            call,
+            "timeout-too-long",
+            "rule-random-timeout",
+            delay
+        ))
     })
 }
 
@@ -273,11 +291,19 @@ fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
 
 fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
     let (_, longest_us) = timeouts(recovery)?;
+    // A longer timeout leaves time for the votes and the first heartbeat to arrive.
+    if longest_us > 2 * ROUND_TRIP_US {
+        return None;
+    }
     let mut campaigns = recovery.calls().filter(|call| call.is_campaign());
     let call = campaigns.find(|call| call.sets(Timer::Election))?;
     let delay = duration(call.timer_delay_us(Timer::Election)?);
-    (longest_us <= 2 * ROUND_TRIP_US)
-        .then(|| story!(call, "timeout-too-short", "rule-random-timeout", delay))
+    Some(story!(
+        call,
+        "timeout-too-short",
+        "rule-random-timeout",
+        delay
+    ))
 }
 
 /// Finds split votes among servers whose timeouts hardly differ.
@@ -286,10 +312,13 @@ fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
     let campaigns = || recovery.calls().filter(|call| call.is_campaign());
     let term = campaigns().next()?.after.term + 1;
     let rivals: Vec<_> = campaigns().filter(|call| call.after.term == term).collect();
-    let call = *rivals
-        .last()
-        .filter(|_| rivals.len() > 1 && longest_us - shortest_us < ROUND_TRIP_US)?;
-    let (shortest, longest) = (duration(shortest_us), duration(longest_us));
+    // A head start of one round trip would let a candidate win before its rival times out.
+    if rivals.len() < 2 || longest_us - shortest_us >= ROUND_TRIP_US {
+        return None;
+    }
+    let call = *rivals.last()?;
+    let shortest = duration(shortest_us);
+    let longest = duration(longest_us);
     let is_equal = shortest == longest;
     let story = story!(
         call,

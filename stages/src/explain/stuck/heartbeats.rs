@@ -25,7 +25,8 @@ pub(super) fn challenge(
     servers: &[ServerId],
     election: &Record,
 ) -> Option<Story> {
-    let (leader, term) = (election.server, election.after.term);
+    let leader = election.server;
+    let term = election.after.term;
     let call = end_of_term(history, servers, election)?;
     let story = if call.server == leader {
         resignation(call)?

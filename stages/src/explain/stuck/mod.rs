@@ -37,7 +37,8 @@ struct Recovery<'a> {
 impl<'a> Recovery<'a> {
     /// Returns the calls of the connected majority in this phase, in order.
     fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Record> + use<'a> {
-        let (servers, start) = (self.servers, self.start);
+        let servers = self.servers;
+        let start = self.start;
         let all = self.history.calls.iter();
         all.filter(move |call| call.time >= start && servers.contains(&call.server))
     }
@@ -138,6 +139,7 @@ pub(super) fn observation(history: &History<'_>, servers: &[ServerId]) -> Story 
     else {
         return Story::default();
     };
-    let (role, term) = (role_value(call.after.role), call.after.term);
+    let role = role_value(call.after.role);
+    let term = call.after.term;
     story!(call, "no-pattern", "rule-liveness", role, term).with_context()
 }

@@ -65,9 +65,12 @@ impl<'a> Exchange<'a> {
 
     fn refusals(&self) -> Option<Story> {
         let refused = self.tail(|call, _| !call.agrees());
-        let (leader, follower, count) = (self.election.server, self.follower, refused.len());
+        let leader = self.election.server;
+        let follower = self.follower;
+        let count = refused.len();
         if let Some((call, request)) = refused.iter().find(|(call, _)| call.refuses_match()) {
-            let (index, term) = (request.prev_log_index, request.prev_log_term);
+            let index = request.prev_log_index;
+            let term = request.prev_log_term;
             let story = story!(
                 call,
                 "append-refused",
@@ -170,7 +173,8 @@ pub(super) fn replicate(
             count
         )
     } else {
-        let (call, acknowledged) = (exchange.reply_to(first)?, request.last_index());
+        let call = exchange.reply_to(first)?;
+        let acknowledged = request.last_index();
         story!(
             call,
             "no-advance",
@@ -190,12 +194,14 @@ pub(super) fn replicate(
 
 pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<Story> {
     let last = history.of(leader).next_back()?;
-    let (state, size) = (&last.after, history.size());
+    let state = &last.after;
+    let size = history.size();
     let mut pending = state.commit_index + 1..=state.log.last_index();
     let index = pending.find(|&index| state.log.term_at(index) == Some(state.term))?;
     let calls = history.in_term(last).into_iter();
     let acks = history.quorum(calls.filter(|call| call.receives_ack(index)))?;
-    let (call, count) = (*acks.last()?, acks.len() + 1);
+    let call = *acks.last()?;
+    let count = acks.len() + 1;
     let commit = call.after.commit_index;
     let story = story!(
         call,
@@ -258,7 +264,8 @@ pub(super) fn follower_commit(
     let story = if let Some((call, request)) =
         requests.iter().find(|(_, request)| is_sufficient(request))
     {
-        let (sent, own) = (request.leader_commit, call.after.commit_index);
+        let sent = request.leader_commit;
+        let own = call.after.commit_index;
         let is_heartbeat = request.entries.is_empty();
         story!(
             call,
@@ -271,7 +278,8 @@ pub(super) fn follower_commit(
         .flagging("commitIndex")
     } else {
         let (call, request) = requests.first()?;
-        let (call, sent) = (history.sender(call)?, request.leader_commit);
+        let call = history.sender(call)?;
+        let sent = request.leader_commit;
         if sent < index {
             story!(
                 call,
