@@ -50,7 +50,7 @@ Examples:
 
 Exit status:
   0  Success
-  1  A check failed, or an experiment measured nothing
+  1  A check failed or was inconclusive, or an experiment measured nothing
   2  Invalid arguments, invalid input or an I/O error";
 
 /// Builds the "Examples" section of a command's help. A test parses every example.

@@ -3,19 +3,20 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use raftworks_sim::fuzz::Verdict;
 
 use crate::diagnostic::with_help;
 use crate::fuzz::result_file;
 use crate::fuzz::result_file::FuzzTotals;
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
-use crate::output::{print, print_json, success_if, verdict};
+use crate::output::{self, print, print_json, success_if};
 
 #[derive(Args)]
 pub(crate) struct MergeArguments {
     /// Result files from raftworks fuzz --json-lines
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Fail if any seed in this range is missing, e.g. 0..1000
+    /// Require a result for every seed in this range, e.g. 0..1000
     #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
     /// Print how often each message, fault and check occurred
@@ -41,12 +42,16 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     };
     let range = arguments.seeds.unwrap_or(span);
     totals.warn_of_seeds_outside(range);
-    let complete = arguments.seeds.is_none() || totals.missing(range).is_empty();
-    let passed = totals.failing == 0 && complete;
+    let is_incomplete = arguments.seeds.is_some() && !totals.missing(range).is_empty();
+    let verdict = match totals.verdict() {
+        // Any of the missing seeds could have failed.
+        Verdict::Passed if is_incomplete => Verdict::Inconclusive,
+        verdict => verdict,
+    };
     if arguments.json {
-        print_json(&totals.to_json(range, passed, arguments.coverage))?;
-        return Ok(success_if(passed));
+        print_json(&totals.to_json(range, verdict, arguments.coverage))?;
+        return Ok(success_if(verdict == Verdict::Passed));
     }
     print(&totals.to_text(range, arguments.coverage))?;
-    verdict(passed, &totals.summary(range))
+    output::verdict(verdict, &totals.summary(range))
 }

@@ -118,7 +118,7 @@ fn fuzz_reports_options_that_have_no_effect() {
         (
             "linearizability",
             1,
-            "FAILED: nothing in these runs exercised",
+            "INCONCLUSIVE: nothing in these runs exercised",
         ),
         ("liveness", 2, "needs a scenario with a settle step"),
     ] {

@@ -1,9 +1,9 @@
-//! Tests that every command that checks something ends with a pass or fail line that matches its
+//! Tests that every command that checks something ends with a verdict that matches its
 //! exit code, and that every error message starts with `error:`.
 
 use serde_json::Value;
 
-use crate::common::{file, raftworks, raftworks_with_stdin, stderr, stdout, temp_path};
+use crate::common::{file, json, raftworks, raftworks_with_stdin, stderr, stdout, temp_path};
 
 const PASSING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\n";
 const FAILING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n";
@@ -28,6 +28,10 @@ fn assert_verdict(arguments: &[&str], code: i32, verdict: &str) {
         let result = json.get(0).unwrap_or(&json);
         assert_eq!(result["ok"], code == 0, "{json}");
         assert_eq!(output.status.code(), Some(code));
+        if ["run", "fuzz", "merge"].contains(&arguments[0]) {
+            let (word, _) = verdict.split_once(':').expect("a verdict");
+            assert_eq!(result["verdict"], word.to_lowercase(), "{json}");
+        }
     }
 }
 
@@ -49,6 +53,76 @@ fn run_reports_each_kind_of_failure() {
         (stuck.as_bytes(), 1, "FAILED: the cluster did not recover"),
     ] {
         assert_verdict(&["run", &file("a.raft", text)], code, verdict);
+    }
+}
+
+#[test]
+fn run_is_inconclusive_if_it_ends_before_a_check_does() {
+    let unchecked = "INCONCLUSIVE: the run ended without a result of the liveness check";
+    for (steps, verdict) in [
+        ("at 999ms settle", unchecked),
+        ("at 2s settle", unchecked),
+        ("at 1ms settle\nat 2ms crash 1", unchecked),
+        (
+            "expect term 9 by 2s",
+            "INCONCLUSIVE: the run ended before every expectation was decided",
+        ),
+        (
+            "expect term 9 by 2s\nexpect term 9 by 500ms",
+            "FAILED: 1 of 2 expectations",
+        ),
+    ] {
+        let text = format!("servers 3\nuntil 1s\n{steps}\n");
+        assert_verdict(&["run", &file("a.raft", text.as_bytes())], 1, verdict);
+    }
+}
+
+#[test]
+fn fuzz_merge_and_resume_agree_on_inconclusive_seeds() {
+    let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 999ms settle\n");
+    let results = temp_path("results.jsonl");
+    let fuzz = ["fuzz", &scenario, "--chunk=2", "--json-lines", &results];
+    let all = |count| format!("INCONCLUSIVE: {count} seeds, no failures; {count} inconclusive");
+    assert_verdict(&[&fuzz[..], &["--seeds=3..6"]].concat(), 1, &all(3));
+    assert_verdict(
+        &[&fuzz[..], &["--seeds=1..6", "--resume"]].concat(),
+        1,
+        &all(5),
+    );
+    assert_verdict(&["merge", &results], 1, &all(5));
+
+    let text = stdout(&raftworks(&["merge", &results]));
+    let line = "5 inconclusive runs, first with seed 1: the run ended without a result";
+    assert!(text.contains(line), "{text}");
+    let totals = json(&["merge", &results, "--json"]);
+    assert_eq!(totals["inconclusive"], 5);
+    assert_eq!(totals["first_inconclusive"]["seed"], 1);
+}
+
+#[test]
+fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked() {
+    let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 2s settle\n");
+    let results = temp_path("results.jsonl");
+    let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
+    for (property, code, verdict) in [
+        ("election-safety", 0, "PASSED: 2 seeds, no failures"),
+        (
+            "liveness",
+            1,
+            "INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive",
+        ),
+        (
+            "linearizability",
+            1,
+            "INCONCLUSIVE: nothing in these runs exercised Linearizability",
+        ),
+    ] {
+        assert_verdict(
+            &[&fuzz[..], &["--property", property]].concat(),
+            code,
+            verdict,
+        );
+        assert_verdict(&["merge", &results], code, verdict);
     }
 }
 
@@ -99,7 +173,7 @@ fn fuzz_and_merge_count_seeds() {
     assert_verdict(
         &["merge", &results, "--seeds=0..5"],
         1,
-        "FAILED: 3 seeds, no failures; 2 seeds missing",
+        "INCONCLUSIVE: 3 seeds, no failures; 2 seeds missing",
     );
 }
 

@@ -37,6 +37,7 @@ pub use raftworks_sim::external::{
 };
 pub use raftworks_sim::fuzz::external::FailureKind;
 pub use raftworks_sim::fuzz::shrink::ShrinkTarget;
+pub use raftworks_sim::fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 pub use raftworks_sim::{Property, Scenario};
 pub use report::{Failure, FailureCount, Report};
 pub use trial::{SeedResult, Trial};

@@ -12,3 +12,4 @@ mod resumed_leader;
 mod rules;
 mod search;
 mod simulator;
+mod verdicts;

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use raftworks_harness::{Capabilities, Change, Input, MessageInfo, Setup};
+use raftworks_harness::{Capabilities, Change, Input, MessageInfo, Setup, Verdict};
 use raftworks_sim::external::{Opaque, Output, StepResult};
 
 use crate::core_adapter::CoreNode;
@@ -12,7 +12,7 @@ use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for}
 #[track_caller]
 fn assert_caught(adapter: Tampered, check: &str, advice: &str) {
     let report = harness(adapter).conformance();
-    assert!(!report.passed(), "{report}");
+    assert_eq!(report.verdict(), Verdict::Failed, "{report}");
     assert_contains(&report, &format!("The check \"{check}\" failed."));
     assert_contains(&report, advice);
 }
@@ -321,5 +321,8 @@ fn catches_a_capability_without_its_prerequisite() {
     adapter.capabilities.reports_status = false;
     let report = harness(adapter).conformance();
     let expected = "the adapter declares `reports_log`, which requires `reports_status`";
-    assert_eq!((report.passed(), report.error()), (false, Some(expected)));
+    assert_eq!(
+        (report.verdict(), report.error()),
+        (Verdict::Failed, Some(expected))
+    );
 }

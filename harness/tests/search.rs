@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use raftworks_harness::{Capabilities, FailureKind, Input, Io, Property, RaftNode, Report, Setup};
+use raftworks_harness::{
+    Capabilities, FailureKind, Input, Io, Property, RaftNode, Report, Setup, Verdict,
+};
 use raftworks_sim::Action;
 use raftworks_sim::external::{NodeErrorKind, Output, Recording};
 
@@ -309,7 +311,7 @@ fn a_bad_scenario_file_is_an_error_with_its_position() {
     std::fs::write(path, "servers 3\nat 1s crsh 2").unwrap();
     assert_contains(&harness.run_file(path), "bad.raft:2:7: expected");
     let missing = harness.run_file("missing.raft");
-    assert!(!missing.passed());
+    assert_eq!(missing.verdict(), Verdict::Failed);
     assert_contains(&missing, "FAILED: cannot read missing.raft");
 }
 

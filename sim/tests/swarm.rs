@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::check::liveness::LivenessVerdict;
+use raftworks_sim::fuzz::Verdict;
 use raftworks_sim::fuzz::swarm::{self, SwarmResult};
 use raftworks_sim::{
     ClusterSettings, Coverage, DelayDistribution, Property, Protection, Rule, Scenario, ServerId,
@@ -20,6 +21,15 @@ fn seeds() -> std::ops::Range<u64> {
     let both = given.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
     let (from, to) = both.unwrap_or((0, 120));
     from..to
+}
+
+/// Returns whether the run passed, or is inconclusive only because no quorum could be healed.
+fn is_clean(outcome: &SwarmResult) -> bool {
+    match outcome.verdict() {
+        Verdict::Passed => true,
+        Verdict::Inconclusive => outcome.recovery_skipped,
+        Verdict::Failed => false,
+    }
 }
 
 /// Describes the failures in `outcome` on one line.
@@ -50,7 +60,7 @@ fn no_seed_fails() {
         events += outcome.events;
         coverage.merge(&outcome.coverage);
         not_guaranteed += u64::from(outcome.liveness.as_ref().is_none_or(|v| !v.guaranteed));
-        if !outcome.passed() {
+        if !is_clean(&outcome) {
             failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
@@ -108,7 +118,7 @@ fn former_failures_pass() {
         let mut outcome = swarm::run_scenario(Arc::new(scenario), seed);
         outcome.recovery_skipped = !heals;
         let failure = describe_failure(&outcome);
-        assert!(outcome.passed(), "{}: {failure}", path.display());
+        assert!(is_clean(&outcome), "{}: {failure}", path.display());
     }
 }
 
@@ -120,7 +130,7 @@ fn signatures_never_accuse_an_honest_server() {
     let mut failures = Vec::new();
     for seed in seeds() {
         let outcome = swarm::generate(seed, &SwarmProfile::default(), &[SIGNATURES], None).1;
-        if !outcome.passed() {
+        if !is_clean(&outcome) {
             failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
@@ -136,7 +146,7 @@ fn signatures_prove_double_voting() {
         // property to keep the run going.
         let stop_at = Some(Property::LogMatching);
         let outcome = swarm::generate(*seed, &SwarmProfile::default(), &settings, stop_at).1;
-        !outcome.proofs.is_empty() && !outcome.passed()
+        !outcome.proofs.is_empty() && !is_clean(&outcome)
     };
     assert!((0..40).any(|seed| proves_equivocation(&seed)));
 }

@@ -8,9 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use indicatif::ProgressBar;
 use raftworks_harness::Pool;
 use raftworks_sim::Coverage;
-use raftworks_sim::replay::fingerprint::engine_digest;
 
-use super::result_file::FuzzRecord;
+use super::result_file::{FuzzRecord, FuzzSetup};
 use super::run_seed::{FuzzSource, SeedResult};
 use super::seeds::SeedRange;
 
@@ -42,7 +41,7 @@ impl Search<'_> {
         mut on_seed: impl FnMut(&mut SeedResult) -> Next,
         mut on_record: impl FnMut(&FuzzRecord) -> Result<(), String>,
     ) -> Result<(), String> {
-        let (name, engine) = (self.source.name(), engine_digest().to_string());
+        let setup = FuzzSetup::of(self.source);
         let ends: Vec<u64> = ranges.iter().map(|range| range.to).collect();
         let seeds = ranges.into_iter().flat_map(SeedRange::range);
         let source = Arc::clone(self.source);
@@ -55,9 +54,8 @@ impl Search<'_> {
         let finished = pool.run(seeds, run, |seed, mut result| {
             let next = on_seed(&mut result);
             if next != Next::DiscardAndStop {
-                let (record, coverage) = chunk.get_or_insert_with(|| {
-                    (FuzzRecord::new(&name, &engine, seed), Coverage::default())
-                });
+                let (record, coverage) = chunk
+                    .get_or_insert_with(|| (FuzzRecord::new(&setup, seed), Coverage::default()));
                 coverage.merge(&result.coverage);
                 record.add(result);
                 self.bar.inc(1);

@@ -18,14 +18,14 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use program::ProgramSearch;
 use raftworks_harness::{Harness, Pool, Report};
-use raftworks_sim::fuzz::shrink::ShrinkTarget;
+use raftworks_sim::fuzz::Verdict;
 use result_file::FuzzTotals;
 use run_seed::{FuzzFailure, FuzzSource};
 use seeds::{SeedRange, parse_seeds};
 
 use crate::input::io_error;
 use crate::json_lines::LineWriter;
-use crate::output::{counted, print, print_json, status, success_if, verdict, warning};
+use crate::output::{self, counted, print, print_json, status, success_if, warning};
 use crate::program::ProgramArguments;
 use crate::progress::{bar, interrupt_flag};
 use crate::shrink;
@@ -111,7 +111,7 @@ fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, 
         for record in result_file::read(path)? {
             totals.add(&record, &path.display().to_string())?;
         }
-        totals.check_source(&source.name())?;
+        totals.check_source(source)?;
     }
     Ok(totals)
 }
@@ -135,7 +135,7 @@ impl Fuzzer<'_> {
         let results = arguments.json_lines.as_ref();
         let writer = results.map(|path| LineWriter::open(path, arguments.resume));
         let mut writer = writer.transpose()?;
-        let (start, before) = (Instant::now(), (totals.seeds, totals.events));
+        let (start, before) = (Instant::now(), (totals.seeds(), totals.events));
         let search = chunks::Search {
             source: &self.source,
             threads: arguments
@@ -143,7 +143,7 @@ impl Fuzzer<'_> {
                 .map_or(Pool::default().threads, usize::from),
             chunk_size: arguments.chunk,
             stop: &self.stop,
-            bar: &bar(seeds.count(), totals.seeds),
+            bar: &bar(seeds.count(), totals.seeds()),
         };
         let on_seed = |result: &mut _| match &mut self.program {
             Some(program) => program.on_seed(result),
@@ -159,7 +159,7 @@ impl Fuzzer<'_> {
         })?;
         search.bar.finish_and_clear();
         Ok(Throughput {
-            seeds: totals.seeds - before.0,
+            seeds: totals.seeds() - before.0,
             events: totals.events - before.1,
             elapsed: start.elapsed(),
             threads: search.threads,
@@ -175,30 +175,27 @@ impl Fuzzer<'_> {
         let is_excused = cfg!(windows) && self.stop.load(Ordering::Relaxed);
         let program = self.program.as_ref().filter(|_| !is_excused);
         let error = program.and_then(|it| it.error(&arguments.program));
-        if !arguments.json && (error.is_none() || self.totals.seeds > 0) {
+        if !arguments.json && (error.is_none() || self.totals.seeds() > 0) {
             print(&(self.totals.to_text(seeds, arguments.coverage) + &throughput.to_text()))?;
         }
         if let Some(error) = error {
             return Err(error);
         }
         let explained = self.shrink(throughput)?;
-        let nothing_checked = self.totals.nothing_checked(self.source.property());
-        let passed = self.totals.failing == 0 && nothing_checked.is_none();
+        let verdict = self.totals.verdict();
         if !arguments.json {
-            return verdict(
-                passed,
-                &nothing_checked.unwrap_or_else(|| self.totals.summary(seeds)),
-            );
+            return output::verdict(verdict, &self.totals.summary(seeds));
         }
-        if let Some(reason) = &nothing_checked {
-            status(&format!("FAILED: {reason}"));
+        // No field of the JSON output has this reason.
+        if let Some(reason) = self.totals.nothing_checked() {
+            status(&format!("{verdict}: {reason}"));
         }
-        let mut json = self.totals.to_json(seeds, passed, arguments.coverage);
+        let mut json = self.totals.to_json(seeds, verdict, arguments.coverage);
         if let Some(program) = &self.program {
             json["implementation"] = program.to_json(&explained);
         }
         print_json(&json)?;
-        Ok(success_if(passed))
+        Ok(success_if(verdict == Verdict::Passed))
     }
 
     /// Shrinks and saves failures. Returns their reports if the servers ran a program, whose first
@@ -218,7 +215,7 @@ impl Fuzzer<'_> {
                 print(text)
             }
         };
-        print_text(&program.properties(throughput.seeds < self.totals.seeds))?;
+        print_text(&program.properties(throughput.seeds < self.totals.seeds()))?;
         let limit = directory.map_or(1, |_| usize::MAX);
         let explained = program.explain(&self.source, failures, limit);
         print_text(
@@ -255,7 +252,7 @@ fn shrink_all(
         }
         kinds.push(&failure.property);
         let scenario = source.scenario(failure.seed);
-        let target = ShrinkTarget::from_name(&failure.property);
+        let target = failure.target();
         let Some(shrunk) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)
         else {
             let reason = match target {

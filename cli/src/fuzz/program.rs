@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use raftworks_harness::{FailureKind, Harness, Report, Trial};
+use raftworks_harness::{FailureKind, Harness, Report, Trial, Verdict};
 use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
 
@@ -134,12 +134,13 @@ pub(super) fn conformance(
     if as_json {
         let failures = failure.into_iter().map(program::failure_json).collect();
         print_json(&json!({
-            "ok": report.passed(),
+            "ok": report.verdict() == Verdict::Passed,
+            "verdict": report.verdict().key(),
             "advice": failure.and_then(|it| it.advice.as_ref()),
             "implementation": program::report_json(&report, failures),
         }))?;
     } else {
         print(&format!("{report}\n"))?;
     }
-    Ok(success_if(report.passed()))
+    Ok(success_if(report.verdict() == Verdict::Passed))
 }

@@ -2,22 +2,24 @@
 //! seeds, and records can be added up into totals.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::fmt::{self, Write as _};
 use std::path::Path;
 
 use raftworks_sim::Property;
+use raftworks_sim::fuzz::{Verdict, VerdictCounts};
 use raftworks_sim::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::run_seed::{EXPECTATION, FuzzFailure, SeedResult};
+use super::run_seed::{EXPECTATION, FuzzFailure, FuzzSource, SeedResult};
 use super::seeds::SeedRange;
 use crate::diagnostic::with_help;
 use crate::json_lines::LineReader;
 use crate::output::counted;
 
 /// The version of the record format.
-const VERSION: u64 = 1;
+const VERSION: u64 = 2;
 /// The maximum number of failures stored in a record. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
 /// The maximum number of failures printed as text.
@@ -26,31 +28,64 @@ const MAX_SHOWN: usize = 20;
 const SAME_SETUP_HELP: &str =
     "use the same scenario, options and Raftworks version for every range";
 
+/// What a search runs. Only results with equal setups can be combined.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct FuzzSetup {
+    source: String,
+    engine: String,
+    /// The safety property that `--property` selects.
+    property: Option<Property>,
+}
+
+impl FuzzSetup {
+    /// Returns the setup for `source` with this version of the simulator.
+    pub(crate) fn of(source: &FuzzSource) -> FuzzSetup {
+        FuzzSetup {
+            source: source.name(),
+            engine: engine_digest().to_string(),
+            property: source.property(),
+        }
+    }
+}
+
+impl fmt::Display for FuzzSetup {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "\"{}\" (engine {})", self.source, self.engine)
+    }
+}
+
+/// An inconclusive run. The order is that of the seeds.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+struct InconclusiveRun {
+    seed: u64,
+    reason: String,
+}
+
 /// The results for a range of seeds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct FuzzRecord {
-    pub(crate) source: String,
-    pub(crate) engine: String,
+    setup: FuzzSetup,
     pub(crate) seeds: SeedRange,
     pub(crate) events: u64,
     /// Combines every seed's digest, independently of how the seeds are split into ranges.
     pub(crate) digest: u64,
     pub(crate) coverage: BTreeMap<String, u64>,
-    pub(crate) failing: u64,
+    verdicts: VerdictCounts,
+    first_inconclusive: Option<InconclusiveRun>,
     pub(crate) failures: Vec<FuzzFailure>,
 }
 
 impl FuzzRecord {
     /// Creates an empty record that starts at seed `from`.
-    pub(crate) fn new(source: &str, engine: &str, from: u64) -> FuzzRecord {
+    pub(crate) fn new(setup: &FuzzSetup, from: u64) -> FuzzRecord {
         FuzzRecord {
-            source: source.to_owned(),
-            engine: engine.to_owned(),
+            setup: setup.clone(),
             seeds: SeedRange { from, to: from },
             events: 0,
             digest: 0,
             coverage: BTreeMap::new(),
-            failing: 0,
+            verdicts: VerdictCounts::default(),
+            first_inconclusive: None,
             failures: Vec::new(),
         }
     }
@@ -63,7 +98,14 @@ impl FuzzRecord {
         self.digest = self
             .digest
             .wrapping_add(hash_seed_and_digest(seed, result.digest));
-        self.failing += u64::from(!result.failures.is_empty());
+        let verdict = Verdict::of_run(!result.failures.is_empty(), result.inconclusive);
+        self.verdicts.add(verdict);
+        if verdict == Verdict::Inconclusive && self.first_inconclusive.is_none() {
+            self.first_inconclusive = result.inconclusive.map(|reason| InconclusiveRun {
+                seed,
+                reason: reason.to_string(),
+            });
+        }
         let capacity = MAX_FAILURES.saturating_sub(self.failures.len());
         self.failures
             .extend(result.failures.into_iter().take(capacity));
@@ -72,14 +114,17 @@ impl FuzzRecord {
     pub(crate) fn to_json(&self) -> Value {
         json!({
             "fuzz": VERSION,
-            "engine": self.engine,
-            "source": self.source,
+            "engine": self.setup.engine,
+            "source": self.setup.source,
+            "property": self.setup.property.map(Property::key),
             "from": self.seeds.from,
             "to": self.seeds.to,
             "events": self.events,
             "digest": format!("{:016x}", self.digest),
             "coverage": self.coverage,
-            "failing": self.failing,
+            "failing": self.verdicts.failed,
+            "inconclusive": self.verdicts.inconclusive,
+            "first_inconclusive": self.first_inconclusive,
             "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
         })
     }
@@ -90,16 +135,38 @@ impl FuzzRecord {
         let coverage = value["coverage"].as_object()?.iter();
         let coverage = coverage.map(|(name, count)| Some((name.clone(), count.as_u64()?)));
         let failures = value["failures"].as_array()?.iter();
-        let (from, to) = (number("from")?, number("to")?);
-        (value["fuzz"] == VERSION && from <= to).then_some(())?;
+        if value["fuzz"] != VERSION {
+            return None;
+        }
+        let from = number("from")?;
+        let to = number("to")?;
+        let failed = number("failing")?;
+        let inconclusive = number("inconclusive")?;
+        // A record whose counts do not fit into its range is invalid.
+        let passed = to
+            .checked_sub(from)?
+            .checked_sub(failed)?
+            .checked_sub(inconclusive)?;
+        let property = match &value["property"] {
+            Value::Null => None,
+            key => Some(Property::from_name(key.as_str()?)?),
+        };
         Some(FuzzRecord {
-            source: text("source")?,
-            engine: text("engine")?,
+            setup: FuzzSetup {
+                source: text("source")?,
+                engine: text("engine")?,
+                property,
+            },
             seeds: SeedRange { from, to },
             events: number("events")?,
             digest: u64::from_str_radix(&text("digest")?, 16).ok()?,
             coverage: coverage.collect::<Option<_>>()?,
-            failing: number("failing")?,
+            verdicts: VerdictCounts {
+                passed,
+                failed,
+                inconclusive,
+            },
+            first_inconclusive: Option::deserialize(&value["first_inconclusive"]).ok()?,
             failures: failures
                 .map(FuzzFailure::from_json)
                 .collect::<Option<_>>()?,
@@ -139,13 +206,13 @@ fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
 /// Totals over several records.
 #[derive(Default)]
 pub(crate) struct FuzzTotals {
-    source_and_engine: Option<(String, String)>,
+    setup: Option<FuzzSetup>,
     records: Vec<(SeedRange, u64)>,
-    pub(crate) seeds: u64,
     pub(crate) events: u64,
     digest: u64,
     coverage: BTreeMap<String, u64>,
-    pub(crate) failing: u64,
+    verdicts: VerdictCounts,
+    first_inconclusive: Option<InconclusiveRun>,
     pub(crate) failures: Vec<FuzzFailure>,
     /// The number of duplicate records that were ignored.
     pub(crate) duplicates: u64,
@@ -155,20 +222,12 @@ impl FuzzTotals {
     /// Adds a record from the file `name`. An exact duplicate is ignored; any other overlap is
     /// an error.
     pub(crate) fn add(&mut self, record: &FuzzRecord, name: &str) -> Result<(), String> {
-        let source_and_engine = (record.source.clone(), record.engine.clone());
-        let expected = self
-            .source_and_engine
-            .get_or_insert_with(|| source_and_engine.clone());
-        if *expected != source_and_engine {
-            let (seeds, ((source, engine), (other, other_engine))) =
-                (record.seeds, (source_and_engine, expected));
-            return Err(with_help(
-                &format!(
-                    "{name}: cannot merge seeds {seeds} of \"{source}\" (engine {engine}) with \
-                     results of \"{other}\" (engine {other_engine})"
-                ),
-                SAME_SETUP_HELP,
-            ));
+        let expected = self.setup.get_or_insert_with(|| record.setup.clone());
+        if *expected != record.setup {
+            let FuzzRecord { seeds, setup, .. } = record;
+            let problem =
+                format!("{name}: cannot merge seeds {seeds} of {setup} with results of {expected}");
+            return Err(with_help(&problem, SAME_SETUP_HELP));
         }
         let index = self
             .records
@@ -190,29 +249,43 @@ impl FuzzTotals {
             }
         }
         self.records.insert(index, (record.seeds, record.digest));
-        self.seeds += record.seeds.count();
         self.events += record.events;
         self.digest = self.digest.wrapping_add(record.digest);
         merge_counts(&mut self.coverage, &record.coverage);
-        self.failing += record.failing;
+        self.verdicts.merge(record.verdicts);
+        let firsts = [
+            self.first_inconclusive.take(),
+            record.first_inconclusive.clone(),
+        ];
+        self.first_inconclusive = firsts.into_iter().flatten().min();
         self.failures.extend(record.failures.iter().cloned());
         self.failures.sort_by_key(|failure| failure.seed);
         Ok(())
     }
 
     /// Checks that the records come from `source` and from this version of the simulator.
-    pub(crate) fn check_source(&self, source: &str) -> Result<(), String> {
-        let current = (source.to_owned(), engine_digest().to_string());
-        match &self.source_and_engine {
-            Some(setup) if *setup != current => Err(with_help(
-                &format!(
-                    "cannot resume \"{}\" (engine {}) from results of \"{}\" (engine {})",
-                    current.0, current.1, setup.0, setup.1
-                ),
-                SAME_SETUP_HELP,
-            )),
+    pub(crate) fn check_source(&self, source: &FuzzSource) -> Result<(), String> {
+        let current = FuzzSetup::of(source);
+        match &self.setup {
+            Some(saved) if *saved != current => {
+                let problem = format!("cannot resume {current} from results of {saved}");
+                Err(with_help(&problem, SAME_SETUP_HELP))
+            }
             _ => Ok(()),
         }
+    }
+
+    /// Returns the number of seeds that have results.
+    pub(crate) fn seeds(&self) -> u64 {
+        self.verdicts.total()
+    }
+
+    /// Returns the verdict on the seeds that have results.
+    pub(crate) fn verdict(&self) -> Verdict {
+        if self.nothing_checked().is_some() {
+            return Verdict::Inconclusive;
+        }
+        self.verdicts.verdict()
     }
 
     /// Returns the sorted ranges that have results.
@@ -237,19 +310,22 @@ impl FuzzTotals {
         }
     }
 
-    /// Returns why the results say nothing about `property`, or about any property if it is `None`.
-    pub(crate) fn nothing_checked(&self, property: Option<Property>) -> Option<String> {
-        let is_unchecked = |property: &Property| {
-            let count = self
-                .coverage
-                .get(&format!("property {}", property.number()));
-            self.failing == 0 && count.is_none_or(|count| *count == 0)
-        };
-        if self.seeds == 0 {
+    /// Returns why the results say nothing about what the search was meant to check, if they do not.
+    pub(crate) fn nothing_checked(&self) -> Option<String> {
+        if self.seeds() == 0 {
             return Some("no seed finished".to_owned());
         }
-        let name = property.filter(is_unchecked)?.name();
-        Some(format!("nothing in these runs exercised {name}"))
+        let property = self.setup.as_ref()?.property?;
+        let evaluations = self
+            .coverage
+            .get(&format!("property {}", property.number()));
+        if self.verdicts.failed > 0 || evaluations.is_some_and(|&count| count > 0) {
+            return None;
+        }
+        Some(format!(
+            "nothing in these runs exercised {}",
+            property.name()
+        ))
     }
 
     /// Returns the parts of `range` that have no results.
@@ -257,22 +333,25 @@ impl FuzzTotals {
         range.without(&self.ranges())
     }
 
-    pub(crate) fn to_json(&self, range: SeedRange, passed: bool, coverage: bool) -> Value {
+    pub(crate) fn to_json(&self, range: SeedRange, verdict: Verdict, coverage: bool) -> Value {
         let gaps = self.missing(range);
         let gaps: Vec<Value> = gaps.iter().map(|gap| json!([gap.from, gap.to])).collect();
         let mut value = json!({
-            "source": self.source_and_engine.as_ref().map(|setup| &setup.0),
-            "engine": self.source_and_engine.as_ref().map(|setup| &setup.1),
+            "source": self.setup.as_ref().map(|setup| &setup.source),
+            "engine": self.setup.as_ref().map(|setup| &setup.engine),
             "from": range.from,
             "to": range.to,
-            "seeds": self.seeds,
+            "seeds": self.seeds(),
             "missing": gaps,
             "duplicates": self.duplicates,
             "events": self.events,
             "digest": format!("{:016x}", self.digest),
-            "failing": self.failing,
+            "failing": self.verdicts.failed,
+            "inconclusive": self.verdicts.inconclusive,
+            "first_inconclusive": self.first_inconclusive,
             "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
-            "ok": passed,
+            "ok": verdict == Verdict::Passed,
+            "verdict": verdict.key(),
         });
         if coverage {
             value["coverage"] = json!(self.coverage);
@@ -283,10 +362,10 @@ impl FuzzTotals {
     /// Formats everything that precedes the verdict line.
     pub(crate) fn to_text(&self, range: SeedRange, coverage: bool) -> String {
         let source = self
-            .source_and_engine
+            .setup
             .as_ref()
-            .map_or("no results", |setup| &setup.0);
-        let runs = counted(self.seeds as usize, "run");
+            .map_or("no results", |setup| &setup.source);
+        let runs = counted(self.seeds() as usize, "run");
         let mut out = format!("{source}, seeds {range}: {runs}, {} events\n", self.events);
         for gap in self.missing(range) {
             let _ = writeln!(out, "missing: seeds {gap}");
@@ -329,20 +408,30 @@ impl FuzzTotals {
             .map(|it| it.seed)
             .collect();
         shown.dedup();
-        let hidden = self.failing.saturating_sub(shown.len() as u64);
+        let hidden = self.verdicts.failed.saturating_sub(shown.len() as u64);
         if hidden > 0 {
             let _ = writeln!(out, "and {}", counted(hidden as usize, "more seed"));
+        }
+        if let Some(InconclusiveRun { seed, reason }) = &self.first_inconclusive {
+            let runs = counted(self.verdicts.inconclusive as usize, "inconclusive run");
+            let _ = writeln!(out, "{runs}, first with seed {seed}: {reason}");
         }
         out
     }
 
     /// Summarizes the results for the verdict line.
     pub(crate) fn summary(&self, range: SeedRange) -> String {
-        let seeds = counted(self.seeds as usize, "seed");
-        let mut summary = match self.failing {
+        if let Some(reason) = self.nothing_checked() {
+            return reason;
+        }
+        let seeds = counted(self.seeds() as usize, "seed");
+        let mut summary = match self.verdicts.failed {
             0 => format!("{seeds}, no failures"),
             failing => format!("{failing} of {seeds}"),
         };
+        if self.verdicts.inconclusive > 0 {
+            let _ = write!(summary, "; {} inconclusive", self.verdicts.inconclusive);
+        }
         let missing: u64 = self.missing(range).into_iter().map(SeedRange::count).sum();
         if missing > 0 {
             let _ = write!(summary, "; {} missing", counted(missing as usize, "seed"));

@@ -10,6 +10,7 @@ use raftworks_sim::check::liveness::{self, RecoveryMonitor};
 use raftworks_sim::external::Requirement;
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
+use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
 use raftworks_sim::scenario::{Directive, ExpectationChecker};
 use raftworks_sim::{Action, Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
@@ -117,6 +118,8 @@ pub(crate) struct SeedResult {
     pub(crate) digest: u64,
     pub(crate) coverage: Coverage,
     pub(crate) failures: Vec<FuzzFailure>,
+    /// What the run left undone, which matters only if it has no failures.
+    pub(crate) inconclusive: Option<InconclusiveReason>,
     /// The summary of a program's run, and the whole run if it failed.
     pub(super) program: Option<Box<(raftworks_harness::SeedResult, Option<Trial>)>>,
 }
@@ -223,8 +226,12 @@ impl FuzzSource {
             SourceKind::Scenario(_) => run_scenario_file(&Arc::new(self.scenario(seed)), seed),
         };
         if let Some(target) = self.target {
-            let failures = &mut result.failures;
-            failures.retain(|failure| ShrinkTarget::from_name(&failure.property) == Some(target));
+            result
+                .failures
+                .retain(|failure| failure.target() == Some(target));
+            result
+                .inconclusive
+                .take_if(|reason| !reason.matters_to(self.target));
         }
         result
     }
@@ -245,6 +252,7 @@ fn program_result(trial: Trial) -> SeedResult {
         events: result.events,
         digest: result.digest,
         coverage: result.coverage.clone(),
+        inconclusive: result.inconclusive,
         failures,
         program: Some(Box::new((result, trial))),
     }
@@ -277,20 +285,21 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
         time_us: outcome.time.0,
         detail,
     };
-    match &outcome.liveness {
-        Some(verdict) if !verdict.holds() => {
-            failures.push(failure_at_end(liveness::NAME, verdict.to_string()));
-        }
-        // Liveness is not checked if no quorum could be healed. That is acceptable, but a run
-        // that ended early is not.
-        None if failures.is_empty() && !outcome.recovery_skipped => {
-            failures.push(failure_at_end("Aborted", "the run ended early".to_owned()));
-        }
-        _ => {}
+    if let Some(verdict) = &outcome.liveness
+        && !verdict.holds()
+    {
+        failures.push(failure_at_end(liveness::NAME, verdict.to_string()));
+    }
+    // An abort normally comes with a violation, which describes it better.
+    if let Some(reason) = &outcome.abort_reason
+        && failures.is_empty()
+    {
+        failures.push(failure_at_end("Aborted", reason.to_string()));
     }
     SeedResult {
         events: outcome.events,
         digest: outcome.digest.value(),
+        inconclusive: outcome.inconclusive_reason(),
         coverage: outcome.coverage,
         failures,
         program: None,
@@ -336,17 +345,17 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
             verdict.to_string(),
         );
     }
-    for verdict in checker
-        .finish(&world)
-        .into_iter()
-        .filter(|verdict| !verdict.holds)
-    {
-        let time_us = verdict.decided_at.map_or(world.now().0, |time| time.0);
+    let expectations = checker.finish(&world);
+    for expectation in &expectations {
+        if Verdict::of_expectation(expectation) != Verdict::Failed {
+            continue;
+        }
+        let time_us = expectation.decided_at.map_or(world.now().0, |time| time.0);
         let detail = format!(
             "line {}: {}: {}",
-            verdict.line,
-            verdict.text,
-            verdict.detail()
+            expectation.line,
+            expectation.text,
+            expectation.detail()
         );
         fail(EXPECTATION, world.events(), time_us, detail);
     }
@@ -354,12 +363,18 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         events: world.events(),
         digest: world.digest().value(),
         coverage: world.coverage(),
+        inconclusive: InconclusiveReason::of_run(&world, &recovery, &expectations),
         failures,
         program: None,
     }
 }
 
 impl FuzzFailure {
+    /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
+    pub(crate) fn target(&self) -> Option<ShrinkTarget> {
+        ShrinkTarget::from_name(&self.property)
+    }
+
     pub(crate) fn to_json(&self) -> Value {
         json!({
             "seed": self.seed,

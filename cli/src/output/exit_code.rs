@@ -1,5 +1,5 @@
-//! The `raftworks` command exits with 0 on success, 1 if a check failed, and 2 on invalid input or
-//! an I/O error. This module defines these exit codes.
+//! The `raftworks` command exits with 0 on success, 1 if a check failed or was inconclusive, and 2
+//! on invalid input or an I/O error. This module defines these exit codes.
 //!
 //! A command returns `Result<u8, String>`: its exit code, or an error message without the `error: `
 //! prefix.
@@ -10,7 +10,7 @@ use super::error;
 
 /// The command succeeded.
 pub(crate) const SUCCESS: u8 = 0;
-/// A check failed, such as an expectation or a safety property, or an experiment measured nothing.
+/// A check failed or was inconclusive, or an experiment measured nothing.
 pub(crate) const FAILURE: u8 = 1;
 /// The arguments or the input are invalid, or an I/O error occurred.
 pub(crate) const ERROR: u8 = 2;

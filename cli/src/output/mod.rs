@@ -9,14 +9,16 @@ use std::io;
 use std::io::{IsTerminal as _, Write};
 
 pub(crate) use exit_code::{ERROR, FAILURE, SUCCESS, exit_code, success_if};
+use raftworks_sim::fuzz::Verdict;
 use raftworks_view::markup::escape;
 use serde::Serialize;
 
-/// Prints the last line of a check, `PASSED: …` or `FAILED: …`, and returns the matching exit code.
-pub(crate) fn verdict(passed: bool, summary: &str) -> Result<u8, String> {
-    let word = if passed { "PASSED" } else { "FAILED" };
-    print(&format!("{word}: {summary}\n"))?;
-    Ok(success_if(passed))
+/// Prints the last line of a check, such as `PASSED: …`, and returns the matching exit code. A check
+/// that cannot be inconclusive may give its verdict as a `bool`.
+pub(crate) fn verdict(verdict: impl Into<Verdict>, summary: &str) -> Result<u8, String> {
+    let verdict = verdict.into();
+    print(&format!("{verdict}: {summary}\n"))?;
+    Ok(success_if(verdict == Verdict::Passed))
 }
 
 /// Prints human-readable text to standard output.

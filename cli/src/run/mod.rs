@@ -22,12 +22,13 @@ use clap::Args;
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
 use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
-use raftworks_sim::check::liveness::{self, RecoveryMonitor};
+use raftworks_sim::check::liveness::RecoveryMonitor;
+use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
 use raftworks_sim::{Run, Scenario, Time, World};
 
 use crate::input::{STANDARD_INPUT, io_error};
-use crate::output::{print, print_json, status, success_if, verdict};
+use crate::output::{self, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
 use crate::run::events::{caption_count, json_line};
 use crate::run::explain::{RunExplainer, TimelineEntry};
@@ -87,42 +88,67 @@ pub(crate) struct RunResult {
 }
 
 impl RunResult {
-    /// Returns whether every check passed.
-    pub(crate) fn passed(&self) -> bool {
+    pub(crate) fn verdict(&self) -> Verdict {
+        Verdict::of_run(self.has_failed(), self.inconclusive_reason())
+    }
+
+    /// Returns what the run left undone, unless it failed.
+    pub(crate) fn inconclusive_reason(&self) -> Option<InconclusiveReason> {
+        if self.has_failed() {
+            return None;
+        }
+        match &self.program {
+            Some(program) => program.inconclusive,
+            None => {
+                InconclusiveReason::of_run(self.run.world(), &self.recovery, &self.expectations)
+            }
+        }
+    }
+
+    /// Returns the number of expectations that are known to be unmet.
+    pub(crate) fn unmet_expectations(&self) -> usize {
+        let verdicts = self.expectations.iter().map(Verdict::of_expectation);
+        verdicts
+            .filter(|&verdict| verdict == Verdict::Failed)
+            .count()
+    }
+
+    fn has_failed(&self) -> bool {
+        // Only a program's monitor knows which of its failures are known ones.
         if let Some(program) = &self.program {
-            return program.failure.is_none();
+            return program.failure.is_some();
         }
         let world = self.run.world();
-        let met = self.expectations.iter().all(|verdict| verdict.holds);
         let mut violations = world.scenario().unexpected_violations(world.violations());
-        let recovered = self
-            .recovery
-            .verdict()
-            .is_none_or(liveness::LivenessVerdict::holds);
-        met && recovered && violations.next().is_none() && world.abort_reason().is_none()
+        violations.next().is_some()
+            || self.unmet_expectations() > 0
+            || self
+                .recovery
+                .verdict()
+                .is_some_and(|liveness| !liveness.holds())
+            || world.abort_reason().is_some()
     }
 }
 
 pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
     let mut result = replay(arguments)?;
-    let is_recorded = arguments.record || !result.passed();
-    if let Some(program) = result.program.as_mut().filter(|_| is_recorded) {
+    let verdict = result.verdict();
+    if let Some(program) = &mut result.program
+        && (arguments.record || verdict == Verdict::Failed)
+    {
         let file = arguments.played.file().unwrap_or(Path::new(STANDARD_INPUT));
         program.save(arguments.program.output_dir(), file)?;
     }
     if arguments.json {
         print_json(&report::json(&result))?;
-        return Ok(success_if(result.passed()));
+        return Ok(success_if(verdict == Verdict::Passed));
     }
-    let (text, passed, summary) = (
-        report::text(&result),
-        result.passed(),
-        report::summary(&result),
-    );
+    let text = report::text(&result);
+    let summary = report::summary(&result);
     // End the program first, so that its standard error cannot follow the verdict.
     drop(result);
     print(&text)?;
-    verdict(passed, &summary)
+    output::verdict(verdict, &summary)
 }
 
 /// Returns a run of the same scenario and seed, in which the servers run the program of `harness`.

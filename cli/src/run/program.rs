@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use raftworks_harness::{Harness, Report, Trial};
 use raftworks_sim::World;
 use raftworks_sim::external::{NodeErrorKind, Recording};
+use raftworks_sim::fuzz::InconclusiveReason;
 use raftworks_sim::fuzz::external::{Failure, Monitor};
 use raftworks_sim::scenario::ExpectationResult;
 use raftworks_view::i18n::time;
@@ -27,6 +28,7 @@ pub(super) struct ProgramMonitor<'a> {
 pub(crate) struct ProgramResult {
     report: Report,
     pub(super) failure: Option<Failure>,
+    pub(super) inconclusive: Option<InconclusiveReason>,
     nondeterminism: Option<String>,
     recording: Option<Recording>,
     recording_path: Option<PathBuf>,
@@ -76,6 +78,7 @@ impl<'a> ProgramMonitor<'a> {
         Ok(ProgramResult {
             report,
             failure,
+            inconclusive: outcome.inconclusive,
             nondeterminism,
             recording,
             recording_path: None,

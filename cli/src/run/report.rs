@@ -7,6 +7,7 @@ use raftworks_sim::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
 use raftworks_sim::check::liveness::NAME;
+use raftworks_sim::fuzz::Verdict;
 use raftworks_sim::{Protection, Rule, World};
 use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::i18n::time;
@@ -27,6 +28,8 @@ struct RunReport<'a> {
     events: u64,
     digest: String,
     ok: bool,
+    verdict: &'static str,
+    inconclusive_reason: Option<String>,
     rules_off: Vec<&'static str>,
     servers: Vec<ServerReport>,
     violations: Vec<ViolationReport>,
@@ -186,7 +189,11 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
         time_us: result.until.0,
         events: world.events(),
         digest: world.digest().to_string(),
-        ok: result.passed(),
+        ok: result.verdict() == Verdict::Passed,
+        verdict: result.verdict().key(),
+        inconclusive_reason: result
+            .inconclusive_reason()
+            .map(|reason| reason.to_string()),
         rules_off: world
             .ever_disabled_rules()
             .into_iter()
@@ -233,11 +240,14 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
 
 /// Summarizes the result for the verdict line. A failed run lists only its failures.
 pub(crate) fn summary(result: &RunResult) -> String {
+    if let Some(reason) = result.inconclusive_reason() {
+        return reason.to_string();
+    }
     let world = result.run.world();
     let total = result.expectations.len();
     let expectations = |count| format!("{count} of {}", counted(total, "expectation"));
     let mut parts = Vec::new();
-    if result.passed() {
+    if result.verdict() == Verdict::Passed {
         parts.extend((total > 0).then(|| expectations(total)));
         let program = result.program.as_ref();
         parts.push(match world.violations().len() {
@@ -249,7 +259,7 @@ pub(crate) fn summary(result: &RunResult) -> String {
         });
         return parts.join(", ");
     }
-    let failed = result.expectations.iter().filter(|it| !it.holds).count();
+    let failed = result.unmet_expectations();
     parts.extend((failed > 0).then(|| expectations(failed)));
     let violations = world
         .scenario()
@@ -332,7 +342,7 @@ pub(crate) fn text(result: &RunResult) -> String {
         out.push('\n');
     }
     for verdict in &result.expectations {
-        let mark = mark(verdict.holds);
+        let mark = mark(Verdict::of_expectation(verdict));
         let _ = write!(out, "{mark} line {}: {}", verdict.line, verdict.text);
         let detail = verdict.detail();
         if detail.is_empty() {
@@ -373,7 +383,7 @@ pub(crate) fn text(result: &RunResult) -> String {
 /// Adds the result of the liveness check that `settle` starts.
 fn add_recovery(out: &mut String, result: &RunResult) {
     if let Some(verdict) = result.recovery.verdict() {
-        let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds()));
+        let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds().into()));
     } else if result.recovery.is_pending() {
         let _ = writeln!(
             out,
@@ -411,8 +421,12 @@ fn add_attack(out: &mut String, world: &World) {
     }
 }
 
-fn mark(holds: bool) -> &'static str {
-    if holds { "\u{2713}" } else { "\u{2717}" }
+fn mark(verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Passed => "\u{2713}",
+        Verdict::Failed => "\u{2717}",
+        Verdict::Inconclusive => "?",
+    }
 }
 
 /// Lists the steps that were skipped or never triggered.

@@ -16,7 +16,7 @@ use raftworks_sim::{Property, Scenario};
 use self::checks::{CHECKS, Check};
 use self::inspect::Mistake;
 use crate::trial::Trial;
-use crate::{Harness, Report, ShrinkTarget};
+use crate::{Harness, Report, ShrinkTarget, Verdict, VerdictCounts};
 
 /// The seeds with which each scenario runs.
 const SEEDS: std::ops::Range<u64> = 1..5;
@@ -34,7 +34,7 @@ impl Harness {
     }
 }
 
-/// Runs the checks that apply to the implementation, up to the first failure.
+/// Runs the checks that apply to the implementation, up to the first that does not pass.
 fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     let capabilities = harness.implementation.capabilities();
     if let Some((declared, needed)) = missing_prerequisite(&capabilities) {
@@ -44,11 +44,14 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     }
     let harness = harness.clone().shrink_runs(0);
     for check in CHECKS.iter().filter(|check| (check.applies)(&capabilities)) {
-        run_check(&harness, check, report)?;
-        if !report.passed() {
-            break;
+        match run_check(&harness, check, report)? {
+            Verdict::Passed => report.checks.push(check.name),
+            Verdict::Failed => break,
+            Verdict::Inconclusive => {
+                report.inconclusive_check = Some(check.name);
+                break;
+            }
         }
-        report.checks.push(check.name);
     }
     Ok(())
 }
@@ -96,39 +99,50 @@ fn missing_prerequisite(it: &Capabilities) -> Option<(&'static str, &'static str
         .map(|(_, declared, _, needed)| (declared, needed))
 }
 
-fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<(), String> {
+/// Runs one check, adds it to `report`, and returns its verdict.
+fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Verdict, String> {
     let mut trials = run_trials(harness, check)?;
-    let mut mistake = find_mistake(harness, check, &trials);
+    let mistake = find_mistake(harness, check, &trials);
     if let Some((kind, (detail, _))) = mistake {
-        trials[0].result.failure = Some(external::Failure {
+        // The mistake shows in the runs as a whole, so the first one stands for them.
+        let first = &mut trials[0];
+        first.result.failure = Some(external::Failure {
             kind: FailureKind::Error(kind),
-            event: trials[0].result.events,
-            time: trials[0].scenario.until,
+            event: first.result.events,
+            time: first.scenario.until,
             detail: detail.to_owned(),
+            cause: None,
         });
     }
+    let mut verdicts = VerdictCounts::default();
     for trial in &trials {
+        verdicts.add(trial.result.verdict());
         report.add(&trial.result);
     }
-    let Some(trial) = trials.iter().find(|it| it.result.failure.is_some()) else {
-        return Ok(());
-    };
-    harness.investigate(trial, report);
-    let Some(failure) = &mut report.failure else {
-        return Ok(());
-    };
-    if matches!(failure.kind, FailureKind::Violation(_)) {
-        // A wrong report soon causes a violation. Its pattern shows only in a complete run.
-        let lenient = harness.clone().only(ShrinkTarget::DoesNotRecover);
-        mistake = find_mistake(&lenient, check, &run_trials(&lenient, check)?);
+    if let Some(failed) = trials.iter().find(|trial| trial.result.failure.is_some()) {
+        harness.investigate(failed, report);
     }
-    let advice = match mistake {
-        Some((_, (detail, advice))) if detail == failure.detail => advice.to_owned(),
-        Some((_, (detail, advice))) => format!("The check also found that {detail}. {advice}"),
-        None => advice(check, &failure.kind, &harness.implementation.capabilities()),
-    };
-    failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
-    Ok(())
+    if let Some(failure) = &mut report.failure {
+        let advice = match mistake {
+            Some((_, (_, advice))) => advice.to_owned(),
+            None => diagnose(harness, check, &failure.kind)?,
+        };
+        failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
+    }
+    Ok(verdicts.verdict())
+}
+
+/// Returns the advice for a check that failed with `kind`, although its runs showed no mistake.
+fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<String, String> {
+    // A wrong report soon causes a violation. Its pattern shows only in a complete run.
+    if matches!(kind, FailureKind::Violation(_)) {
+        let lenient = harness.clone().only(ShrinkTarget::DoesNotRecover);
+        let trials = run_trials(&lenient, check)?;
+        if let Some((_, (detail, advice))) = find_mistake(&lenient, check, &trials) {
+            return Ok(format!("The check also found that {detail}. {advice}"));
+        }
+    }
+    Ok(advice(check, kind, &harness.implementation.capabilities()))
 }
 
 fn run_trials(harness: &Harness, check: &Check) -> Result<Vec<Trial>, String> {
@@ -153,6 +167,7 @@ fn find_mistake(
     let has_ended_early = |trial: &Trial| {
         let failure = trial.result.failure.as_ref();
         trial.result.ended_at_known_failure
+            || trial.result.inconclusive.is_some()
             || failure.is_some_and(|it| it.kind != FailureKind::Expectation)
     };
     if trials.iter().any(has_ended_early) {

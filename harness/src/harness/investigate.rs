@@ -111,7 +111,7 @@ impl Harness {
             seed: trial.result.seed,
             kind: found.kind.clone(),
             detail: found.detail.clone(),
-            cause: shown.cause.clone(),
+            cause: found.cause.clone(),
             time_us: found.time.0,
             scenario: Scenario {
                 implementation: None,

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use raftworks_sim::external::{Capabilities, Implementation};
 use raftworks_sim::fuzz::external::{self, FailureKind};
+use raftworks_sim::fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 use raftworks_sim::{PROPERTIES, Property, Scenario, Violation, ViolationDetail};
 
 use crate::SeedResult;
@@ -27,13 +28,14 @@ pub struct Report {
     capabilities: Capabilities,
     /// The start of the seed range, if this is a search.
     pub(crate) first_seed: Option<u64>,
-    runs: u64,
+    verdicts: VerdictCounts,
     events: u64,
     pub(crate) elapsed: Duration,
     evaluations: [u64; PROPERTIES.len()],
     violated: BTreeSet<Property>,
     checked_liveness: bool,
-    runs_at_event_limit: u64,
+    /// The seed of the first inconclusive run, and its reason.
+    first_inconclusive: Option<(u64, InconclusiveReason)>,
     expectations: (usize, usize),
     counts: Vec<FailureCount>,
     ignored: Vec<FailureCount>,
@@ -41,6 +43,8 @@ pub struct Report {
     warnings: BTreeMap<WarningKind, (u64, String)>,
     /// The conformance checks that have passed.
     pub(crate) checks: Vec<&'static str>,
+    /// The conformance check that ended the test by being inconclusive.
+    pub(crate) inconclusive_check: Option<&'static str>,
     pub(crate) notes: Vec<String>,
     pub(crate) run_command: Option<String>,
     pub(crate) failure: Option<Failure>,
@@ -102,19 +106,34 @@ impl Failure {
 }
 
 impl Report {
-    /// Returns whether the test ran and found no failure. Warnings do not count.
-    pub fn passed(&self) -> bool {
-        self.failure.is_none() && self.counts.is_empty() && self.error.is_none()
+    /// Returns the verdict on the test.
+    ///
+    /// The test fails if it could not run or if any run failed. Warnings do not count. Otherwise, it
+    /// is inconclusive if more than a tenth of its runs are, or if a conformance check is.
+    pub fn verdict(&self) -> Verdict {
+        if self.error.is_some() {
+            return Verdict::Failed;
+        }
+        // Each check tests another feature, so the others cannot make up for it.
+        if self.inconclusive_check.is_some() {
+            return Verdict::Inconclusive;
+        }
+        self.verdicts.verdict()
+    }
+
+    /// Returns the number of runs with each verdict, not counting shrinking.
+    pub fn verdict_counts(&self) -> VerdictCounts {
+        self.verdicts
     }
 
     /// Prints the report if the test passed.
     ///
     /// # Panics
     ///
-    /// Panics with the report otherwise.
+    /// Panics with the report if the test failed or is inconclusive.
     #[track_caller]
     pub fn assert_passed(&self) {
-        assert!(self.passed(), "\n{self}");
+        assert!(self.verdict() == Verdict::Passed, "\n{self}");
         println!("{self}");
     }
 
@@ -151,7 +170,7 @@ impl Report {
 
     /// Returns the number of seeds or scenarios that were run, not counting shrinking.
     pub fn seeds(&self) -> u64 {
-        self.runs
+        self.verdicts.total()
     }
 
     /// Returns the number of events in those runs.
@@ -169,18 +188,19 @@ impl Report {
             name: implementation.name().to_owned(),
             capabilities: implementation.capabilities(),
             first_seed: None,
-            runs: 0,
+            verdicts: VerdictCounts::default(),
             events: 0,
             elapsed: Duration::ZERO,
             evaluations: [0; PROPERTIES.len()],
             violated: BTreeSet::new(),
             checked_liveness: false,
-            runs_at_event_limit: 0,
+            first_inconclusive: None,
             expectations: (0, 0),
             counts: Vec::new(),
             ignored: Vec::new(),
             warnings: BTreeMap::new(),
             checks: Vec::new(),
+            inconclusive_check: None,
             notes: Vec::new(),
             run_command: None,
             failure: None,
@@ -190,17 +210,20 @@ impl Report {
 
     /// Adds a run to the totals.
     pub fn add(&mut self, result: &SeedResult) {
-        self.runs += 1;
+        self.verdicts.add(result.verdict());
         self.events += result.events;
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
             *total += count;
         }
         // A run with a faulty adapter says nothing about the library.
-        if !matches!(&result.failure, Some(it) if matches!(it.kind, FailureKind::Error(_))) {
+        let kind = result.failure.as_ref().map(|failure| &failure.kind);
+        if !matches!(kind, Some(FailureKind::Error(_))) {
             self.violated.extend(&result.violated);
         }
         self.checked_liveness |= result.checked_liveness;
-        self.runs_at_event_limit += u64::from(result.hit_event_limit);
+        if let Some(reason) = result.inconclusive {
+            self.first_inconclusive.get_or_insert((result.seed, reason));
+        }
         self.expectations = result.expectations;
         count(&mut self.counts, result.seed, result.failure.as_slice());
         count(&mut self.ignored, result.seed, &result.ignored);

@@ -17,16 +17,17 @@ const NEVER_EXERCISED: &str = "Not exercised by these runs.";
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        if self.runs > 0 {
+        if self.seeds() > 0 {
             self.write_totals(f)?;
             self.write_properties(f)?;
         }
         self.write_remarks(f)?;
+        self.write_inconclusive(f)?;
         match &self.failure {
             Some(failure) => self.write_failure(f, failure)?,
             None => write_counts(f, "Failures", &self.counts)?,
         }
-        write!(f, "\n{}", self.verdict())
+        write!(f, "\n{}: {}", self.verdict(), self.summary())
     }
 }
 
@@ -71,29 +72,52 @@ impl Report {
 }
 
 impl Report {
-    fn verdict(&self) -> String {
-        let failed: u64 = self.counts.iter().map(|it| it.runs).sum();
-        match (&self.error, &self.failure) {
-            (Some(error), _) => format!("FAILED: {error}"),
-            (_, Some(failure)) => format!("FAILED: {}", failure.kind.name()),
-            _ if failed > 0 => format!("FAILED: {failed} of {}", counted(self.runs, "seed")),
-            _ if self.ignored.is_empty() => "PASSED: no failures".to_owned(),
-            _ => "PASSED: only known failures".to_owned(),
+    /// Returns the text that follows the verdict on the last line.
+    fn summary(&self) -> String {
+        if let Some(error) = &self.error {
+            return error.clone();
         }
+        if let Some(failure) = &self.failure {
+            return failure.kind.name().to_owned();
+        }
+        if let Some(check) = self.inconclusive_check {
+            return format!("the check \"{check}\" did not finish");
+        }
+        let failures = match self.verdicts.failed {
+            0 if self.ignored.is_empty() => "no failures".to_owned(),
+            0 => "only known failures".to_owned(),
+            failed => format!("{failed} of {}", counted(self.seeds(), "seed")),
+        };
+        match self.verdicts.inconclusive {
+            0 => failures,
+            count => format!(
+                "{failures}; {count} of {} inconclusive",
+                counted(self.seeds(), "run")
+            ),
+        }
+    }
+
+    fn write_inconclusive(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let Some((seed, reason)) = self.first_inconclusive else {
+            return Ok(());
+        };
+        let runs = counted(self.verdicts.inconclusive, "inconclusive run");
+        writeln!(f, "\n{runs}, first with seed {seed}: {reason}")
     }
 
     fn write_totals(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.name)?;
         if let Some(first) = self.first_seed {
-            write!(f, ", seeds {first}..{}", first + self.runs)?;
+            write!(f, ", seeds {first}..{}", first + self.seeds())?;
         }
-        let (runs, events) = (counted(self.runs, "run"), counted(self.events, "event"));
+        let runs = counted(self.seeds(), "run");
+        let events = counted(self.events, "event");
         writeln!(f, ": {runs}, {events}, {:.1} s", self.elapsed.as_secs_f64())?;
         if !self.checks.is_empty() {
             return write_wrapped(f, "", &format!("Passed checks: {}", self.checks.join(", ")));
         }
         match self.expectations {
-            (met, total) if self.runs == 1 && total > 0 => {
+            (met, total) if self.seeds() == 1 && total > 0 => {
                 writeln!(f, "Expectations met: {met} of {total}")
             }
             _ => Ok(()),
@@ -158,13 +182,6 @@ impl Report {
             if let Some(explanation) = explanation {
                 write_wrapped(f, "    ", explanation)?;
             }
-        }
-        if self.runs_at_event_limit > 0 {
-            let runs = counted(self.runs_at_event_limit, "run");
-            writeln!(
-                f,
-                "\nNote: {runs} ended early, at the limit on the number of events."
-            )?;
         }
         self.write_notes(f)
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use raftworks_sim::external::{Output, Recording, Setup, TapeStep};
 use raftworks_sim::fuzz::external::{self, Outcome};
+use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
 use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, Violation, World};
 
 /// The summary of one run. See [`Trial`].
@@ -22,6 +23,8 @@ pub struct SeedResult {
     pub coverage: Coverage,
     /// The failure that ended the run, if any.
     pub failure: Option<external::Failure>,
+    /// What the run left undone, if it is inconclusive.
+    pub inconclusive: Option<InconclusiveReason>,
     /// The first failure of each kind that was ignored or set aside.
     pub ignored: Vec<external::Failure>,
     /// The violated properties, including those that the scenario expects.
@@ -29,7 +32,6 @@ pub struct SeedResult {
     pub(crate) warnings: Vec<Violation>,
     pub(crate) evaluations: [u64; PROPERTIES.len()],
     pub(crate) checked_liveness: bool,
-    pub(crate) hit_event_limit: bool,
     pub(crate) ended_at_known_failure: bool,
     /// The number of expectations that were met, and of all expectations.
     pub(crate) expectations: (usize, usize),
@@ -45,8 +47,6 @@ pub struct Trial {
     pub(crate) recording: Option<Recording>,
     /// A description of each server at the end.
     pub(crate) servers: Vec<String>,
-    /// The explanation of the failure, if the checker has one.
-    pub(crate) cause: Option<String>,
 }
 
 /// The steps of one server from a start to the next crash.
@@ -56,8 +56,14 @@ pub(crate) struct Life {
 }
 
 impl SeedResult {
+    /// Returns the verdict on the run. A failure that was ignored or set aside does not count.
+    pub fn verdict(&self) -> Verdict {
+        Verdict::of_run(self.failure.is_some(), self.inconclusive)
+    }
+
     pub(crate) fn new(outcome: &Outcome) -> SeedResult {
-        let (world, expectations) = (&outcome.world, &outcome.expectations);
+        let world = &outcome.world;
+        let expectations = &outcome.expectations;
         let met = expectations.iter().filter(|it| it.holds).count();
         SeedResult {
             seed: world.seed(),
@@ -70,7 +76,7 @@ impl SeedResult {
             warnings: world.warnings().to_vec(),
             evaluations: PROPERTIES.map(|property| world.evaluations(property)),
             checked_liveness: outcome.liveness.as_ref().is_some_and(|it| it.guaranteed),
-            hit_event_limit: outcome.hit_event_limit,
+            inconclusive: outcome.inconclusive,
             ended_at_known_failure: outcome.ended_at_known_failure,
             expectations: (met, expectations.len()),
         }
@@ -87,24 +93,19 @@ impl Trial {
     pub fn new(outcome: &Outcome) -> Trial {
         let world = &outcome.world;
         let lives = Life::all(world);
+        // A recording is expensive, and only a failure needs one.
+        let recording = match outcome.failure {
+            Some(_) => Recording::from_world(world),
+            None => None,
+        };
         Trial {
             result: SeedResult::new(outcome),
             scenario: Arc::clone(world.scenario()),
-            recording: outcome
-                .failure
-                .as_ref()
-                .and_then(|_| Recording::from_world(world)),
+            recording,
             servers: servers::describe(world, &lives),
-            cause: cause(outcome).map(str::to_owned),
             lives,
         }
     }
-}
-
-fn cause(outcome: &Outcome) -> Option<&str> {
-    let (world, failure) = (&outcome.world, outcome.failure.as_ref()?);
-    let is_failure = |it: &Violation| it.detail.to_string() == failure.detail;
-    world.violation_cause(world.violations().iter().position(is_failure)?)
 }
 
 impl Life {

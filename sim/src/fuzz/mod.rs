@@ -4,10 +4,13 @@
 //! - [`swarm`]: generates a whole scenario from a seed.
 //! - [`external`]: fuzzes another Raft implementation.
 //! - [`shrink`]: minimizes a failing scenario.
+//! - [`Verdict`]: the result of a run or a search.
 
 pub mod external;
+mod inconclusive;
 pub mod shrink;
 pub mod swarm;
 mod verdict;
 
+pub use inconclusive::InconclusiveReason;
 pub use verdict::{Verdict, VerdictCounts};

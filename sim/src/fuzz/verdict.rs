@@ -2,6 +2,9 @@
 
 use std::fmt;
 
+use super::InconclusiveReason;
+use crate::scenario::{ExpectationFailure, ExpectationResult};
+
 /// The result of a run or a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -11,6 +14,45 @@ pub enum Verdict {
     Failed,
     /// The test found nothing wrong, but it hit a limit or never reached its premise.
     Inconclusive,
+}
+
+impl Verdict {
+    /// Returns the verdict on a run. A failure counts even if the run left something undone.
+    pub fn of_run(has_failed: bool, inconclusive: Option<InconclusiveReason>) -> Verdict {
+        match (has_failed, inconclusive) {
+            (true, _) => Verdict::Failed,
+            (false, Some(_)) => Verdict::Inconclusive,
+            (false, None) => Verdict::Passed,
+        }
+    }
+
+    /// Returns the verdict on one expectation, which is inconclusive if the run ended too early.
+    pub fn of_expectation(expectation: &ExpectationResult) -> Verdict {
+        match expectation.failure {
+            Some(ExpectationFailure::RunTooShort(_)) => Verdict::Inconclusive,
+            _ => Verdict::from(expectation.holds),
+        }
+    }
+
+    /// Returns the value for JSON output, such as `passed`.
+    pub fn key(self) -> &'static str {
+        match self {
+            Verdict::Passed => "passed",
+            Verdict::Failed => "failed",
+            Verdict::Inconclusive => "inconclusive",
+        }
+    }
+}
+
+impl From<bool> for Verdict {
+    /// Converts the result of a check that always either passes or fails.
+    fn from(passed: bool) -> Verdict {
+        if passed {
+            Verdict::Passed
+        } else {
+            Verdict::Failed
+        }
+    }
 }
 
 impl fmt::Display for Verdict {
@@ -43,6 +85,13 @@ impl VerdictCounts {
             Verdict::Failed => self.failed += 1,
             Verdict::Inconclusive => self.inconclusive += 1,
         }
+    }
+
+    /// Adds the runs of another search.
+    pub fn merge(&mut self, other: VerdictCounts) {
+        self.passed += other.passed;
+        self.failed += other.failed;
+        self.inconclusive += other.inconclusive;
     }
 
     /// Returns the number of runs.

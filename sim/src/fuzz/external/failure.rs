@@ -5,8 +5,8 @@ use std::fmt;
 use raftworks_core::Time;
 
 use crate::check::liveness;
-use crate::check::safety::{Property, Violation};
-use crate::external::{NodeError, NodeErrorKind};
+use crate::check::safety::Property;
+use crate::external::NodeErrorKind;
 use crate::fuzz::shrink::ShrinkTarget;
 use crate::world::World;
 
@@ -21,6 +21,8 @@ pub struct Failure {
     pub time: Time,
     /// A description.
     pub detail: String,
+    /// The reason for a violation, if the checker knows more than `detail` says.
+    pub cause: Option<String>,
 }
 
 /// The category of a [`Failure`].
@@ -73,26 +75,28 @@ impl Failure {
             event: world.events().saturating_sub(1),
             time: world.now(),
             detail,
+            cause: None,
         }
     }
 
-    pub(super) fn from_violation(violation: &Violation, error: Option<&NodeError>) -> Failure {
-        let property = violation.property;
-        let (kind, detail) = match error.filter(|_| property == Property::RunsOn) {
-            Some(NodeError { message, .. }) => {
-                (FailureKind::Panic(origin(message)), message.clone())
-            }
-            None => (
-                FailureKind::Violation(property),
-                violation.detail.to_string(),
-            ),
-        };
-        Failure {
-            kind,
+    /// Creates the failure for the violation at `position` among those of `world`.
+    pub(super) fn from_violation(world: &World, position: usize) -> Failure {
+        let violation = &world.violations()[position];
+        let mut failure = Failure {
+            kind: FailureKind::Violation(violation.property),
             event: violation.event,
             time: violation.time,
-            detail,
+            detail: violation.detail.to_string(),
+            cause: world.violation_cause(position).map(str::to_owned),
+        };
+        // All panics violate the same property, but different panics are different bugs.
+        if violation.property == Property::RunsOn
+            && let Some(panic) = world.node_error()
+        {
+            failure.kind = FailureKind::Panic(origin(&panic.message));
+            failure.detail.clone_from(&panic.message);
         }
+        failure
     }
 
     fn matches(&self, pattern: &str) -> bool {
@@ -149,26 +153,32 @@ impl FailureKind {
 
 impl Filter {
     pub(super) fn treatment(&self, failure: &Failure) -> Treatment {
-        let matches = |patterns: &[String]| patterns.iter().any(|it| failure.matches(it));
-        match failure.kind.shrink_target() {
-            Some(_) if matches(&self.set_aside) => Treatment::SetAside,
-            Some(target) if self.only.is_some_and(|only| only != target) => Treatment::Ignore,
-            Some(_) if matches(&self.ignored) => Treatment::Ignore,
-            _ => Treatment::Report,
+        // Only a bug in the library can be a known failure, and each such bug has a target.
+        let Some(target) = failure.kind.shrink_target() else {
+            return Treatment::Report;
+        };
+        let is_in = |patterns: &[String]| patterns.iter().any(|pattern| failure.matches(pattern));
+        if is_in(&self.set_aside) {
+            return Treatment::SetAside;
         }
+        if self.only.is_some_and(|only| only != target) || is_in(&self.ignored) {
+            return Treatment::Ignore;
+        }
+        Treatment::Report
     }
 }
 
 /// Returns the part of a panic message that is the same whenever the same code panics.
 fn origin(message: &str) -> String {
-    let is_location = |text: &&str| {
-        let line = text.rsplit_once(':').map(|(_, line)| line);
-        line.is_some_and(|line| line.parse::<u32>().is_ok())
-    };
-    let last = message.strip_suffix(')').and_then(|it| it.rsplit_once('('));
-    if let Some(location) = last.map(|(_, text)| text).filter(is_location) {
+    // Adapters and client libraries end the message with `(file:line)`.
+    if let Some(rest) = message.strip_suffix(')')
+        && let Some((_, location)) = rest.rsplit_once('(')
+        && let Some((_, line)) = location.rsplit_once(':')
+        && line.parse::<u32>().is_ok()
+    {
         return location.to_owned();
     }
+    // Numbers such as IDs, terms and indexes differ from run to run.
     let first_line = message.lines().next().unwrap_or_default();
     first_line.replace(|c: char| c.is_ascii_digit(), "")
 }

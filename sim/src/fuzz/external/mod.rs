@@ -15,6 +15,7 @@ use raftworks_core::Time;
 
 use self::failure::Treatment;
 pub use super::swarm::external::generate;
+use super::{InconclusiveReason, Verdict};
 use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
 use crate::external::NodeErrorKind;
 use crate::scenario::{ExpectationChecker, ExpectationResult, Scenario};
@@ -36,8 +37,8 @@ pub struct Outcome {
     pub liveness: Option<LivenessVerdict>,
     /// The result of each of the scenario's expectations.
     pub expectations: Vec<ExpectationResult>,
-    /// Whether the run was stopped because it had too many events.
-    pub hit_event_limit: bool,
+    /// What the run left undone, unless a failure or a known failure ended it.
+    pub inconclusive: Option<InconclusiveReason>,
     /// Whether the run ended at a failure that was set aside, or at a panic that was ignored. Its
     /// expectations then cannot fail it.
     pub ended_at_known_failure: bool,
@@ -58,8 +59,9 @@ pub(super) fn run_until(
     let mut world = World::new(Arc::clone(scenario), scenario.seed);
     world.omit_packets();
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
-    let capabilities = world.capabilities();
-    if let Some(setting) = capabilities.and_then(|it| it.unsupported_setting(&scenario.cluster)) {
+    if let Some(capabilities) = world.capabilities()
+        && let Some(setting) = capabilities.unsupported_setting(&scenario.cluster)
+    {
         let detail =
             format!("the scenario uses `{setting}`, which this implementation cannot honor");
         monitor.report(Failure::now(&world, FailureKind::Unsupported, detail));
@@ -109,43 +111,42 @@ impl<'a> Monitor<'a> {
 
     /// Simulates and inspects the next event. Returns `false` if the run has ended instead.
     pub(super) fn step(&mut self, world: &mut World, until: Time) -> bool {
-        let is_due = |time| time <= until || self.recovery.is_pending();
-        let has_stepped =
-            !self.is_over && world.next_time().is_some_and(is_due) && world.step().is_some();
-        if has_stepped {
-            self.observe(world);
+        let Some(next_time) = world.next_time() else {
+            return false;
+        };
+        // An undecided liveness check extends the run.
+        let is_due = next_time <= until || self.recovery.is_pending();
+        if self.is_over || !is_due || world.step().is_none() {
+            return false;
         }
-        has_stepped
+        self.observe(world);
+        true
     }
 
     /// Inspects the cluster at its start or after an event.
     pub fn observe(&mut self, world: &World) {
         // After an adapter error, the violations of the same event mean nothing.
-        if let Some(error) = world
-            .node_error()
-            .filter(|it| it.kind != NodeErrorKind::Panic)
+        if let Some(error) = world.node_error()
+            && error.kind != NodeErrorKind::Panic
         {
             let kind = FailureKind::Error(error.kind);
             self.report(Failure::now(world, kind, error.message.clone()));
         }
-        for violation in &world.violations()[self.violations..] {
+        for (position, violation) in world.violations().iter().enumerate().skip(self.violations) {
             if !world.scenario().expects_violation(violation.property) {
-                self.report(Failure::from_violation(violation, world.node_error()));
+                self.report(Failure::from_violation(world, position));
             }
         }
         self.violations = world.violations().len();
-        let had_verdict = self.recovery.verdict().is_some();
+        // The liveness check keeps its result, which must be reported only once.
+        let was_decided = self.recovery.verdict().is_some();
         self.recovery.observe(world);
-        if let Some(verdict) = self
-            .recovery
-            .verdict()
-            .filter(|it| !had_verdict && !it.holds())
+        if !was_decided
+            && let Some(liveness) = self.recovery.verdict()
+            && !liveness.holds()
         {
-            self.report(Failure::now(
-                world,
-                FailureKind::Liveness,
-                verdict.to_string(),
-            ));
+            let detail = liveness.to_string();
+            self.report(Failure::now(world, FailureKind::Liveness, detail));
         }
         self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
     }
@@ -168,16 +169,26 @@ impl<'a> Monitor<'a> {
         let hit_event_limit = world.events() >= self.max_events;
         let ended_at_known_failure =
             self.is_over && self.failure.is_none() && !self.ignored.is_empty() && !hit_event_limit;
-        if let Some(unmet) = expectations.iter().find(|it| !it.holds)
-            && self.failure.is_none()
-            && self.filter.only.is_none()
-            && !ended_at_known_failure
+        // A search for one target disregards expectations, and a known failure excuses them.
+        let checks_expectations = self.filter.only.is_none() && !ended_at_known_failure;
+        let is_unmet =
+            |result: &&ExpectationResult| Verdict::of_expectation(result) == Verdict::Failed;
+        if self.failure.is_none()
+            && checks_expectations
+            && let Some(unmet) = expectations.iter().find(is_unmet)
         {
             let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
             self.failure = Some(Failure::now(&world, FailureKind::Expectation, detail));
         }
+        let inconclusive = if self.failure.is_some() || ended_at_known_failure {
+            None
+        } else if hit_event_limit {
+            Some(InconclusiveReason::EventLimit)
+        } else {
+            InconclusiveReason::of_run(&world, &self.recovery, &expectations)
+        };
         Outcome {
-            hit_event_limit,
+            inconclusive: inconclusive.filter(|reason| reason.matters_to(self.filter.only)),
             ended_at_known_failure,
             world,
             failure: self.failure,

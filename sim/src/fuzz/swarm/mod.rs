@@ -43,6 +43,7 @@ use raftworks_core::Time;
 use self::faults::FaultKind;
 use self::injector::FaultInjector;
 use self::rng::SwarmRng;
+use super::{InconclusiveReason, Verdict};
 use crate::check::coverage::Coverage;
 use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
 use crate::check::safety::{Property, Violation};
@@ -107,15 +108,31 @@ pub struct SwarmResult {
 }
 
 impl SwarmResult {
-    /// Returns whether the run passed: no violation, abort or equivocation, and a successful
-    /// recovery if one was possible.
-    pub fn passed(&self) -> bool {
-        let recovered = self
-            .liveness
-            .as_ref()
-            .map_or(self.recovery_skipped, LivenessVerdict::holds);
-        let failed = !self.violations.is_empty() || self.abort_reason.is_some();
-        !failed && self.proofs.is_empty() && recovered
+    /// Returns the verdict. A run fails with a violation, an abort, an equivocation or a missed
+    /// recovery.
+    pub fn verdict(&self) -> Verdict {
+        let has_failed = !self.violations.is_empty()
+            || self.abort_reason.is_some()
+            || !self.proofs.is_empty()
+            || self
+                .liveness
+                .as_ref()
+                .is_some_and(|liveness| !liveness.holds());
+        Verdict::of_run(has_failed, self.inconclusive_reason())
+    }
+
+    /// Returns what the run left undone, whether or not it failed.
+    pub fn inconclusive_reason(&self) -> Option<InconclusiveReason> {
+        if self.events >= MAX_EVENTS {
+            return Some(InconclusiveReason::EventLimit);
+        }
+        if self.abort_reason.is_some() {
+            return Some(InconclusiveReason::Aborted);
+        }
+        if self.liveness.is_none() {
+            return Some(InconclusiveReason::UncheckedRecovery);
+        }
+        None
     }
 }
 
@@ -174,7 +191,8 @@ pub fn generate(
     };
     let result = finish(world, scenario.until, target);
     // Recovery can outlast the planned end, and the scenario must include a failure during it.
-    if !result.passed() {
+    let is_cut_short = result.liveness.is_none() && !result.recovery_skipped;
+    if result.verdict() == Verdict::Failed || is_cut_short {
         scenario.until = scenario.until.max(result.time);
     }
     (scenario, result)
