@@ -30,15 +30,15 @@ pub(crate) struct CheckTraceArguments {
 
 pub(crate) fn run(arguments: &CheckTraceArguments) -> Result<u8, String> {
     let trace = read(&arguments.files)?;
-    for file in trace.files.all().iter().filter(|it| it.is_skipped) {
+    for file in trace.files.all().iter().filter(|file| file.is_skipped) {
         warning(&format!("skipping {}: unknown file format", file.name));
     }
     if arguments.json {
         print_json(&to_json(&trace))?;
         return Ok(success_if(trace.passed()));
     }
-    let read_files = trace.files.all().iter().filter(|it| !it.is_skipped);
-    for file in read_files.filter(|it| it.observations == 0) {
+    let read_files = trace.files.all().iter().filter(|file| !file.is_skipped);
+    for file in read_files.filter(|file| file.observations == 0) {
         warning(&format!("{} has no Raft events", file.name));
     }
     warn_about_clocks(&trace);
@@ -174,13 +174,13 @@ fn servers_by_file(trace: &ImportResult) -> String {
 }
 
 fn summary(trace: &ImportResult) -> String {
-    let verdicts = || trace.results.iter().map(|it| &it.verdict);
+    let verdicts = || trace.results.iter().map(|result| &result.verdict);
     let total = trace.results.len();
     let checked = verdicts()
-        .filter(|it| **it != InvariantStatus::NotChecked)
+        .filter(|status| **status != InvariantStatus::NotChecked)
         .count();
     let violated = verdicts()
-        .filter(|it| matches!(it, InvariantStatus::Violated { .. }))
+        .filter(|status| matches!(status, InvariantStatus::Violated { .. }))
         .count();
     if violated > 0 {
         format!("{violated} of {total} properties violated")
@@ -193,7 +193,10 @@ fn summary(trace: &ImportResult) -> String {
 
 fn to_json(trace: &ImportResult) -> Value {
     let files = &trace.files;
-    let properties = trace.results.iter().map(|it| property_to_json(it, files));
+    let properties = trace
+        .results
+        .iter()
+        .map(|result| property_to_json(result, files));
     json!({
         "format": trace.format.name(),
         "ok": trace.passed(),
@@ -208,15 +211,16 @@ fn property_to_json(result: &InvariantResult, files: &TraceFiles) -> Value {
         InvariantStatus::Violated { .. } => ("violated", 0),
         InvariantStatus::NotChecked => ("not-checked", 0),
     };
-    let violations = result.violations().iter().map(|it| {
-        let other = it.conflicting_line;
+    let violations = result.violations().iter().map(|violation| {
+        let other = violation.conflicting_line;
         let other = other.map(|line| with_position(json!({}), files, line));
-        let fields = json!({ "detail": it.detail.to_string(), "conflicts_with": other });
-        with_position(fields, files, it.line)
+        let fields = json!({ "detail": violation.detail.to_string(), "conflicts_with": other });
+        with_position(fields, files, violation.line)
     });
-    let inconclusive = result.inconclusive.as_ref().map(|it| {
-        let fields = json!({ "count": it.count, "reason": it.missing.to_string() });
-        with_position(fields, files, it.line)
+    let inconclusive = result.inconclusive.as_ref().map(|inconclusive| {
+        let fields =
+            json!({ "count": inconclusive.count, "reason": inconclusive.missing.to_string() });
+        with_position(fields, files, inconclusive.line)
     });
     json!({
         "property": result.invariant.name(),

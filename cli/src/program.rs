@@ -62,8 +62,14 @@ impl ProgramArguments {
         let mut harness = Harness::with_implementation(program)
             .output_dir(self.output_dir())
             .run_command(self.run_command());
-        harness = self.ignore.iter().fold(harness, |it, p| it.ignore(p));
-        harness = self.set_aside.iter().fold(harness, |it, p| it.set_aside(p));
+        harness = self
+            .ignore
+            .iter()
+            .fold(harness, |harness, pattern| harness.ignore(pattern));
+        harness = self
+            .set_aside
+            .iter()
+            .fold(harness, |harness, pattern| harness.set_aside(pattern));
         Ok(Some(harness))
     }
 
@@ -74,9 +80,15 @@ impl ProgramArguments {
 
     /// Returns the command line that runs the scenario `{file}` against the program.
     fn run_command(&self) -> String {
-        let ignored = self.ignore.iter().map(|it| format!("--ignore={it}"));
-        let set_aside = self.set_aside.iter().map(|it| format!("--set-aside={it}"));
-        let command = self.command.iter().map(|it| it.display().to_string());
+        let ignored = self
+            .ignore
+            .iter()
+            .map(|pattern| format!("--ignore={pattern}"));
+        let set_aside = self
+            .set_aside
+            .iter()
+            .map(|pattern| format!("--set-aside={pattern}"));
+        let command = self.command.iter().map(|word| word.display().to_string());
         let words = ignored.chain(set_aside).chain(["--".to_owned()]);
         let words: Vec<String> = words.chain(command).map(shell_quote).collect();
         format!("raftworks run {{file}} {}", words.join(" "))
@@ -139,8 +151,12 @@ pub(crate) fn source_name(harness: &Harness) -> String {
     let setup = (implementation.capabilities(), env!("CARGO_PKG_VERSION"));
     let setup = input::fingerprint(&format!("{setup:?}")) as u32;
     let mut parts = Vec::new();
-    parts.extend(ignored.iter().map(|it| format!(" ignoring {it}")));
-    parts.extend(set_aside.iter().map(|it| format!(" setting aside {it}")));
+    parts.extend(ignored.iter().map(|pattern| format!(" ignoring {pattern}")));
+    parts.extend(
+        set_aside
+            .iter()
+            .map(|pattern| format!(" setting aside {pattern}")),
+    );
     parts.sort_unstable();
     parts.dedup();
     format!(
@@ -169,8 +185,13 @@ pub(crate) fn explain(harness: &Harness, trial: &Trial, is_random: bool) -> Repo
 pub(crate) fn report_json(report: &Report, failures: Vec<Value>) -> Value {
     let unchecked = report.unchecked().into_iter();
     let unchecked = unchecked.map(|(name, reason)| json!({ "property": name, "reason": reason }));
-    let ignored = report.ignored_counts().iter().map(|it| {
-        json!({ "property": it.kind.name(), "runs": it.runs, "seed": it.first_seed, "detail": it.first_detail })
+    let ignored = report.ignored_counts().iter().map(|count| {
+        json!({
+            "property": count.kind.name(),
+            "runs": count.runs,
+            "seed": count.first_seed,
+            "detail": count.first_detail,
+        })
     });
     let mut value = json!({
         "name": report.name(),
@@ -183,7 +204,7 @@ pub(crate) fn report_json(report: &Report, failures: Vec<Value>) -> Value {
 
 /// Returns an element of `implementation.failures`.
 pub(crate) fn failure_json(failure: &Failure) -> Value {
-    let path = |path: &Option<PathBuf>| path.as_ref().map(|it| it.display().to_string());
+    let path = |path: &Option<PathBuf>| path.as_ref().map(|path| path.display().to_string());
     json!({
         "seed": failure.seed,
         "property": failure.kind.name(),

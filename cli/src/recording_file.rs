@@ -18,7 +18,7 @@ pub(crate) fn is_recording(path: &Path) -> bool {
             .is_ok_and(|text| Recording::is_recording(&text))
     };
     path.extension()
-        .is_some_and(|it| it == Recording::EXTENSION)
+        .is_some_and(|extension| extension == Recording::EXTENSION)
         || (path.is_file() && start())
 }
 

@@ -86,7 +86,7 @@ pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     let path = PathBuf::from(name);
     let is_svg = path
         .extension()
-        .is_some_and(|it| it.eq_ignore_ascii_case("svg"));
+        .is_some_and(|extension| extension.eq_ignore_ascii_case("svg"));
     is_svg
         .then_some(path)
         .ok_or_else(|| "the file name must end in .svg".to_owned())

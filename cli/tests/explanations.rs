@@ -53,7 +53,7 @@ fn violation_is_blamed_on_the_action_that_caused_it() {
     );
     let report = |title: &str| {
         let mut reports = output.split("\n\n");
-        reports.find(|it| it.starts_with(title)).unwrap()
+        reports.find(|report| report.starts_with(title)).unwrap()
     };
     assert!(
         report("1000 ms: crash").ends_with("no violations"),

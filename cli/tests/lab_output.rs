@@ -93,8 +93,9 @@ fn the_book_lists_every_attack_with_its_outcome() {
     for threat in THREATS {
         // `attacks_have_their_expected_outcomes` checks these against the simulator.
         let outcomes = threat.expected();
-        let is_safe =
-            |it: &AttackOutcome| matches!(it, AttackOutcome::Stopped | AttackOutcome::Harmless);
+        let is_safe = |outcome: &AttackOutcome| {
+            matches!(outcome, AttackOutcome::Stopped | AttackOutcome::Harmless)
+        };
         let defense = match outcomes.iter().position(is_safe) {
             Some(0) => "Not needed",
             Some(level) => security::labels::protection_name(PROTECTIONS[level]),

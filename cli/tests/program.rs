@@ -39,7 +39,11 @@ fn read(path: &Value) -> String {
 fn violations(path: &Value) -> Vec<Property> {
     let recording = Recording::parse(&read(path)).expect("a recording");
     let (world, _) = recording.play().expect("it plays");
-    world.violations().iter().map(|it| it.property).collect()
+    world
+        .violations()
+        .iter()
+        .map(|violation| violation.property)
+        .collect()
 }
 
 #[test]
@@ -259,7 +263,7 @@ fn a_resumed_search_records_the_failures_in_its_file() {
     assert_eq!(first["failing"], 2, "a range is searched to its end");
     let resumed = python_json(1, &format!("{fuzz} --output-dir second"));
     let [first, resumed] =
-        [first, resumed].map(|it| it["implementation"]["failures"][0]["recording"].clone());
+        [first, resumed].map(|result| result["implementation"]["failures"][0]["recording"].clone());
     assert_ne!(first, resumed);
     assert_eq!(read(&first), read(&resumed));
 }

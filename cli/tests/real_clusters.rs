@@ -108,7 +108,7 @@ struct Member {
 impl Member {
     fn new() -> Member {
         let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a free port"));
-        let [peer, client] = listeners.map(|it| it.local_addr().expect("an address"));
+        let [peer, client] = listeners.map(|listener| listener.local_addr().expect("an address"));
         Member {
             peer_url: format!("http://{peer}"),
             client_address: client.to_string(),
@@ -160,13 +160,15 @@ impl Cluster {
 
     fn log_paths(&self) -> Vec<String> {
         let numbers = 1..=self.members.len();
-        numbers.map(|it| temp_path(&format!("m{it}.log"))).collect()
+        numbers
+            .map(|number| temp_path(&format!("m{number}.log")))
+            .collect()
     }
 
     fn launch(&mut self, index: usize) {
         let peers = self.members.iter().zip(1..);
         let peers: Vec<String> = peers
-            .map(|(it, n)| format!("m{n}={}", it.peer_url))
+            .map(|(member, n)| format!("m{n}={}", member.peer_url))
             .collect();
         let (member, name) = (&self.members[index], format!("m{}", index + 1));
         let client_url = format!("http://{}", member.client_address);
@@ -212,9 +214,9 @@ impl Cluster {
             let mut running = self
                 .members
                 .iter()
-                .filter(|it| it.process.is_some() && !it.is_paused);
+                .filter(|member| member.process.is_some() && !member.is_paused);
             let read = json!({ "key": "eA==" });
-            running.try_for_each(|it| it.call("kv/range", &read).map(drop))?;
+            running.try_for_each(|member| member.call("kv/range", &read).map(drop))?;
             let mut members = self.members.iter().enumerate();
             members.find_map(|(index, member)| Some((index, member.leadership()?)))
         });

@@ -149,7 +149,7 @@ fn a_recording_is_animated_up_to_its_violation() {
 #[test]
 fn a_bad_recording_is_rejected_with_its_position() {
     let text = std::fs::read_to_string(RECORDING).expect("the recording");
-    let line = text.lines().position(|it| it.contains("\"start\""));
+    let line = text.lines().position(|line| line.contains("\"start\""));
     let position = format!("bad.raftrec:{}:", line.expect("a start") + 1);
     for (text, option, expected) in [
         (

@@ -197,7 +197,10 @@ fn every_json_name_is_documented() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
     let files = std::fs::read_dir(folder).expect("the scenarios");
     let paths = files.map(|file| file.expect("a file").path());
-    for file in paths.filter(|path| path.extension().is_some_and(|it| it == "raft")) {
+    for file in paths.filter(|path| {
+        path.extension()
+            .is_some_and(|extension| extension == "raft")
+    }) {
         let name = file
             .file_stem()
             .expect("a name")

@@ -35,7 +35,7 @@ impl Logs {
     fn fixture(folder: &str) -> Logs {
         let folder = format!("{}/tests/logs/{folder}", env!("CARGO_MANIFEST_DIR"));
         let entries = std::fs::read_dir(folder).expect("a fixture");
-        let paths = entries.map(|it| it.expect("a file").path().display().to_string());
+        let paths = entries.map(|entry| entry.expect("a file").path().display().to_string());
         let mut logs = Logs::read(paths);
         logs.0.sort();
         logs
@@ -556,8 +556,12 @@ fn raft_rs_messages_are_read_in_every_layout() {
             )
         },
     ];
-    let summary =
-        |results: &[InvariantResult]| results.iter().map(|it| it.verdict.clone()).collect();
+    let summary = |results: &[InvariantResult]| {
+        results
+            .iter()
+            .map(|result| result.verdict.clone())
+            .collect()
+    };
     let expected: Vec<InvariantStatus> = summary(&results);
     for layout in layouts {
         let logs = original.map_lines(|_, line| {

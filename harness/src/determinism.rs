@@ -17,7 +17,10 @@ pub(crate) fn difference(first: &Trial, second: &Trial) -> Option<String> {
     let steps = || {
         let key = |life: &Life| (life.setup.id, life.setup.incarnation);
         first.lives.iter().filter_map(move |ours| {
-            Some((ours, second.lives.iter().find(|it| key(it) == key(ours))?))
+            Some((
+                ours,
+                second.lives.iter().find(|life| key(life) == key(ours))?,
+            ))
         })
     };
     // The text of a message may vary without any effect, so it only locates a known difference.
@@ -26,7 +29,8 @@ pub(crate) fn difference(first: &Trial, second: &Trial) -> Option<String> {
         pairs.all(|(ours, theirs)| match (&ours.result, &theirs.result) {
             (Ok(ours), Ok(theirs)) => ours.is_like(theirs),
             (ours, theirs) => {
-                ours.as_ref().err().map(|it| it.kind) == theirs.as_ref().err().map(|it| it.kind)
+                ours.as_ref().err().map(|error| error.kind)
+                    == theirs.as_ref().err().map(|error| error.kind)
             }
         })
     };
@@ -75,14 +79,15 @@ fn different_parts(ours: &TapeStep, theirs: &TapeStep) -> Option<[String; 2]> {
         Ok(result) => parts(result),
         Err(error) => vec![error.to_string()],
     });
-    let index = (0..ours.len().max(theirs.len())).find(|&it| ours.get(it) != theirs.get(it))?;
+    let index =
+        (0..ours.len().max(theirs.len())).find(|&index| ours.get(index) != theirs.get(index))?;
     let part = |parts: Vec<String>| parts.into_iter().nth(index);
     Some([ours, theirs].map(|parts| part(parts).unwrap_or_else(|| "nothing more".to_owned())))
 }
 
 fn parts(result: &StepResult) -> Vec<String> {
-    let outputs = result.outputs.iter().map(|it| format!("{it:?}"));
-    let status = result.status.iter().map(|it| format!("{it:?}"));
-    let log = result.log.iter().map(|it| format!("{it:?}"));
+    let outputs = result.outputs.iter().map(|output| format!("{output:?}"));
+    let status = result.status.iter().map(|status| format!("{status:?}"));
+    let log = result.log.iter().map(|change| format!("{change:?}"));
     outputs.chain(status).chain(log).collect()
 }

@@ -82,7 +82,8 @@ fn an_adapter_that_reports_nothing_passes() {
 
 #[test]
 fn catches_timer_mistakes() {
-    let never_set = textbook(|_, result| remove(result, |it| matches!(it, Output::WakeAt(_))));
+    let never_set =
+        textbook(|_, result| remove(result, |output| matches!(output, Output::WakeAt(_))));
     assert_caught(
         never_set,
         "timers",
@@ -90,11 +91,12 @@ fn catches_timer_mistakes() {
     );
     let set_once = textbook(|input, result| {
         if input.is_some() {
-            remove(result, |it| matches!(it, Output::WakeAt(_)));
+            remove(result, |output| matches!(output, Output::WakeAt(_)));
         }
     });
     assert_caught(set_once, "timers", "The timer does not repeat");
-    let silent = textbook(|_, result| remove(result, |it| matches!(it, Output::Send { .. })));
+    let silent =
+        textbook(|_, result| remove(result, |output| matches!(output, Output::Send { .. })));
     assert_caught(silent, "timers", "sent no message for 3 seconds");
 }
 
@@ -120,8 +122,12 @@ fn catches_lost_proposals() {
 
 #[test]
 fn catches_declared_reports_that_are_empty() {
-    let no_progress =
-        changing(|_, result| result.status.iter_mut().for_each(|it| it.followers.clear()));
+    let no_progress = changing(|_, result| {
+        result
+            .status
+            .iter_mut()
+            .for_each(|status| status.followers.clear())
+    });
     assert_caught(no_progress, "replication", "must set `Status::followers`");
     let no_status = textbook(|_, result| (result.status, result.log) = (None, None));
     assert_caught(
@@ -131,10 +137,13 @@ fn catches_declared_reports_that_are_empty() {
     );
     let no_log = textbook(|_, result| {
         result.log = None;
-        result.status.iter_mut().for_each(|it| it.last_index = 0);
+        result
+            .status
+            .iter_mut()
+            .for_each(|status| status.last_index = 0);
     });
     assert_caught(no_log, "replication", "it must set `Status::last_index`");
-    let undescribed = textbook(|_, result| redescribe(result, |it| *it = MessageInfo::Other));
+    let undescribed = textbook(|_, result| redescribe(result, |info| *info = MessageInfo::Other));
     assert_caught(undescribed, "replication", "`describe`");
 }
 
@@ -186,15 +195,17 @@ fn catches_misdescribed_messages() {
 
 #[test]
 fn catches_persistence_mistakes() {
-    let no_sync = textbook(|_, result| remove(result, |it| *it == Output::Sync));
+    let no_sync = textbook(|_, result| remove(result, |output| *output == Output::Sync));
     assert_caught(
         no_sync,
         "replication",
         "The check also found that no server ever synced its records",
     );
-    let late_sync = textbook(|_, result| result.outputs.sort_by_key(|it| *it == Output::Sync));
+    let late_sync =
+        textbook(|_, result| result.outputs.sort_by_key(|output| *output == Output::Sync));
     assert_caught(late_sync, "replication", "sync them before sending");
-    let no_write = textbook(|_, result| remove(result, |it| matches!(it, Output::Write(_))));
+    let no_write =
+        textbook(|_, result| remove(result, |output| matches!(output, Output::Write(_))));
     assert_caught(
         no_write,
         "replication",
@@ -210,7 +221,8 @@ fn catches_persistence_mistakes() {
 
 #[test]
 fn catches_snapshots_that_are_not_restored() {
-    let not_installed = changing(|_, result| remove(result, |it| matches!(it, Output::Restore(_))));
+    let not_installed =
+        changing(|_, result| remove(result, |output| matches!(output, Output::Restore(_))));
     assert_caught(
         not_installed,
         "snapshots",
@@ -218,7 +230,7 @@ fn catches_snapshots_that_are_not_restored() {
     );
     let not_loaded = changing(|input, result| {
         if input.is_none() {
-            remove(result, |it| matches!(it, Output::Restore(_)));
+            remove(result, |output| matches!(output, Output::Restore(_)));
         }
     });
     assert_caught(
@@ -241,7 +253,12 @@ fn catches_a_joining_server_that_counts_itself_as_a_voter() {
         "counts itself as a voter",
     );
     let unreported = Tampered {
-        result: |_, result| result.status.iter_mut().for_each(|it| it.membership = None),
+        result: |_, result| {
+            result
+                .status
+                .iter_mut()
+                .for_each(|status| status.membership = None)
+        },
         ..adapter
     };
     assert_caught(
@@ -255,27 +272,27 @@ fn catches_a_joining_server_that_counts_itself_as_a_voter() {
 fn catches_declared_capabilities_that_do_nothing() {
     let cases = [
         (
-            dropping(|_, it| *it == Input::ElectionTimeout),
+            dropping(|_, input| *input == Input::ElectionTimeout),
             "forced elections",
             "declares `forced_elections`",
         ),
         (
-            dropping(|_, it| matches!(it, Input::Read(_))),
+            dropping(|_, input| matches!(input, Input::Read(_))),
             "reads",
             "Call `Io::read_at`",
         ),
         (
-            dropping(|_, it| matches!(it, Input::LeaseRead(_))),
+            dropping(|_, input| matches!(input, Input::LeaseRead(_))),
             "lease reads",
             "`Input::LeaseRead`",
         ),
         (
-            dropping(|_, it| *it == Input::Compact),
+            dropping(|_, input| *input == Input::Compact),
             "snapshots",
             "declares `snapshots`",
         ),
         (
-            dropping(|_, it| matches!(it, Input::TransferLeadership(_))),
+            dropping(|_, input| matches!(input, Input::TransferLeadership(_))),
             "transfers",
             "`Input::TransferLeadership`",
         ),
@@ -290,12 +307,12 @@ fn catches_declared_capabilities_that_do_nothing() {
             "must step down",
         ),
         (
-            dropping(|_, it| matches!(it, Input::ChangeMembership(_))),
+            dropping(|_, input| matches!(input, Input::ChangeMembership(_))),
             "adding a voter",
             "`Change::AddVoter`",
         ),
         (
-            dropping(|_, it| matches!(it, Input::ChangeMembership(Change::Remove(_)))),
+            dropping(|_, input| matches!(input, Input::ChangeMembership(Change::Remove(_)))),
             "removing a voter",
             "`Change::Remove`",
         ),
@@ -305,7 +322,7 @@ fn catches_declared_capabilities_that_do_nothing() {
             "`Setup::learners`",
         ),
         (
-            dropping(|_, it| matches!(it, Input::ChangeMembership(Change::Replace { .. }))),
+            dropping(|_, input| matches!(input, Input::ChangeMembership(Change::Replace { .. }))),
             "joint changes",
             "`Change::Replace`",
         ),

@@ -37,7 +37,7 @@ fn an_undescribed_message_may_be_a_vote() {
     let undescribed = run(text, |_, result| {
         describe_votes_as(result, MessageInfo::Other);
         let statuses = result.status.iter_mut();
-        for status in statuses.filter(|it| it.role == NodeRole::Candidate) {
+        for status in statuses.filter(|status| status.role == NodeRole::Candidate) {
             status.role = NodeRole::Follower;
         }
     });

@@ -12,7 +12,10 @@ fn names<'a>(text: &'a str, prefix: &'a str) -> impl Iterator<Item = &'a str> {
     let lines = text
         .lines()
         .filter_map(move |line| line.strip_prefix(prefix));
-    let names = lines.filter_map(|it| it.split(|c: char| !c.is_alphanumeric() && c != '_').next());
+    let names = lines.filter_map(|line| {
+        line.split(|c: char| !c.is_alphanumeric() && c != '_')
+            .next()
+    });
     names.filter(|name| !name.is_empty())
 }
 
@@ -35,7 +38,7 @@ fn the_guide_names_every_input_call_field_and_capability() {
         names(&fields, "    ").collect::<Vec<_>>(),
         variants
             .into_iter()
-            .flat_map(|it| names(item(it), "    "))
+            .flat_map(|start| names(item(start), "    "))
             .collect(),
         names(item("pub struct Setup "), "    pub ").collect(),
         names(include_str!("../src/io.rs"), "    pub fn ").collect(),

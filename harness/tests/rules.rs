@@ -38,18 +38,21 @@ fn run(text: &str) -> (World, Vec<String>) {
     }
     let error = world.node_error().filter(|_| world.violations().is_empty());
     assert_eq!(error, None, "{text}");
-    let violations = world.violations().iter().map(|it| it.detail.to_string());
+    let violations = world
+        .violations()
+        .iter()
+        .map(|violation| violation.detail.to_string());
     let missed = expectations
         .finish(&world)
         .into_iter()
-        .filter(|it| !it.holds);
-    let failures = violations.chain(missed.map(|it| it.text)).collect();
+        .filter(|result| !result.holds);
+    let failures = violations.chain(missed.map(|result| result.text)).collect();
     (world, failures)
 }
 
 fn warns_about_progress(world: &World) -> bool {
     let mut warnings = world.warnings().iter();
-    warnings.any(|it| it.property == Property::MatchTruthful)
+    warnings.any(|warning| warning.property == Property::MatchTruthful)
 }
 
 #[test]

@@ -20,7 +20,9 @@ fn kind(report: &Report) -> Option<&FailureKind> {
 }
 
 fn recording(report: &Report) -> Recording {
-    let path = report.failure().and_then(|it| it.recording_path.as_ref());
+    let path = report
+        .failure()
+        .and_then(|failure| failure.recording_path.as_ref());
     Recording::parse(&std::fs::read_to_string(path.unwrap()).unwrap()).unwrap()
 }
 
@@ -47,9 +49,13 @@ fn scenarios_use_every_declared_feature_and_no_other() {
             let cluster = &scenario.cluster;
             assert_eq!(capabilities.unsupported_setting(cluster), None);
             assert!(3 * cluster.heartbeat_us <= cluster.election_timeout.min_us);
-            for action in scenario.steps.iter().filter_map(|it| it.directive.action()) {
+            for action in scenario
+                .steps
+                .iter()
+                .filter_map(|step| step.directive.action())
+            {
                 assert!(capabilities.supports(action), "{action}");
-                assert!(!matches!(action, Action::Fault(it) if it.is_outside_fault_model()));
+                assert!(!matches!(action, Action::Fault(fault) if fault.is_outside_fault_model()));
                 verbs.extend(action.to_string().split(' ').map(str::to_owned));
             }
         }
@@ -89,7 +95,7 @@ fn the_text_of_a_generated_scenario_replays_its_run() {
     let harness = core_without("commit-own-term");
     let failing = (0..60)
         .map(|seed| harness.run_seed(seed))
-        .filter(|it| it.result.failure.is_some());
+        .filter(|trial| trial.result.failure.is_some());
     let failing: Vec<_> = failing.collect();
     assert!(!failing.is_empty());
     for trial in failing {
@@ -150,7 +156,9 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
     ] {
         let report = core_without(rule).seeds(0..500).fuzz();
         assert!(
-            report.failure().is_some_and(|it| it.steps() <= 10),
+            report
+                .failure()
+                .is_some_and(|failure| failure.steps() <= 10),
             "{rule}: {report}"
         );
     }
@@ -284,7 +292,7 @@ fn shrinking_keeps_an_expected_violation_that_comes_first() {
     let text = "until 5s\nat 1s write x=1\nat 1500ms crash 2\nexpect violates vote-durable by 5s";
     let adapter = Tampered {
         result: |_, result| {
-            result.outputs.retain(|it| *it != Output::Sync);
+            result.outputs.retain(|output| *output != Output::Sync);
             for output in &mut result.outputs {
                 if let Output::Apply { command, .. } = output {
                     *command = None;
@@ -343,7 +351,7 @@ fn a_nondeterministic_failure_is_explained_and_recorded_but_not_shrunk() {
     static STARTS: AtomicU64 = AtomicU64::new(0);
     let adapter = Tampered {
         start: |setup, _| setup.seed = STARTS.fetch_add(1, Ordering::Relaxed),
-        result: |_, result| result.outputs.retain(|it| *it != Output::Sync),
+        result: |_, result| result.outputs.retain(|output| *output != Output::Sync),
         ..Tampered::new::<Textbook<false>>()
     };
     let report = harness(adapter).fuzz();

@@ -146,7 +146,7 @@ fn exactly_the_properties_that_the_reports_allow_are_evaluated() {
         // Only a truncation evaluates I12, and this run need not have one.
         for property in PROPERTIES
             .into_iter()
-            .filter(|&it| it != Property::NoCommittedTruncation)
+            .filter(|&property| property != Property::NoCommittedTruncation)
         {
             let is_checkable = capabilities.missing_for(property).is_none();
             assert_eq!(
@@ -202,7 +202,7 @@ fn a_branch_detects_nondeterminism() {
     };
     let world = branch(scenario(EVERYTHING, CoreNode::CAPABILITIES, edit), true);
     assert_eq!(
-        world.node_error().map(|it| it.kind),
+        world.node_error().map(|error| error.kind),
         Some(NodeErrorKind::Nondeterminism)
     );
     assert_eq!(world.violations(), []);
@@ -215,7 +215,7 @@ fn a_sync_holds_back_later_output_and_a_crash_discards_it() {
         if result
             .outputs
             .iter()
-            .any(|it| matches!(it, Output::Write(_)))
+            .any(|output| matches!(output, Output::Write(_)))
         {
             let (message, info) = (Opaque::new(()), MessageInfo::Other);
             result.outputs = vec![
@@ -246,8 +246,11 @@ fn a_sync_holds_back_later_output_and_a_crash_discards_it() {
 
 #[test]
 fn records_that_are_flushed_but_never_written_are_missed_at_the_restart() {
-    let world =
-        run_altered(|_, result| result.outputs.retain(|it| !matches!(it, Output::Write(_))));
+    let world = run_altered(|_, result| {
+        result
+            .outputs
+            .retain(|output| !matches!(output, Output::Write(_)))
+    });
     assert!(matches!(
         first_violation(&world),
         ViolationDetail::TermWrong { .. }
@@ -259,7 +262,7 @@ fn records_that_are_flushed_but_never_written_are_missed_at_the_restart() {
 fn entries_without_a_command_need_not_be_applied() {
     let is_noop = |output: &Output| matches!(output, Output::Apply { command: None, .. });
     assert_passes(&run_altered(move |_, result| {
-        result.outputs.retain(|it| !is_noop(it));
+        result.outputs.retain(|output| !is_noop(output));
     }));
 }
 
@@ -285,7 +288,7 @@ fn skipping_or_changing_a_command_is_a_violation() {
         ));
     }
     let is_skipped = |output: &Output| matches!(output, Output::Apply { index: 5, .. });
-    let world = run_altered(move |_, result| result.outputs.retain(|it| !is_skipped(it)));
+    let world = run_altered(move |_, result| result.outputs.retain(|output| !is_skipped(output)));
     assert!(matches!(
         first_violation(&world),
         ViolationDetail::AppliedOutOfOrder { .. }
@@ -298,11 +301,11 @@ fn a_commit_index_that_decreases_is_only_a_warning() {
         let applies = result
             .outputs
             .iter()
-            .any(|it| matches!(it, Output::Apply { .. }));
+            .any(|output| matches!(output, Output::Apply { .. }));
         if let Some(status) = result
             .status
             .as_mut()
-            .filter(|it| it.role == NodeRole::Leader && !applies)
+            .filter(|status| status.role == NodeRole::Leader && !applies)
         {
             status.commit_index = status.commit_index.saturating_sub(1);
         }
@@ -312,7 +315,7 @@ fn a_commit_index_that_decreases_is_only_a_warning() {
         world
             .warnings()
             .iter()
-            .any(|it| it.property == Property::IndexOrder)
+            .any(|violation| violation.property == Property::IndexOrder)
     );
 }
 
@@ -373,11 +376,14 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
         LogChange { first, entries }
     }
     let cases: [Case; 10] = [
-        (|it| it.outputs.push(send(0)), "named server 0"),
-        (|it| it.outputs.push(send(4)), "sent a message to itself"),
+        (|result| result.outputs.push(send(0)), "named server 0"),
         (
-            |it| {
-                it.outputs.push(Output::Apply {
+            |result| result.outputs.push(send(4)),
+            "sent a message to itself",
+        ),
+        (
+            |result| {
+                result.outputs.push(Output::Apply {
                     index: 0,
                     command: None,
                 });
@@ -385,8 +391,8 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
             "applied index 0",
         ),
         (
-            |it| {
-                it.outputs.push(Output::Apply {
+            |result| {
+                result.outputs.push(Output::Apply {
                     index: 1,
                     command: Some(7),
                 });
@@ -394,33 +400,33 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
             "command 7",
         ),
         (
-            |it| it.outputs.push(Output::Restore(u64::MAX)),
+            |result| result.outputs.push(Output::Restore(u64::MAX)),
             "snapshot data for index",
         ),
         (
-            |it| it.log = Some(log(2, EntryKind::Noop)),
+            |result| result.log = Some(log(2, EntryKind::Noop)),
             "log change at index 2",
         ),
         (
-            |it| it.log = Some(log(1, EntryKind::Noop)),
+            |result| result.log = Some(log(1, EntryKind::Noop)),
             "`last_index` of 0",
         ),
         (
-            |it| it.status.get_or_insert_default().term = u64::MAX,
+            |result| result.status.get_or_insert_default().term = u64::MAX,
             "term or index",
         ),
         (
-            |it| it.status.get_or_insert_default().snapshot_index = u64::MAX,
+            |result| result.status.get_or_insert_default().snapshot_index = u64::MAX,
             "a snapshot at index",
         ),
         (
-            |it| {
+            |result| {
                 let voters = vec![1, 2, 3, 4];
                 let membership = Membership {
                     voters,
                     ..Membership::default()
                 };
-                it.status.get_or_insert_default().membership = Some(membership);
+                result.status.get_or_insert_default().membership = Some(membership);
             },
             "counts itself as a voter",
         ),
@@ -503,9 +509,10 @@ fn an_action_that_needs_an_undeclared_feature_is_skipped() {
     let mut world = World::new(scenario("servers 3", capabilities, |_, _| {}), 1);
     let event = world.act(Time(0), Action::TimeOut(Selector::All));
     let unsupported = SkipReason::NotPossible(FailedPrecondition::Unsupported);
-    assert!(
-        matches!(&event.kind, EventKind::Acted { skipped: Some(it), .. } if *it == unsupported)
-    );
+    assert!(matches!(
+        &event.kind,
+        EventKind::Acted { skipped: Some(reason), .. } if *reason == unsupported
+    ));
 }
 
 /// Server 3 votes for server 1, but server 2 wins the term.
@@ -526,7 +533,11 @@ const LOST_VOTE: &str = "
 fn violated_properties(scenario: Arc<Scenario>) -> Vec<Property> {
     let world = finish(World::new(scenario, 1));
     assert_eq!(world.node_error(), None);
-    world.violations().iter().map(|it| it.property).collect()
+    world
+        .violations()
+        .iter()
+        .map(|violation| violation.property)
+        .collect()
 }
 
 #[test]
@@ -578,7 +589,10 @@ fn only_a_joint_change_may_follow_an_uncommitted_change() {
         );
         let scenario = crate::core_adapter::behind_adapter(Scenario::parse(&text).unwrap());
         let world = finish(World::new(Arc::new(scenario), 1));
-        let violated = world.violations().iter().map(|it| it.property);
+        let violated = world
+            .violations()
+            .iter()
+            .map(|violation| violation.property);
         (
             violated.collect::<Vec<_>>(),
             world.evaluations(Property::ConfigurationRules) > 0,

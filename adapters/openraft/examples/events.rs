@@ -5,7 +5,9 @@ use raftworks_harness::{Harness, RaftNode};
 
 fn main() {
     let seeds = std::env::args().nth(1);
-    let seeds = seeds.map_or(500, |it| it.parse().expect("expected a number of seeds"));
+    let seeds = seeds.map_or(500, |text| {
+        text.parse().expect("expected a number of seeds")
+    });
     let harness = Harness::new::<OpenRaft>().seeds(0..seeds).threads(1);
     let report = harness.count_failures();
     assert_eq!(report.error(), None);

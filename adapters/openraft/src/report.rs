@@ -70,7 +70,9 @@ pub(crate) fn entry(entry: &Entry) -> EntryInfo {
     let kind = match &entry.payload {
         EntryPayload::Blank => EntryKind::Noop,
         EntryPayload::Normal(command) => EntryKind::Command(*command),
-        EntryPayload::Membership(it) => EntryKind::Membership(Some(Box::new(membership(it)))),
+        EntryPayload::Membership(members) => {
+            EntryKind::Membership(Some(Box::new(membership(members))))
+        }
     };
     let term = entry.log_id.leader_id.term;
     EntryInfo { term, kind }
@@ -98,7 +100,11 @@ pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
             term: request.vote.leader_id.term,
             prev_log_index: index(request.prev_log_id),
             prev_log_term: term(request.prev_log_id),
-            entries: (request.entries.iter().filter(|it| it.log_id.index > 0)).count() as u64,
+            entries: request
+                .entries
+                .iter()
+                .filter(|entry| entry.log_id.index > 0)
+                .count() as u64,
             leader_commit: index(request.leader_commit),
         },
         Request::Snapshot(vote, snapshot) => MessageInfo::InstallSnapshot {

@@ -160,7 +160,10 @@ impl rt::Mpsc for Runtime {
 
 impl<T: Send> rt::MpscSender<Runtime, T> for Tokio<mpsc::Sender<T>> {
     async fn send(&self, value: T) -> Result<(), rt::SendError<T>> {
-        self.0.send(value).await.map_err(|it| rt::SendError(it.0))
+        self.0
+            .send(value)
+            .await
+            .map_err(|error| rt::SendError(error.0))
     }
 
     fn downgrade(&self) -> Tokio<mpsc::WeakSender<T>> {
@@ -203,7 +206,9 @@ impl rt::Watch for Runtime {
 
 impl<T: Send + Sync> rt::WatchSender<Runtime, T> for Tokio<watch::Sender<T>> {
     fn send(&self, value: T) -> Result<(), rt::watch::SendError<T>> {
-        self.0.send(value).map_err(|it| rt::watch::SendError(it.0))
+        self.0
+            .send(value)
+            .map_err(|error| rt::watch::SendError(error.0))
     }
 
     fn send_if_modified<F: FnOnce(&mut T) -> bool>(&self, modify: F) -> bool {

@@ -121,7 +121,7 @@ impl RaftLogReader<Types> for Host {
             .store
             .log
             .range(range)
-            .map(|it| it.1.clone())
+            .map(|(_, entry)| entry.clone())
             .collect())
     }
 

@@ -187,7 +187,7 @@ impl Cluster {
     fn take(&mut self, from: u64, to: u64) -> Vec<Message> {
         let taken = self
             .in_flight
-            .extract_if(.., |it| (it.0, it.1) == (from, to));
+            .extract_if(.., |sent| (sent.0, sent.1) == (from, to));
         taken.map(|(.., message)| message).collect()
     }
 

@@ -161,7 +161,11 @@ impl RaftRs {
             Input::Flushed(number) => {
                 self.is_flushing = false;
                 self.raw.on_persist_ready(number);
-                while self.unpersisted.front().is_some_and(|it| it.0 <= number) {
+                while self
+                    .unpersisted
+                    .front()
+                    .is_some_and(|ready| ready.0 <= number)
+                {
                     send(self.unpersisted.pop_front().unwrap_or_default().1, io);
                 }
             }

@@ -110,10 +110,16 @@ impl Server {
 
 /// Delivers messages in order until none are left. Returns those addressed to other servers.
 fn run(servers: &mut [&mut Server]) -> Vec<Message> {
-    let mut queue: VecDeque<_> = servers.iter_mut().flat_map(|it| it.process()).collect();
+    let mut queue: VecDeque<_> = servers
+        .iter_mut()
+        .flat_map(|server| server.process())
+        .collect();
     let mut undelivered = Vec::new();
     while let Some(message) = queue.pop_front() {
-        match servers.iter_mut().find(|it| it.raw.raft.id == message.to) {
+        match servers
+            .iter_mut()
+            .find(|server| server.raw.raft.id == message.to)
+        {
             Some(server) => queue.extend(server.receive(vec![message]).process()),
             None => undelivered.push(message),
         }

@@ -174,7 +174,7 @@ impl Fuzzer<'_> {
         // On Windows, Ctrl-C also ends the program, which is not its fault.
         let is_excused = cfg!(windows) && self.stop.load(Ordering::Relaxed);
         let program = self.program.as_ref().filter(|_| !is_excused);
-        let error = program.and_then(|it| it.error(&arguments.program));
+        let error = program.and_then(|program| program.error(&arguments.program));
         if !arguments.json && (error.is_none() || self.totals.seeds() > 0) {
             print(&(self.totals.to_text(seeds, arguments.coverage) + &throughput.to_text()))?;
         }

@@ -40,13 +40,17 @@ impl ProgramSearch {
             return Next::Continue;
         };
         let (summary, trial) = *run;
-        let kind = summary.failure.as_ref().map(|it| &it.kind);
+        let kind = summary.failure.as_ref().map(|failure| &failure.kind);
         if kind.is_some_and(program::is_error) {
             self.broken = trial;
             return Next::DiscardAndStop;
         }
         self.report.add(&summary);
-        if self.failed.iter().all(|it| failure_kind(it) != kind) {
+        if self
+            .failed
+            .iter()
+            .all(|failed| failure_kind(failed) != kind)
+        {
             self.failed.extend(trial);
         }
         match self.open_since {
@@ -90,7 +94,7 @@ impl ProgramSearch {
         }
         let trials = self.failed.iter().take(limit);
         trials
-            .map(|it| program::explain(&self.harness, it, source.is_random()))
+            .map(|trial| program::explain(&self.harness, trial, source.is_random()))
             .collect()
     }
 
@@ -127,7 +131,7 @@ pub(super) fn conformance(
         return Err(error.to_owned());
     }
     if let Some(failure) =
-        failure.filter(|it| it.kind == FailureKind::Error(NodeErrorKind::Process))
+        failure.filter(|failure| failure.kind == FailureKind::Error(NodeErrorKind::Process))
     {
         return Err(arguments.error(failure));
     }
@@ -136,7 +140,7 @@ pub(super) fn conformance(
         print_json(&json!({
             "ok": report.verdict() == Verdict::Passed,
             "verdict": report.verdict().key(),
-            "advice": failure.and_then(|it| it.advice.as_ref()),
+            "advice": failure.and_then(|failure| failure.advice.as_ref()),
             "implementation": program::report_json(&report, failures),
         }))?;
     } else {

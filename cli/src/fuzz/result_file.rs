@@ -405,7 +405,7 @@ impl FuzzTotals {
             .failures
             .iter()
             .take(MAX_SHOWN)
-            .map(|it| it.seed)
+            .map(|failure| failure.seed)
             .collect();
         shown.dedup();
         let hidden = self.verdicts.failed.saturating_sub(shown.len() as u64);

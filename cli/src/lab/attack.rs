@@ -31,7 +31,7 @@ const MAX_EVIDENCE_BYTES: u64 = 1 << 20;
 #[derive(Args)]
 pub(crate) struct AttackArguments {
     /// Attack to run [default: all]
-    #[arg(value_parser = PossibleValuesParser::new(THREATS.iter().map(|it| it.name())))]
+    #[arg(value_parser = PossibleValuesParser::new(THREATS.iter().map(|threat| threat.name())))]
     attack: Option<String>,
     /// Report only this level of message protection
     #[arg(long, value_name = "LEVEL", value_parser = input::protection())]
@@ -86,7 +86,7 @@ pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
     }
     let levels = arguments
         .protection
-        .map_or(PROTECTIONS.to_vec(), |it| vec![it]);
+        .map_or(PROTECTIONS.to_vec(), |level| vec![level]);
     let rows = run_scenarios(arguments)?;
     if arguments.print_scenario || arguments.evidence.is_some() {
         return export(arguments, &rows[0]);
@@ -103,7 +103,11 @@ pub(crate) fn run(arguments: &AttackArguments) -> Result<u8, String> {
         let lesson = raftworks_labs::t!("security-lesson");
         print(&format!("{}\n{lesson}\n", format_matrix(&rows, &levels)))?;
     }
-    let applies = |row: &AttackRow| levels.iter().any(|it| skip_reason(row, *it).is_none());
+    let applies = |row: &AttackRow| {
+        levels
+            .iter()
+            .any(|level| skip_reason(row, *level).is_none())
+    };
     if rows.iter().any(applies) {
         return Ok(SUCCESS);
     }
@@ -147,7 +151,10 @@ fn run_scenarios(arguments: &AttackArguments) -> Result<Vec<AttackRow>, String> 
         let scenarios = PROTECTIONS.map(|level| with_protection(&scenario, level));
         AttackRow {
             threat,
-            results: scenarios.iter().map(|it| run_attack(it, it.seed)).collect(),
+            results: scenarios
+                .iter()
+                .map(|scenario| run_attack(scenario, scenario.seed))
+                .collect(),
             scenarios: scenarios.into(),
         }
     };
@@ -155,8 +162,12 @@ fn run_scenarios(arguments: &AttackArguments) -> Result<Vec<AttackRow>, String> 
         let scenario = input::scenario(path)?;
         warn_about_protection(scenario.cluster.options.protection);
         let mut directives = scenario.steps.iter().map(|step| &step.directive);
-        if directives.any(|it| matches!(it, Directive::Act(Action::Switch(Setting::Protection(_)))))
-        {
+        if directives.any(|directive| {
+            matches!(
+                directive,
+                Directive::Act(Action::Switch(Setting::Protection(_)))
+            )
+        }) {
             warning("\"switch protection\" overrides the reported level from that step on");
         }
         if !scenario.expectations.is_empty() {
@@ -225,7 +236,7 @@ fn format_details(row: &AttackRow, levels: &[Protection]) -> String {
         let view = row
             .threat
             .and_then(|threat| view(threat, *level, &row.results));
-        let reason = view.map_or_else(|| describe_evidence(result), |it| it.reason);
+        let reason = view.map_or_else(|| describe_evidence(result), |view| view.reason);
         let (level, outcome) = (
             security::labels::protection_name(*level),
             security::labels::outcome_name(result.outcome),

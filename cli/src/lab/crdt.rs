@@ -23,7 +23,7 @@ use crate::output::{FAILURE, SUCCESS, error, print, print_data, warning};
 #[derive(Args)]
 pub(crate) struct CrdtArguments {
     /// Application to run [default: all]
-    #[arg(value_parser = PossibleValuesParser::new(APPS.map(|it| it.0)))]
+    #[arg(value_parser = PossibleValuesParser::new(APPS.map(|app| app.0)))]
     app: Option<String>,
     /// Use the cluster, faults and clients from a scenario file
     #[arg(long, value_name = "FILE")]
@@ -59,7 +59,7 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
     if let Some(unused) = cluster
         .as_ref()
         .map(unused_settings)
-        .filter(|it| !it.is_empty())
+        .filter(|text| !text.is_empty())
     {
         warning(&format!(
             "--cluster does not use the file's {}; use --scenario to run the file as it is",
@@ -68,7 +68,7 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
     }
     if custom
         .as_ref()
-        .is_some_and(|it| !it.expectations.is_empty())
+        .is_some_and(|scenario| !scenario.expectations.is_empty())
     {
         warning("the scenario's expectations are not checked");
     }
@@ -77,8 +77,10 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
             "servers that are not Raft members are CRDT replicas too, and can relay updates across a partition",
         );
     }
-    let seed = arguments.seed.or(cluster.as_ref().map(|it| it.seed));
-    let cluster = cluster.map(|it| World::new(Arc::new(it), 1));
+    let seed = arguments
+        .seed
+        .or(cluster.as_ref().map(|scenario| scenario.seed));
+    let cluster = cluster.map(|scenario| World::new(Arc::new(scenario), 1));
     let mut exit_code = SUCCESS;
     let named = custom
         .as_ref()
@@ -86,7 +88,7 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
     let named = arguments.app.as_deref().or(named);
     let apps = APPS
         .into_iter()
-        .filter(|(name, _)| named.is_none_or(|it| it == *name));
+        .filter(|(name, _)| named.is_none_or(|wanted| wanted == *name));
     for (index, (name, app)) in apps.enumerate() {
         let mut scenario = match (&custom, &cluster) {
             (Some(custom), _) => custom.clone(),
@@ -131,8 +133,9 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
 
 fn has_spare_servers(scenario: &Scenario) -> bool {
     let members = scenario.cluster.members.as_ref();
-    members
-        .is_some_and(|it| ((it.voters.len() + it.learners.len()) as u64) < scenario.cluster.servers)
+    members.is_some_and(|members| {
+        ((members.voters.len() + members.learners.len()) as u64) < scenario.cluster.servers
+    })
 }
 
 /// Names the parts of a `--cluster` file that the built-in workload replaces or leaves out.
@@ -141,11 +144,11 @@ fn unused_settings(scenario: &Scenario) -> Vec<&'static str> {
     let members = cluster.members.as_ref();
     let parts = [
         (
-            members.is_some_and(|it| (it.voters.len() as u64) < cluster.servers),
+            members.is_some_and(|members| (members.voters.len() as u64) < cluster.servers),
             "non-voting servers",
         ),
         (
-            members.is_some_and(|it| it.quorums.is_some()),
+            members.is_some_and(|members| members.quorums.is_some()),
             "quorum sizes",
         ),
         (!options.overrides.is_empty(), "per-server settings"),
@@ -154,7 +157,7 @@ fn unused_settings(scenario: &Scenario) -> Vec<&'static str> {
         (!cluster.clients.is_empty(), "clients"),
         (cluster.application.is_some(), "application"),
         (
-            Scenario::parse("").is_ok_and(|it| it.until != scenario.until),
+            Scenario::parse("").is_ok_and(|empty| empty.until != scenario.until),
             "duration",
         ),
         (!scenario.steps.is_empty(), "steps"),
@@ -166,7 +169,9 @@ fn unused_settings(scenario: &Scenario) -> Vec<&'static str> {
 
 fn unanswered(history: &SystemHistory) -> usize {
     let requests = history.requests.iter();
-    requests.filter(|it| it.responded_at.is_none()).count()
+    requests
+        .filter(|request| request.responded_at.is_none())
+        .count()
 }
 
 /// Prints the cost of each synchronization protocol.
@@ -267,24 +272,28 @@ pub(crate) fn text(comparison: &CrdtComparison) -> String {
         .as_ref()
         .is_some_and(|partition| partition.until.is_some())
     {
-        row("Catch-up after healing (ms)", |it| {
-            milliseconds(it.catch_up_us)
+        row("Catch-up after healing (ms)", |run| {
+            milliseconds(run.catch_up_us)
         });
     }
-    row("Maximum latency (ms)", |it| milliseconds(it.max_latency_us));
-    row("Final value", |it| final_value(&it.final_value));
-    row("Conflicting requests", |it| it.conflicts.len().to_string());
-    row("Application invariant", |it| {
-        if it.invariant_holds {
+    row("Maximum latency (ms)", |run| {
+        milliseconds(run.max_latency_us)
+    });
+    row("Final value", |run| final_value(&run.final_value));
+    row("Conflicting requests", |run| {
+        run.conflicts.len().to_string()
+    });
+    row("Application invariant", |run| {
+        if run.invariant_holds {
             "holds"
         } else {
             "violated"
         }
         .to_owned()
     });
-    row("Replicas converged", |it| yes_or_no(Some(it.converged)));
-    row("Linearizable", |it| yes_or_no(it.is_linearizable));
-    row("Digest", |it| it.digest.to_string());
+    row("Replicas converged", |run| yes_or_no(Some(run.converged)));
+    row("Linearizable", |run| yes_or_no(run.is_linearizable));
+    row("Digest", |run| run.digest.to_string());
     let mut out = table(&rows);
     for conflict in raftworks_labs::crdt::view::conflicts(comparison) {
         let _ = writeln!(out, "{conflict}");
@@ -332,7 +341,14 @@ pub(crate) fn as_json(comparison: &CrdtComparison) -> Value {
             },
         })
     };
-    let count = |it: RequestCounts| json!({ "accepted": it.accepted, "rejected": it.rejected, "pending": it.pending, "rejected_later": it.rejected_later });
+    let count = |counts: RequestCounts| {
+        json!({
+            "accepted": counts.accepted,
+            "rejected": counts.rejected,
+            "pending": counts.pending,
+            "rejected_later": counts.rejected_later,
+        })
+    };
     let side = |(servers, [raft, crdt]): (&[ServerId], [RequestCounts; 2])| json!({ "servers": raw_ids(servers), "raft": count(raft), "crdt": count(crdt) });
     json!({
         "application": comparison.app.name(),

@@ -96,7 +96,7 @@ pub(super) fn print_report(
             print_data(
                 &records()
                     .iter()
-                    .map(|it| it.to_string() + "\n")
+                    .map(|note| note.to_string() + "\n")
                     .collect::<String>(),
             )?;
         }
@@ -205,7 +205,7 @@ pub(super) fn format_ratio(ratio: &Ratio) -> String {
     if !high.is_finite() || !ratio.has_percentage() {
         return direction.to_owned();
     }
-    let [change, low, high] = [ratio.value, low, high].map(|it| percent_change(it).round());
+    let [change, low, high] = [ratio.value, low, high].map(|factor| percent_change(factor).round());
     format!(
         "{change}% {direction} ({}% to {}%)",
         low.min(high),
@@ -215,7 +215,9 @@ pub(super) fn format_ratio(ratio: &Ratio) -> String {
 
 /// Adds a ratio and its confidence interval to a JSON object, or nulls if there is none.
 pub(super) fn insert_ratio(record: &mut Value, ratio: Option<Ratio>) {
-    let values = ratio.map_or([f64::NAN; 3], |it| [it.value, it.interval.0, it.interval.1]);
+    let values = ratio.map_or([f64::NAN; 3], |ratio| {
+        [ratio.value, ratio.interval.0, ratio.interval.1]
+    });
     for (name, value) in ["ratio", "ratio_low", "ratio_high"].into_iter().zip(values) {
         record[name] = rounded(value);
     }

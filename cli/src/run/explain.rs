@@ -80,7 +80,7 @@ impl RunExplainer {
         let status = Status::new(world);
         if let Some(caption) = world
             .caption()
-            .filter(|it| it.number > self.last_caption_number)
+            .filter(|caption| caption.number > self.last_caption_number)
         {
             self.last_caption_number = caption.number;
             let before = self.statuses.len();
@@ -118,7 +118,11 @@ impl RunExplainer {
             ));
         }
         entries.extend(captions.map(|(_, time, text)| TimelineEntry::caption(time, text)));
-        entries.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
+        entries.extend(
+            causes(run)
+                .into_iter()
+                .filter(|entry| entry.time_us <= end.0),
+        );
         entries.sort_by_key(|entry| (entry.kind != TimelineEntryKind::Assumption, entry.time_us));
         entries
     }

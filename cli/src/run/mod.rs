@@ -171,7 +171,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     }
     let mut program = harness
         .as_ref()
-        .map(|it| ProgramMonitor::new(it, run.world()));
+        .map(|harness| ProgramMonitor::new(harness, run.world()));
     let scenario = Arc::clone(run.scenario());
     let mut log = match &arguments.events {
         Some(path) => Some(EventLog::create(path, arguments.played.file())?),
@@ -221,7 +221,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     }
     let until = until.max(run.world().now());
     let expectations = checker.finish(run.world());
-    let program = program.map(|it| it.finish(run.world(), &expectations));
+    let program = program.map(|monitor| monitor.finish(run.world(), &expectations));
     let program = program.transpose()?;
     let timeline = timeline.map(|timeline| timeline.finish(&run, until));
     let reports = reports.map(|reports| reports.finish(&run, until));

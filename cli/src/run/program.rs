@@ -61,12 +61,15 @@ impl<'a> ProgramMonitor<'a> {
         let last = self.at_failure.unwrap_or_else(|| world.clone());
         let mut outcome = self.monitor.finish(last, expectations.to_vec());
         let failure = outcome.failure.clone();
-        if let Some(failure) = failure.as_ref().filter(|it| program::is_error(&it.kind)) {
+        if let Some(failure) = failure
+            .as_ref()
+            .filter(|failure| program::is_error(&failure.kind))
+        {
             return Err(format!("at {}: {}", time(failure.time.0), failure.detail));
         }
         // The monitor has not seen what followed a failure that was set aside.
         let error = world.node_error().filter(|_| failure.is_none());
-        if let Some(error) = error.filter(|it| it.kind != NodeErrorKind::Panic) {
+        if let Some(error) = error.filter(|error| error.kind != NodeErrorKind::Panic) {
             return Err(format!("at {}: {error}", time(world.now().0)));
         }
         let confirm = |_| self.harness.nondeterminism(&Trial::new(&outcome));
@@ -92,13 +95,13 @@ impl ProgramResult {
         let Some((recording, json)) = self
             .recording
             .as_ref()
-            .and_then(|it| Some((it, playable(it)?)))
+            .and_then(|recording| Some((recording, playable(recording)?)))
         else {
             crate::output::warning("the run is too long to be recorded");
             return Ok(());
         };
-        let stem = scenario.file_stem().filter(|it| *it != "-");
-        let stem = stem.map_or("stdin".into(), |it| it.to_string_lossy());
+        let stem = scenario.file_stem().filter(|stem| *stem != "-");
+        let stem = stem.map_or("stdin".into(), |stem| stem.to_string_lossy());
         let stem = format!("{stem}-{}", recording.seed());
         self.recording_path = Some(write_recording(directory, &stem, &json)?);
         Ok(())
@@ -131,7 +134,11 @@ impl ProgramResult {
             })
         });
         let mut value = program::report_json(&self.report, failure.collect());
-        value["recording"] = json!(self.recording_path.as_ref().map(|it| it.to_string_lossy()));
+        value["recording"] = json!(
+            self.recording_path
+                .as_ref()
+                .map(|path| path.to_string_lossy())
+        );
         value
     }
 }

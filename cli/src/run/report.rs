@@ -76,7 +76,7 @@ impl AttackReport {
             replayed,
             expired,
             rate_limited,
-            equivocators: world.proofs().iter().map(|it| it.culprit.0).collect(),
+            equivocators: world.proofs().iter().map(|proof| proof.culprit.0).collect(),
         };
         let is_protected = world.settings().options.protection != Protection::Off;
         (is_protected || report.commands_read + report.commands_hidden + rate_limited > 0)
@@ -234,7 +234,10 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             .reports
             .as_ref()
             .map(|reports| reports.iter().map(ActionReport::from).collect()),
-        implementation: result.program.as_ref().map(|it| it.to_json(world.seed())),
+        implementation: result
+            .program
+            .as_ref()
+            .map(|program| program.to_json(world.seed())),
     }
 }
 
@@ -266,7 +269,11 @@ pub(crate) fn summary(result: &RunResult) -> String {
         .unexpected_violations(world.violations())
         .count();
     parts.extend((violations > 0).then(|| counted(violations, "violation")));
-    if result.recovery.verdict().is_some_and(|it| !it.holds()) {
+    if result
+        .recovery
+        .verdict()
+        .is_some_and(|liveness| !liveness.holds())
+    {
         parts.push("the cluster did not recover".to_owned());
     }
     parts.extend(
@@ -302,7 +309,7 @@ pub(crate) fn text(result: &RunResult) -> String {
         result
             .crdt
             .iter()
-            .map(|it| crate::lab::crdt::text(it) + "\n"),
+            .map(|comparison| crate::lab::crdt::text(comparison) + "\n"),
     );
     let disabled_rules: Vec<&str> = world
         .ever_disabled_rules()
@@ -371,7 +378,11 @@ pub(crate) fn text(result: &RunResult) -> String {
     if let Some(reason) = world.abort_reason() {
         let _ = writeln!(out, "aborted: {reason}");
     }
-    for line in world.node_error().iter().flat_map(|it| it.message.lines()) {
+    for line in world
+        .node_error()
+        .iter()
+        .flat_map(|error| error.message.lines())
+    {
         let _ = writeln!(out, "    {line}");
     }
     add_attack(&mut out, world);

@@ -239,7 +239,7 @@ impl Raft {
         } else {
             (last_term, last_index) >= (self.term_at(self.last_index()), self.last_index())
         };
-        let granted = is_up_to_date && self.voted_for.is_none_or(|it| it == candidate);
+        let granted = is_up_to_date && self.voted_for.is_none_or(|voted| voted == candidate);
         if granted {
             self.update(Update::Vote {
                 term: self.term,
@@ -327,7 +327,7 @@ impl Raft {
     /// Commits the latest entry of this term that a majority has (§5.4.2).
     fn advance_commit_index(&mut self) {
         let is_committed = |&index: &u64| {
-            let copies = self.peers.values().filter(|it| it.match_index >= index);
+            let copies = self.peers.values().filter(|peer| peer.match_index >= index);
             self.term_at(index) == self.term && self.is_majority(1 + copies.count())
         };
         if let Some(index) = (self.commit_index + 1..=self.last_index()).rfind(is_committed) {
@@ -361,7 +361,7 @@ impl Raft {
     fn term_at(&self, index: u64) -> u64 {
         index
             .checked_sub(1)
-            .map_or(0, |it| self.log[it as usize].term)
+            .map_or(0, |position| self.log[position as usize].term)
     }
 
     fn others(&self) -> Vec<u64> {

@@ -111,7 +111,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "restart",
-        applies: |it| it.persistence,
+        applies: |declared| declared.persistence,
         scenario: |_| {
             three_servers(
                 8,
@@ -131,7 +131,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "forced elections",
-        applies: |it| it.forced_elections,
+        applies: |declared| declared.forced_elections,
         scenario: |_| three_servers(3, &["at 2s partition 1 | 2 | 3", "at 2020ms timeout all"]),
         inspect: inspect::forced_elections,
         advice: "`Input::ElectionTimeout` must start an election.",
@@ -139,7 +139,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "reads",
-        applies: |it| it.reads,
+        applies: |declared| declared.reads,
         scenario: |_| {
             three_servers(
                 7,
@@ -156,9 +156,9 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "lease reads",
-        applies: |it| it.lease_reads,
-        scenario: |it| {
-            let check_quorum = if it.check_quorum {
+        applies: |declared| declared.lease_reads,
+        scenario: |declared| {
+            let check_quorum = if declared.check_quorum {
                 "option check-quorum on"
             } else {
                 ""
@@ -180,7 +180,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "snapshots",
-        applies: |it| it.snapshots,
+        applies: |declared| declared.snapshots,
         scenario: |_| {
             three_servers(
                 10,
@@ -205,7 +205,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "restart from a snapshot",
-        applies: |it| it.snapshots && it.persistence,
+        applies: |declared| declared.snapshots && declared.persistence,
         scenario: |_| {
             three_servers(
                 9,
@@ -226,7 +226,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "transfers",
-        applies: |it| it.transfers,
+        applies: |declared| declared.transfers,
         scenario: |_| {
             three_servers(
                 5,
@@ -243,7 +243,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "PreVote",
-        applies: |it| it.pre_vote && it.reports_status,
+        applies: |declared| declared.pre_vote && declared.reports_status,
         scenario: |_| three_servers(5, &["option pre-vote on", "at 2s partition 1 | 2 | 3"]),
         inspect: inspect::pre_vote,
         advice: "Pass `Setup::pre_vote` to the library.",
@@ -251,7 +251,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "CheckQuorum",
-        applies: |it| it.check_quorum && it.reports_status,
+        applies: |declared| declared.check_quorum && declared.reports_status,
         scenario: |_| {
             three_servers(
                 5,
@@ -276,11 +276,11 @@ pub(super) const CHECKS: [Check; 17] = [
     Check {
         name: "adding a voter",
         applies: changes_membership,
-        scenario: |it| {
+        scenario: |declared| {
             with_spare(
                 9,
                 &[
-                    spare_as_learner(it),
+                    spare_as_learner(declared),
                     "at 5s every 1s add voter 4",
                     "at 6s write y=2",
                     "expect voters 1 2 3 4 by 9s",
@@ -314,7 +314,7 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "learners",
-        applies: |it| it.learners && changes_membership(it),
+        applies: |declared| declared.learners && changes_membership(declared),
         scenario: |_| {
             "servers 5\nmembers 1 2 3 learners 4\nuntil 10s\nat 1s write x=1\n\
              at 5s every 1s add learner 5\nat 6s write y=2\n\
@@ -327,12 +327,12 @@ pub(super) const CHECKS: [Check; 17] = [
     },
     Check {
         name: "joint changes",
-        applies: |it| it.joint_changes,
-        scenario: |it| {
+        applies: |declared| declared.joint_changes,
+        scenario: |declared| {
             with_spare(
                 9,
                 &[
-                    spare_as_learner(it),
+                    spare_as_learner(declared),
                     "at 5s every 1s reconfigure 1 2 4",
                     "expect voters 1 2 4 by 9s",
                 ],

@@ -18,25 +18,27 @@ pub(super) fn timers(trials: &[Trial], declared: &Capabilities) -> Option<Mistak
     let timers = |life: &Life| {
         life.steps
             .iter()
-            .filter(|it| it.input == Some(Input::Timer))
+            .filter(|step| step.input == Some(Input::Timer))
             .count()
     };
     let collides = |trial: &Trial| {
         trial
             .lives
             .iter()
-            .all(|it| send_times(it) == send_times(&trial.lives[0]))
+            .all(|life| send_times(life) == send_times(&trial.lives[0]))
     };
-    let requests_votes = has_output(trials, |it| {
+    let requests_votes = has_output(trials, |output| {
         matches!(
-            it,
+            output,
             Output::Send {
                 info: MessageInfo::RequestVote { .. },
                 ..
             }
         )
     });
-    let reports_term = lives(trials).flat_map(statuses).any(|it| it.term > 0);
+    let reports_term = lives(trials)
+        .flat_map(statuses)
+        .any(|status| status.term > 0);
     first([
         (
             any_life(&|life| timers(life) == 0),
@@ -70,9 +72,9 @@ pub(super) fn timers(trials: &[Trial], declared: &Capabilities) -> Option<Mistak
 
 /// Checks the reports of a fault-free cluster that has received two writes.
 pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<Mistake> {
-    let has_applied = has_output(trials, |it| {
+    let has_applied = has_output(trials, |output| {
         matches!(
-            it,
+            output,
             Output::Apply {
                 command: Some(_),
                 ..
@@ -92,37 +94,42 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
         .flatten();
     let has_status = |is_right: fn(&Status) -> bool| lives(trials).flat_map(statuses).any(is_right);
     let results = lives(trials)
-        .flat_map(|it| &it.steps)
-        .filter_map(|it| it.result.as_ref().ok());
+        .flat_map(|life| &life.steps)
+        .filter_map(|step| step.result.as_ref().ok());
     let mut entries = results
-        .filter_map(|it| it.log.as_ref())
-        .flat_map(|it| &it.entries);
+        .filter_map(|result| result.log.as_ref())
+        .flat_map(|change| &change.entries);
     messages.or(first([
         (
-            declared.reports_status && !has_status(|it| it.role == NodeRole::Leader && it.term > 0),
+            declared.reports_status
+                && !has_status(|status| status.role == NodeRole::Leader && status.term > 0),
             "no server ever reported that it leads a term",
             REPORT_STATUS,
         ),
         (
-            declared.reports_log && !entries.any(|it| matches!(it.kind, EntryKind::Command(_))),
+            declared.reports_log
+                && !entries.any(|entry| matches!(entry.kind, EntryKind::Command(_))),
             "no reported log ever contained a command",
             "The adapter declares `reports_log`, so it must set `Status::last_index`, and `entry` \
              must return `EntryKind::Command` for a client's command.",
         ),
         (
             declared.reports_progress
-                && !has_status(|it| it.followers.iter().any(|it| it.match_index > 0)),
+                && !has_status(|status| status.followers.iter().any(|peer| peer.match_index > 0)),
             "no leader ever reported a follower's match index",
             "The adapter declares `reports_progress`, so a leader must set `Status::followers`.",
         ),
         (
-            declared.persistence && !has_output(trials, |it| matches!(it, Output::Write(_))),
+            declared.persistence
+                && !has_output(trials, |output| matches!(output, Output::Write(_))),
             "no server ever wrote a record",
             "The adapter declares `persistence`, so it must pass its state to `Io::write`.",
         ),
         (
             declared.persistence
-                && !has_output(trials, |it| matches!(it, Output::Sync | Output::Flush(_))),
+                && !has_output(trials, |output| {
+                    matches!(output, Output::Sync | Output::Flush(_))
+                }),
             "no server ever synced its records",
             "Call `Io::sync` or `Io::flush`. A crash loses all other records.",
         ),
@@ -136,27 +143,27 @@ fn messages(trials: &[Trial]) -> Option<Mistake> {
     let lacks = |is_wanted: fn(&MessageInfo) -> bool| {
         !has_output(
             trials,
-            |it| matches!(it, Output::Send { info, .. } if is_wanted(info)),
+            |output| matches!(output, Output::Send { info, .. } if is_wanted(info)),
         )
     };
     first([
         (
-            lacks(|it| matches!(it, MessageInfo::RequestVote { .. })),
+            lacks(|info| matches!(info, MessageInfo::RequestVote { .. })),
             "no message was described as `RequestVote`",
             ADVICE,
         ),
         (
-            lacks(|it| matches!(it, MessageInfo::RequestVoteReply { granted: true, .. })),
+            lacks(|info| matches!(info, MessageInfo::RequestVoteReply { granted: true, .. })),
             "no message was described as a granted `RequestVoteReply`",
             ADVICE,
         ),
         (
-            lacks(|it| matches!(it, MessageInfo::AppendEntries { entries: 1.., .. })),
+            lacks(|info| matches!(info, MessageInfo::AppendEntries { entries: 1.., .. })),
             "no message was described as `AppendEntries` with entries",
             ADVICE,
         ),
         (
-            lacks(|it| matches!(it, MessageInfo::AppendEntriesReply { success: true, .. })),
+            lacks(|info| matches!(info, MessageInfo::AppendEntriesReply { success: true, .. })),
             "no message was described as a successful `AppendEntriesReply`",
             ADVICE,
         ),
@@ -179,8 +186,9 @@ pub(super) fn vote_requests(trials: &[Trial], declared: &Capabilities) -> Option
                         },
                     ..
                 } => {
-                    let is_source =
-                        |it: &Status| (it.term, it.last_index) == (term, last_log_index);
+                    let is_source = |status: &Status| {
+                        (status.term, status.last_index) == (term, last_log_index)
+                    };
                     last_log_term > term || !statuses(life).any(is_source)
                 }
                 _ => false,
@@ -199,7 +207,7 @@ pub(super) fn forced_elections(trials: &[Trial], _: &Capabilities) -> Option<Mis
     let reacts = |life: &&Life| {
         send_times(life)
             .iter()
-            .any(|it| (2_020_000..2_080_000).contains(it))
+            .any(|time_us| (2_020_000..2_080_000).contains(time_us))
     };
     // One sender may be the leader.
     let has_effect = |trial: &Trial| trial.lives.iter().filter(reacts).count() > 1;
@@ -213,12 +221,12 @@ pub(super) fn forced_elections(trials: &[Trial], _: &Capabilities) -> Option<Mis
 /// Checks that a request for a snapshot has an effect.
 pub(super) fn snapshots(trials: &[Trial], declared: &Capabilities) -> Option<Mistake> {
     let has_compacted = |life: &Life| {
-        let mut indexes = statuses(life).map(|it| it.snapshot_index);
+        let mut indexes = statuses(life).map(|status| status.snapshot_index);
         let initial = life
             .steps
             .first()
             .and_then(status)
-            .map_or(0, |it| it.snapshot_index);
+            .map_or(0, |status| status.snapshot_index);
         indexes.any(|index| index > initial)
     };
     first([(
@@ -233,7 +241,7 @@ pub(super) fn snapshots(trials: &[Trial], declared: &Capabilities) -> Option<Mis
 pub(super) fn pre_vote(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
     let raises_term = |life: &Life| {
         let late = life.steps.iter().filter(|step| step.now_us > 3_000_000);
-        let terms: Vec<u64> = late.filter_map(status).map(|it| it.term).collect();
+        let terms: Vec<u64> = late.filter_map(status).map(|status| status.term).collect();
         terms.first() < terms.last()
     };
     first([(
@@ -281,7 +289,7 @@ fn statuses(life: &Life) -> impl Iterator<Item = &Status> {
 fn sends(step: &TapeStep) -> bool {
     outputs(step)
         .iter()
-        .any(|it| matches!(it, Output::Send { .. }))
+        .any(|output| matches!(output, Output::Send { .. }))
 }
 
 /// Returns the times of the steps that send messages.

@@ -57,35 +57,35 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
 }
 
 /// Returns a declared capability and the one that it lacks to have any effect.
-fn missing_prerequisite(it: &Capabilities) -> Option<(&'static str, &'static str)> {
-    let changes_members = it.membership != MembershipModel::Fixed;
+fn missing_prerequisite(capabilities: &Capabilities) -> Option<(&'static str, &'static str)> {
+    let changes_members = capabilities.membership != MembershipModel::Fixed;
     let rules = [
         (
-            it.reports_log,
+            capabilities.reports_log,
             "reports_log",
-            it.reports_status,
+            capabilities.reports_status,
             "reports_status",
         ),
         (
-            it.reports_progress,
+            capabilities.reports_progress,
             "reports_progress",
-            it.reports_log,
+            capabilities.reports_log,
             "reports_log",
         ),
         (
-            it.transfers,
+            capabilities.transfers,
             "transfers",
-            it.reports_status,
+            capabilities.reports_status,
             "reports_status",
         ),
         (
             changes_members,
             "membership",
-            it.reports_status,
+            capabilities.reports_status,
             "reports_status",
         ),
         (
-            it.joint_changes,
+            capabilities.joint_changes,
             "joint_changes",
             changes_members,
             "membership",
@@ -168,7 +168,7 @@ fn find_mistake(
         let failure = trial.result.failure.as_ref();
         trial.result.ended_at_known_failure
             || trial.result.inconclusive.is_some()
-            || failure.is_some_and(|it| it.kind != FailureKind::Expectation)
+            || failure.is_some_and(|failure| failure.kind != FailureKind::Expectation)
     };
     if trials.iter().any(has_ended_early) {
         return None;
@@ -186,7 +186,7 @@ fn advice(check: &Check, kind: &FailureKind, capabilities: &Capabilities) -> Str
         FailureKind::Violation(property) => violation_advice(*property, capabilities),
         _ => None,
     };
-    let cause = cause.map_or(String::new(), |it| format!("{it} "));
+    let cause = cause.map_or(String::new(), |cause| format!("{cause} "));
     format!(
         "The cause may be in the adapter, so check the following. {cause}{} If the adapter does \
          all this, you may have found a bug in the library.",

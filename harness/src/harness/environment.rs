@@ -47,7 +47,7 @@ fn parse_seeds(text: &str) -> Option<Range<u64>> {
 fn parse_patterns(text: &str) -> Vec<String> {
     let patterns = text.split(',').map(str::trim);
     patterns
-        .filter(|it| !it.is_empty())
+        .filter(|pattern| !pattern.is_empty())
         .map(str::to_owned)
         .collect()
 }
@@ -62,7 +62,11 @@ fn output_dir_of(program: &Path) -> PathBuf {
     // Cargo writes the tag only into a directory that it has created itself.
     let target = [".rustc_info.json", "CACHEDIR.TAG"]
         .into_iter()
-        .find_map(|file| program.ancestors().find(|it| it.join(file).is_file()));
+        .find_map(|file| {
+            program
+                .ancestors()
+                .find(|folder| folder.join(file).is_file())
+        });
     target.unwrap_or(Path::new("target")).join("raftworks")
 }
 
@@ -91,7 +95,7 @@ mod tests {
     fn with(name: &str, value: &str) -> Result<Harness, String> {
         let harness = Harness::new::<Idle>().seeds(0..5).threads(9).ignore("old");
         let harness = harness.time_limit(Duration::from_secs(1));
-        apply_variables(harness, |it| (it == name).then(|| value.to_owned()))
+        apply_variables(harness, |wanted| (wanted == name).then(|| value.to_owned()))
     }
 
     #[test]

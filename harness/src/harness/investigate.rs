@@ -105,7 +105,7 @@ impl Harness {
             .is_none()
             .then(|| self.shortest(trial, &first.kind, report));
         let shrunk = shrunk.flatten();
-        let shown = shrunk.as_ref().map_or(trial, |it| &it.trial);
+        let shown = shrunk.as_ref().map_or(trial, |shrunk| &shrunk.trial);
         let found = shown.result.failure.as_ref().unwrap_or(first);
         let mut failure = Failure {
             seed: trial.result.seed,
@@ -117,7 +117,7 @@ impl Harness {
                 implementation: None,
                 ..Scenario::clone(&shown.scenario)
             },
-            original_steps: shrunk.as_ref().map(|it| it.original_steps),
+            original_steps: shrunk.as_ref().map(|shrunk| shrunk.original_steps),
             nondeterminism,
             scenario_path: None,
             recording_path: None,
@@ -125,7 +125,7 @@ impl Harness {
                 .result
                 .ignored
                 .iter()
-                .map(|it| it.kind.name())
+                .map(|known| known.kind.name())
                 .collect(),
             servers: shown.servers.clone(),
             advice: None,
@@ -156,7 +156,7 @@ impl Harness {
             seeds.start = next.result.seed + 1;
             let shorter = self
                 .shrunk(&next, kind)
-                .filter(|it| it.steps() < best.steps());
+                .filter(|shrunk| shrunk.steps() < best.steps());
             best = shorter.unwrap_or(best);
         }
         if best.original_seed != seed {
@@ -178,7 +178,10 @@ impl Harness {
         let (harness, kind, mut found) = (self.clone(), kind.clone(), None);
         let run = move |seed| {
             let outcome = harness.generate(seed);
-            let is_wanted = outcome.failure.as_ref().is_some_and(|it| it.kind == kind);
+            let is_wanted = outcome
+                .failure
+                .as_ref()
+                .is_some_and(|failure| failure.kind == kind);
             is_wanted.then(|| Trial::new(&outcome))
         };
         // A hang only ends this extra search.
@@ -218,7 +221,7 @@ impl Harness {
         let shrunk = self.trial(&best).ok()?;
         let failure = shrunk.result.failure.as_ref();
         failure
-            .is_some_and(|it| it.kind == *kind)
+            .is_some_and(|failure| failure.kind == *kind)
             .then_some(Shrunk {
                 trial: shrunk,
                 original_seed: trial.result.seed,
@@ -253,9 +256,10 @@ impl Harness {
             return Ok(());
         };
         let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
-        let json = json.filter(|it| it.len() <= Recording::MAX_BYTES);
+        let json = json.filter(|json| json.len() <= Recording::MAX_BYTES);
         let json = json.ok_or("The run is too long to be recorded.")?;
-        std::fs::write(&recording_path, json).map_err(|it| write_error(&recording_path, &it))?;
+        std::fs::write(&recording_path, json)
+            .map_err(|error| write_error(&recording_path, &error))?;
         failure.recording_path = Some(recording_path);
         Ok(())
     }
@@ -266,8 +270,8 @@ impl Harness {
 fn file_stem(title: &str) -> String {
     let words = title.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
     let words: Vec<&str> = words
-        .map(|it| it.trim_matches('.'))
-        .filter(|it| !it.is_empty())
+        .map(|word| word.trim_matches('.'))
+        .filter(|word| !word.is_empty())
         .collect();
     let stem = words.join("-").to_ascii_lowercase();
     stem[stem.len().saturating_sub(120)..].to_owned()

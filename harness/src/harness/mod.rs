@@ -200,7 +200,8 @@ impl Harness {
     ) -> Report {
         let start = Instant::now();
         let mut report = Report::new(&*self.implementation);
-        let result = environment::apply(self.clone()).and_then(|it| test(&it, &mut report));
+        let result =
+            environment::apply(self.clone()).and_then(|harness| test(&harness, &mut report));
         report.error = result.err();
         report.elapsed = start.elapsed();
         report

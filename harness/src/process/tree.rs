@@ -60,7 +60,7 @@ impl ProcessTree {
         }
         let child = command.spawn().inspect_err(|_| release(guard.take()))?;
         let tree = ProcessTree { child, guard };
-        if let Some(mut pipe) = tree.guard.as_ref().and_then(|it| it.stdin.as_ref()) {
+        if let Some(mut pipe) = tree.guard.as_ref().and_then(|guard| guard.stdin.as_ref()) {
             pipe.write_all(format!("{}\n", tree.child.id()).as_bytes())?;
         }
         Ok(tree)

@@ -425,7 +425,9 @@ fn entry(mut object: Object<'_>) -> Result<EntryInfo, String> {
     let kind = match (object.optional("command")?, members) {
         (None, None) => EntryKind::Noop,
         (Some(command), None) => EntryKind::Command(command),
-        (None, members) => EntryKind::Membership(members.filter(|it| !it.voters.is_empty())),
+        (None, members) => {
+            EntryKind::Membership(members.filter(|members| !members.voters.is_empty()))
+        }
         (Some(_), Some(_)) => {
             let field = format!("{}command", object.path);
             return Err(invalid(&field, "a membership entry has no command"));

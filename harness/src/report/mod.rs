@@ -275,7 +275,7 @@ fn warning_kind(warning: &Violation) -> WarningKind {
 
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
-        match counts.iter_mut().find(|it| it.kind == failure.kind) {
+        match counts.iter_mut().find(|count| count.kind == failure.kind) {
             Some(count) => count.runs += 1,
             None => counts.push(FailureCount {
                 kind: failure.kind.clone(),

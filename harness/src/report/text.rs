@@ -153,22 +153,31 @@ impl Report {
 
     /// Returns whether any run violated `property`, or liveness if it is `None`.
     fn is_violated(&self, property: Option<Property>) -> bool {
-        let mut kinds = self.counts.iter().chain(&self.ignored).map(|it| &it.kind);
+        let mut kinds = self
+            .counts
+            .iter()
+            .chain(&self.ignored)
+            .map(|count| &count.kind);
         kinds.any(|kind| match property {
             Some(_) => kind.property() == property,
             None => *kind == FailureKind::Liveness,
-        }) || property.is_some_and(|it| self.violated.contains(&it))
+        }) || property.is_some_and(|property| self.violated.contains(&property))
     }
 
     fn reason_not_checked(&self, property: Option<Property>) -> Option<String> {
-        let (missing, is_exercised) = if let Some(it) = property {
-            (self.capabilities.missing_for(it), self.evaluations(it) > 0)
+        let (missing, is_exercised) = if let Some(property) = property {
+            (
+                self.capabilities.missing_for(property),
+                self.evaluations(property) > 0,
+            )
         } else {
             let missing = (!self.capabilities.reports_status).then_some(Requirement::Status);
             (missing, self.checked_liveness)
         };
         let unexercised = (!is_exercised).then(|| NEVER_EXERCISED.to_owned());
-        missing.map(|it| it.to_string()).or(unexercised)
+        missing
+            .map(|requirement| requirement.to_string())
+            .or(unexercised)
     }
 
     fn write_remarks(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -286,7 +295,9 @@ fn headline(failure: &Failure) -> String {
         format!("{:.3} s", failure.time_us as f64 / 1e6),
     );
     let what = match &failure.kind {
-        FailureKind::Violation(it) => format!("{} ({}) is violated", it.name(), it.number()),
+        FailureKind::Violation(property) => {
+            format!("{} ({}) is violated", property.name(), property.number())
+        }
         FailureKind::Panic(_) => "A server panics".to_owned(),
         FailureKind::Liveness => "The cluster has not recovered".to_owned(),
         FailureKind::Hang => "A server hangs".to_owned(),
@@ -317,8 +328,9 @@ fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         failure.scenario.to_string(),
         Scenario::default().to_string(),
     );
-    let is_default =
-        |line: &str| !line.starts_with("servers") && defaults.lines().any(|it| it == line);
+    let is_default = |line: &str| {
+        !line.starts_with("servers") && defaults.lines().any(|default| default == line)
+    };
     let mut lines = text
         .lines()
         .filter(|line| !line.is_empty() && !is_default(line));

@@ -64,7 +64,7 @@ impl SeedResult {
     pub(crate) fn new(outcome: &Outcome) -> SeedResult {
         let world = &outcome.world;
         let expectations = &outcome.expectations;
-        let met = expectations.iter().filter(|it| it.holds).count();
+        let met = expectations.iter().filter(|result| result.holds).count();
         SeedResult {
             seed: world.seed(),
             events: world.events(),
@@ -72,10 +72,17 @@ impl SeedResult {
             coverage: world.coverage(),
             failure: outcome.failure.clone(),
             ignored: outcome.ignored.clone(),
-            violated: world.violations().iter().map(|it| it.property).collect(),
+            violated: world
+                .violations()
+                .iter()
+                .map(|violation| violation.property)
+                .collect(),
             warnings: world.warnings().to_vec(),
             evaluations: PROPERTIES.map(|property| world.evaluations(property)),
-            checked_liveness: outcome.liveness.as_ref().is_some_and(|it| it.guaranteed),
+            checked_liveness: outcome
+                .liveness
+                .as_ref()
+                .is_some_and(|liveness| liveness.guaranteed),
             inconclusive: outcome.inconclusive,
             ended_at_known_failure: outcome.ended_at_known_failure,
             expectations: (met, expectations.len()),

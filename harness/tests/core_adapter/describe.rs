@@ -10,7 +10,10 @@ use raftworks_harness::{
 use super::Command;
 
 pub(super) fn status(server: &Server<Command, ()>) -> Status {
-    let snapshot = server.snapshot().map(|it| it.last).unwrap_or_default();
+    let snapshot = server
+        .snapshot()
+        .map(|snapshot| snapshot.last)
+        .unwrap_or_default();
     let followers = server.followers().iter().map(|follower| Progress {
         id: follower.id().0,
         match_index: follower.match_index().0,
@@ -44,7 +47,9 @@ pub(super) fn entry(entry: &Entry<Command>) -> EntryInfo {
         term: entry.term.0,
         kind: match &entry.payload {
             Payload::Command(command) => EntryKind::Command(command.0),
-            Payload::Configuration(it) => EntryKind::Membership(Some(Box::new(membership(it)))),
+            Payload::Configuration(configuration) => {
+                EntryKind::Membership(Some(Box::new(membership(configuration))))
+            }
             Payload::Noop => EntryKind::Noop,
         },
     }

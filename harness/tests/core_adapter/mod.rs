@@ -131,7 +131,7 @@ impl CoreNode {
             Configuration::joining()
         };
         let (storage, saved) =
-            Storage::recover(settings.logs.iter().find(|it| it.server == id), disk);
+            Storage::recover(settings.logs.iter().find(|log| log.server == id), disk);
         let config = config(setup, &settings.server_config(id));
         let server = Server::new(config, initial, saved, setup.seed, Time(setup.now_us));
         let mut node = CoreNode {
@@ -228,7 +228,8 @@ fn config(setup: &Setup, other: &Config) -> Config {
 
 fn members(voters: &[u64], learners: &[u64]) -> Members {
     let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect();
-    let members = Members::new(ids(voters)).and_then(|it| it.with_learners(ids(learners)));
+    let members =
+        Members::new(ids(voters)).and_then(|members| members.with_learners(ids(learners)));
     members.expect("the simulator names valid members")
 }
 

@@ -76,7 +76,7 @@ impl Storage {
     }
 
     pub(super) fn image(&self, snapshot: &Snapshot) -> &[u8] {
-        let name = |it: &Snapshot| (it.last, it.taken_by);
+        let name = |snapshot: &Snapshot| (snapshot.last, snapshot.taken_by);
         let found = self
             .images
             .iter()

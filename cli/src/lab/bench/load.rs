@@ -15,7 +15,9 @@ impl PrintableReport for LoadReport {
         let mut rows = vec![sample_headings("Load (requests/s)", Metric::Latency)];
         let levels = self.levels.iter();
         rows.extend(
-            levels.map(|it| sample_row(it.rate.to_string(), Metric::Latency, &it.latency_ms)),
+            levels.map(|level| {
+                sample_row(level.rate.to_string(), Metric::Latency, &level.latency_ms)
+            }),
         );
         let reason = match self.saturation() {
             Some(Saturation::Latency) => "above this, median latency more than triples",
@@ -24,7 +26,9 @@ impl PrintableReport for LoadReport {
         };
         let mut notes = self.caveats();
         let rate = self.max_sustained_rate();
-        notes.extend(rate.map(|it| format!("Highest sustained load: {it} requests/s ({reason})")));
+        notes.extend(
+            rate.map(|rate| format!("Highest sustained load: {rate} requests/s ({reason})")),
+        );
         TextReport {
             title: "Latency under load".to_owned(),
             rows,

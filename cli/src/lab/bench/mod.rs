@@ -87,7 +87,7 @@ fn parse_sweep(text: &str) -> Result<SweepParameter, String> {
 }
 
 pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
-    let is_selected = |it: &FailoverPreset| arguments.preset.as_deref() == Some(it.name());
+    let is_selected = |preset: &FailoverPreset| arguments.preset.as_deref() == Some(preset.name());
     if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {
         let seeds = arguments.seeds.map(SeedRange::range);
         return run_and_print(&ReproductionLab { preset, seeds }, arguments);
@@ -159,7 +159,7 @@ fn reject_seed(
     option: &str,
     overrides: impl IntoIterator<Item = impl AsRef<str>>,
 ) -> Result<(), String> {
-    if overrides.into_iter().any(|it| sets_seed(it.as_ref())) {
+    if overrides.into_iter().any(|text| sets_seed(text.as_ref())) {
         let problem = format!("{option}: setting the seed has no effect");
         return Err(with_help(&problem, "choose the seeds with --seeds"));
     }
@@ -173,7 +173,7 @@ fn warn_about_shadowing(scenario: &Scenario, overrides: impl Iterator<Item = Str
         let setting = Setting::Override(id, custom).to_string();
         // The setting's name follows `server N` there, and an optional `option` here.
         let name = setting.split(' ').nth(2);
-        let has_name = |line: &str| line.split_whitespace().find(|it| *it != "option") == name;
+        let has_name = |line: &str| line.split_whitespace().find(|word| *word != "option") == name;
         if lines.split(';').any(has_name) {
             crate::output::warning(&format!(
                 "\"{setting}\" takes precedence over the values that are compared"
@@ -287,8 +287,9 @@ impl PrintableReport for BenchmarkReport {
                 record["not_measured"] = self.failures[index].map(NoMeasurement::describe).into();
             }
             if has_bottlenecks {
-                record["bottleneck"] = bottleneck.map(|it| it.source.name()).into();
-                record["bottleneck_share"] = bottleneck.map_or(Value::Null, |it| rounded(it.share));
+                record["bottleneck"] = bottleneck.map(|bottleneck| bottleneck.source.name()).into();
+                record["bottleneck_share"] =
+                    bottleneck.map_or(Value::Null, |bottleneck| rounded(bottleneck.share));
             }
             if self.benchmark.is_comparison() {
                 insert_ratio(&mut record, self.ratio_to_baseline(index));

@@ -14,7 +14,11 @@ impl PrintableReport for ReproductionReport {
     fn text(&self) -> TextReport {
         // There is one column for each statistic that was published for any case.
         let mut statistics = Vec::new();
-        for published in self.results.iter().flat_map(|it| &it.case.published) {
+        for published in self
+            .results
+            .iter()
+            .flat_map(|result| &result.case.published)
+        {
             if !statistics.contains(&published.statistic) {
                 statistics.push(published.statistic);
             }
@@ -23,7 +27,7 @@ impl PrintableReport for ReproductionReport {
         headings.extend(
             statistics
                 .iter()
-                .map(|it| format!("{} (ms)", statistic_name(*it))),
+                .map(|statistic| format!("{} (ms)", statistic_name(*statistic))),
         );
         headings.push("Result".to_owned());
         let mut rows = vec![headings];
@@ -72,7 +76,7 @@ fn row(results: &FailoverResults, statistics: &[Statistic]) -> Vec<String> {
 
 fn record(results: &FailoverResults) -> Value {
     let published = results.case.published.iter();
-    let published = published.map(|it| (statistic_name(it.statistic), it.ms.into()));
+    let published = published.map(|value| (statistic_name(value.statistic), value.ms.into()));
     let mut record = sample_record(&results.times_ms, Statistic::MEDIAN);
     record["settings"] = results.case.name.as_str().into();
     record["runs"] = results.times_ms.run_count().into();

@@ -41,7 +41,9 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
         );
     }
     let configuration = raftworks_view::panels::members::effective_configuration(world);
-    let mut estimates = configuration.map_or(Vec::new(), |it| rank_leaders(world, it));
+    let mut estimates = configuration.map_or(Vec::new(), |configuration| {
+        rank_leaders(world, configuration)
+    });
     let mut failure = NO_LEADER;
     if !estimates.is_empty() && !elects_leader(world.clone()) {
         estimates.clear();

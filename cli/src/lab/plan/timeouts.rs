@@ -286,19 +286,20 @@ impl TimeoutPlan {
 impl PrintableReport for TimeoutPlan {
     fn text(&self) -> TextReport {
         let mut rows = Vec::new();
-        for (label, it) in self.report.assessments() {
-            let mut range = range_of(&it.cluster).to_string();
-            if let Some(timers) = self.etcd_timers(it) {
+        for (label, assessment) in self.report.assessments() {
+            let mut range = range_of(&assessment.cluster).to_string();
+            if let Some(timers) = self.etcd_timers(assessment) {
                 range = format!("{} ({range})", timers.election_timeout_ms());
             }
-            let [p50, p90, p99] = [0.5, 0.9, 0.99].map(|q| cell(it.failover_ms.quantile(q)));
+            let [p50, p90, p99] =
+                [0.5, 0.9, 0.99].map(|q| cell(assessment.failover_ms.quantile(q)));
             rows.push(cells([
                 label,
                 &range,
                 &p50,
                 &p90,
                 &p99,
-                &it.spurious_text(),
+                &assessment.spurious_text(),
             ]));
         }
         if !rows.is_empty() {
@@ -308,10 +309,10 @@ impl PrintableReport for TimeoutPlan {
             ];
             rows.insert(0, cells(headings));
         }
-        let notes = self.chosen().map_or(Vec::new(), |(verb, it)| {
-            let setting = match self.etcd_timers(it) {
+        let notes = self.chosen().map_or(Vec::new(), |(verb, chosen)| {
+            let setting = match self.etcd_timers(chosen) {
                 Some(timers) => timers.to_string(),
-                None => format!("election-timeout {}", range_of(&it.cluster)),
+                None => format!("election-timeout {}", range_of(&chosen.cluster)),
             };
             let mut notes = vec![format!("{verb}: {setting}")];
             notes.extend(self.report.describe_overrides(&self.written));
@@ -320,7 +321,7 @@ impl PrintableReport for TimeoutPlan {
         });
         let cluster = self
             .chosen()
-            .map_or(&self.search.cluster, |(_, it)| &it.cluster);
+            .map_or(&self.search.cluster, |(_, chosen)| &chosen.cluster);
         let (min_us, max_us) = cluster.heartbeat_range_us();
         TextReport {
             title: format!(
@@ -349,8 +350,8 @@ impl PrintableReport for TimeoutPlan {
             "advice": advice,
             "remove": obsolete.iter().map(ToString::to_string).collect::<Vec<_>>(),
             "reason": report.advice.reason(),
-            "recommended": report.recommended().map(|it| self.record(it)),
-            "current": report.current.as_ref().map(|it| self.record(it)),
+            "recommended": report.recommended().map(|recommended| self.record(recommended)),
+            "current": report.current.as_ref().map(|current| self.record(current)),
         })]
     }
 

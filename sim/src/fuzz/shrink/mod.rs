@@ -229,11 +229,14 @@ impl Search {
             self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
         let mut candidate = Arc::new(candidate);
         let failure = oracle(&candidate, max_events);
-        let Some(failure) = failure.filter(|it| it.has_same_cause(&self.failure)) else {
+        let Some(failure) = failure.filter(|failure| failure.has_same_cause(&self.failure)) else {
             return false;
         };
         if is_external {
-            let deadlines = candidate.expectations.iter().map(|it| it.timing.end());
+            let deadlines = candidate
+                .expectations
+                .iter()
+                .map(|expectation| expectation.timing.end());
             let until = deadlines.fold(failure.time, Ord::max);
             Arc::make_mut(&mut candidate).until = until;
         }

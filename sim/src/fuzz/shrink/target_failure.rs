@@ -165,12 +165,17 @@ impl ShrinkTarget {
             }
         });
         let failure = outcome.failure?;
-        let missed = outcome.liveness.as_ref().and_then(|it| it.missed());
+        let missed = outcome
+            .liveness
+            .as_ref()
+            .and_then(|liveness| liveness.missed());
         (failure.kind.shrink_target() == Some(self)).then(|| FailurePoint {
             event: failure.event,
             time: failure.time,
             detail: failure.to_string(),
-            missed: missed.filter(|_| is_liveness).map(|it| it.requirement),
+            missed: missed
+                .filter(|_| is_liveness)
+                .map(|result| result.requirement),
             forced_unsafely: false,
             kind: Some(failure.kind),
         })
@@ -222,9 +227,10 @@ impl ShrinkTarget {
 fn is_forced_unsafely(world: &World) -> bool {
     let hosts = world.hosts().iter();
     let mut lost = hosts.flat_map(|host| host.node().configuration().locked_out());
-    let mut details = world.violations().iter().map(|it| &it.detail);
+    let mut details = world.violations().iter().map(|violation| &violation.detail);
     lost.any(|id| world.host(id).is_some_and(Host::is_up))
-        || details.any(|it| matches!(it, ViolationDetail::LostByForcedReconfiguration { .. }))
+        || details
+            .any(|detail| matches!(detail, ViolationDetail::LostByForcedReconfiguration { .. }))
 }
 
 fn has_recovery_phase(scenario: &Scenario) -> bool {

@@ -71,7 +71,7 @@ fn favor_backlogs(cluster: &mut ClusterSettings) {
     if let Some(client) = cluster
         .clients
         .iter_mut()
-        .find(|it| it.open_loop_limit.is_none())
+        .find(|client| client.open_loop_limit.is_none())
     {
         client.think_time = DelayDistribution::between(100, 1_000);
         client.reads_ppm = 0;
@@ -158,8 +158,9 @@ pub(super) fn temporary_setting(
     let server = ServerId(rng.between(1, cluster.servers));
     let config = cluster.server_config(server);
     let (command_bytes, slack) = (rng.log_uniform(4, 64), rng.between(0, 1));
-    let limit =
-        |it: ResourceLimit, max| [max, it.value_in(&config)].map(|max| Setting::Limit(it, max));
+    let limit = |resource: ResourceLimit, max| {
+        [max, resource.value_in(&config)].map(|max| Setting::Limit(resource, max))
+    };
     let campaign = |on| Setting::Override(server, ServerOverride::Campaign(on));
     rng.choose([
         limit(ResourceLimit::CommandBytes, command_bytes),
@@ -180,7 +181,7 @@ pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: boo
             Setting::Override(_, ServerOverride::ElectionTimeout(_)) => !leases,
             Setting::ElectionTimeout(_) => {
                 let mut overrides = cluster.options.overrides.iter();
-                !overrides.any(|it| matches!(it.1, ServerOverride::ElectionTimeout(_)))
+                !overrides.any(|entry| matches!(entry.1, ServerOverride::ElectionTimeout(_)))
             }
             // A limit on the log must leave room for the entries between two snapshots.
             Setting::Snapshots(_) | Setting::Trailing(_) => {

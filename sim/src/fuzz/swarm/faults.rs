@@ -148,7 +148,7 @@ impl<'a> FaultGenerator<'a> {
             }
             FaultKind::Switch if self.rng.percent(30) => {
                 let snapshot = self.host(|_| true)?.node.snapshot();
-                let bytes = snapshot.map_or(0, |it| it.size_bytes);
+                let bytes = snapshot.map_or(0, |snapshot| snapshot.size_bytes);
                 let settings = cluster_settings::temporary_setting(self.rng, self.original, bytes);
                 let [switch, restore] = settings.map(Action::Switch);
                 Some(Injection::new(switch, [restore]))
@@ -167,7 +167,9 @@ impl<'a> FaultGenerator<'a> {
     /// Returns the drift bound that clocks must respect, even while leases are switched off.
     fn lease_drift_ppm(&self) -> Option<u32> {
         let settings = [self.original, self.world.settings()].into_iter();
-        settings.filter_map(|it| it.options.lease_drift_ppm).min()
+        settings
+            .filter_map(|cluster| cluster.options.lease_drift_ppm)
+            .min()
     }
 
     fn eligible(&self, is_eligible: impl Fn(&Host) -> bool) -> Vec<ServerId> {

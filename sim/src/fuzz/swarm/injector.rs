@@ -265,7 +265,10 @@ impl FaultInjector {
 
     fn react(&mut self, world: &World, trigger: Trigger, focus: Focus) {
         let now = world.now();
-        let known = self.reactions.iter().position(|it| it.trigger == trigger);
+        let known = self
+            .reactions
+            .iter()
+            .position(|known| known.trigger == trigger);
         let index = known.unwrap_or_else(|| self.add_reaction(trigger));
         let reaction = &mut self.reactions[index];
         let Some(usual) = reaction.kind else {
@@ -344,7 +347,9 @@ impl FaultInjector {
                 self.focus = focus;
                 self.held
                     .retain(|held| actions != [Action::Release(held.id)]);
-                let needed = actions.into_iter().filter(|it| is_needed(world, it));
+                let needed = actions
+                    .into_iter()
+                    .filter(|action| is_needed(world, action));
                 self.ready.extend(needed);
                 if let Some(kind) = self.rng.pick(&self.kinds)
                     && self.rng.percent(40)
@@ -372,7 +377,10 @@ impl FaultInjector {
             return;
         };
         if let Some(capabilities) = world.capabilities()
-            && !injection.actions.iter().all(|it| capabilities.supports(it))
+            && !injection
+                .actions
+                .iter()
+                .all(|action| capabilities.supports(action))
         {
             return;
         }

@@ -108,7 +108,7 @@ pub(super) fn candidate(
         5..=6 if may_shrink => MemberChange::Remove(id.into()),
         7 => MemberChange::Quorums(quorums(rng, voters.len())),
         8.. => MemberChange::Replace {
-            members: Some(replacement(rng, servers)).filter(|it| it.build().is_ok())?,
+            members: Some(replacement(rng, servers)).filter(|members| members.build().is_ok())?,
             stay: rng.percent(25),
         },
         _ => return None,

@@ -37,9 +37,9 @@ fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> 
         servers: world.settings().servers,
         voters: world.resolve(&Selector::Voters),
     };
-    let mut configurations = world.hosts().iter().map(|it| it.node().configuration());
+    let mut configurations = world.hosts().iter().map(|host| host.node().configuration());
     // Healing the whole cluster would bring back the servers that were declared lost.
-    let is_forced = configurations.any(|it| it.locked_out().next().is_some());
+    let is_forced = configurations.any(|configuration| configuration.locked_out().next().is_some());
     let kind = generator.between(0, 9);
     let (options, faults) = match kind {
         // The servers that stay faulty must not occupy the only slot for snapshot transfers.

@@ -319,7 +319,7 @@ fn text(report: &QuorumReport, down: &[ServerId]) -> String {
         "if each server".to_owned()
     };
     let sets = |sets: &[Vec<u64>]| {
-        let listed = sets.iter().take(MAX_LISTED_SETS).map(|it| format_set(it));
+        let listed = sets.iter().take(MAX_LISTED_SETS).map(|set| format_set(set));
         let listed = listed.collect::<Vec<_>>().join(" ");
         match sets.len().saturating_sub(MAX_LISTED_SETS) {
             0 => listed,
@@ -361,7 +361,7 @@ fn text(report: &QuorumReport, down: &[ServerId]) -> String {
         (report.down * 1e12).round() / 1e10
     ));
     let larger = report.availability_with_extra_voter;
-    let larger = larger.map(|it| format!(" ({} with one more voter)", downtime(it)));
+    let larger = larger.map(|larger| format!(" ({} with one more voter)", downtime(larger)));
     lines.push(format!(
         "Downtime per year: {}{}",
         downtime(report.availability),
