@@ -1,168 +1,174 @@
-//! Checks that a crate's top-level modules form layers: if module `a` imports module `b`, then `b`
-//! must not import `a`.
+//! Checks that the top-level modules of each crate form layers, which means that their imports
+//! have no cycle. For example, if `net` imports `node`, then `node` must not import `net`, either
+//! directly or through a third module.
 //!
 //! The check works on tokens rather than on a syntax tree, so that it also sees paths inside macro
 //! calls such as `html!`. It follows `crate::` and `super::` paths, nested `use` groups, and names
 //! that the crate root imports or re-exports. Comments, strings and test code are ignored.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fmt::{self, Display};
+use std::path::{Path, PathBuf};
 
 use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
+use serde_json::Value;
 
-/// The layers of a crate, lowest first. A module may import its own layer and the layers below.
-type Layers = &'static [&'static [&'static str]];
+use crate::TaskResult;
+use crate::process::{cargo, files_in, output};
 
-/// The source directory and the layers of each checked crate. Every top-level module is listed.
-const CRATES: &[(&str, Layers)] = &[
-    (
-        "sim/src/",
-        &[
-            &[
-                "rng", "world", "node", "net", "client", "fault", "security", "scenario", "check",
-                "replay", "external",
-            ],
-            &["analysis"],
-            &["fuzz"],
-            &["trace"],
-        ],
-    ),
-    (
-        "view/src/",
-        &[
-            &["sort"],
-            &["markup"],
-            &["i18n"],
-            &["describe"],
-            &["scenarios"],
-            &["selection"],
-            &["timeline"],
-            &["sequence"],
-            &["editor"],
-            &["panels"],
-            &["controls"],
-            &["cluster"],
-            &["explain"],
-            &["recording"],
-            &["app"],
-        ],
-    ),
-    (
-        "labs/src/",
-        &[
-            &["i18n"],
-            &["parameters"],
-            &["experiment"],
-            &["quorum"],
-            &["failover"],
-            &["performance"],
-            &["crdt"],
-            &["security"],
-            &["gallery"],
-        ],
-    ),
-    (
-        "stages/src/",
-        &[
-            &["i18n", "random", "stage", "program"],
-            &["javascript"],
-            &["api"],
-            &["trial"],
-            &["check"],
-            &["run"],
-            &["session"],
-            &["task", "reference"],
-            &["explain"],
-            &["play"],
-        ],
-    ),
-    (
-        "web/src/",
-        &[
-            &["platform"],
-            &["player"],
-            &["components"],
-            &["panels"],
-            &["recording"],
-            &["build"],
-            &["dialogs"],
-            &["labs"],
-            &["tabs"],
-            &["app"],
-        ],
-    ),
-];
+/// The crate that may have cycles: its modules are the parts of one state machine.
+const EXEMPT_CRATE: &str = "raftworks-core";
 
-/// Checks the given files, named relative to the repository root, and returns one message per
-/// problem.
-pub(super) fn check(files: &[&str]) -> Vec<String> {
-    let mut problems = Vec::new();
-    for &(directory, layers) in CRATES {
-        let read = |file: &str| {
-            let source = std::fs::read_to_string(format!("{directory}{file}"));
-            tokenize(&source.map_err(|error| error.to_string())?)
-        };
-        let rules = match read("lib.rs") {
-            Ok(root) => LayerRules::new(layers, &root),
-            Err(error) => {
-                problems.push(format!("{directory}lib.rs: {error}"));
-                continue;
-            }
-        };
-        for file in files.iter().filter_map(|it| it.strip_prefix(directory)) {
-            let Some(module) = module_path(file) else {
-                continue;
-            };
-            match read(file) {
-                Ok(tokens) => {
-                    for (line, message) in rules.violations(&module, &tokens) {
-                        problems.push(format!("{directory}{file}:{line}: {message}"));
-                    }
-                }
-                Err(error) => problems.push(format!("{directory}{file}: {error}")),
-            }
-        }
+/// Checks every crate of the workspace. The error lists the cycles.
+pub(super) fn check() -> TaskResult {
+    let mut cycles = Vec::new();
+    for root in crate_roots()? {
+        let graph = ImportGraph::read(&root)?;
+        cycles.extend(graph.cycles().iter().map(Cycle::to_string));
     }
-    problems
+    if cycles.is_empty() {
+        return Ok(());
+    }
+    Err(cycles.join("\n"))
 }
 
-/// The import rules of one crate.
-struct LayerRules {
-    layers: Layers,
+/// Returns the root file of each library and binary in the workspace.
+fn crate_roots() -> TaskResult<Vec<PathBuf>> {
+    let mut command = cargo(&["metadata", "--format-version", "1", "--no-deps"]);
+    let text = output(&mut command).ok_or("cargo metadata failed")?;
+    let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
+    let mut roots = Vec::new();
+    for package in metadata["packages"].as_array().into_iter().flatten() {
+        if package["name"] == EXEMPT_CRATE {
+            continue;
+        }
+        let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());
+        // In a package that has both, the modules belong to the library.
+        let candidates = ["src/lib.rs", "src/main.rs"].map(|file| manifest.with_file_name(file));
+        let Some(root) = candidates.into_iter().find(|root| root.is_file()) else {
+            return Err(format!("{} has no crate root in src/", package["name"]));
+        };
+        roots.push(root);
+    }
+    Ok(roots)
+}
+
+/// The imports between the top-level modules of one crate.
+struct ImportGraph {
     /// The module that each name imported by the crate root comes from.
     root_names: BTreeMap<String, String>,
+    /// The first import for each ordered pair of modules.
+    imports: Vec<Import>,
 }
 
-impl LayerRules {
-    fn new(layers: Layers, root: &[TokenTree]) -> LayerRules {
+/// An edge of the [`ImportGraph`].
+struct Import {
+    from: String,
+    to: String,
+    /// File and line.
+    location: String,
+}
+
+impl ImportGraph {
+    /// Creates a graph without edges for the crate whose root has these tokens.
+    fn new(root: &[TokenTree]) -> ImportGraph {
         let items = root.split(|token| is_ident(token, "use")).skip(1);
         let root_names = items
             .flat_map(|item| expand_path(item, Vec::new()))
             .filter_map(|path| Some((path.name, path.segments.into_iter().next()?)))
             .collect();
-        LayerRules { layers, root_names }
+        ImportGraph {
+            root_names,
+            imports: Vec::new(),
+        }
     }
 
-    fn layer_of(&self, module: &str) -> Option<usize> {
-        self.layers.iter().position(|it| it.contains(&module))
+    /// Reads the crate with this root file.
+    fn read(root: &Path) -> TaskResult<ImportGraph> {
+        let mut graph = ImportGraph::new(&read_tokens(root)?);
+        let folder = root.parent().unwrap_or(root);
+        let workspace = std::env::current_dir().map_err(|error| error.to_string())?;
+        for file in files_in(folder)? {
+            if let Some(module) = module_path(file.strip_prefix(folder).unwrap_or(&file)) {
+                let name = file.strip_prefix(&workspace).unwrap_or(&file);
+                graph.add_file(name, &module, &read_tokens(&file)?);
+            }
+        }
+        Ok(graph)
     }
 
-    /// Returns the line and description of each violation in the source of `module`.
-    fn violations(&self, module: &[String], tokens: &[TokenTree]) -> Vec<(usize, String)> {
-        let own = &module[0];
-        let Some(own_layer) = self.layer_of(own) else {
-            return vec![(1, format!("`{own}` has no layer: add it to {}", file!()))];
-        };
-        let violation = |path: ExpandedPath| {
-            let first = path.segments.first()?;
-            let target = match self.layer_of(first) {
-                Some(_) => first,
-                None => self.root_names.get(first)?,
+    /// Adds the imports of the file that defines `module`.
+    fn add_file(&mut self, file: &Path, module: &[String], tokens: &[TokenTree]) {
+        let from = &module[0];
+        for path in crate_paths(tokens, module) {
+            let Some(first) = path.segments.first() else {
+                continue;
             };
-            let message = format!("`{own}` must not import the higher layer `{target}`");
-            (self.layer_of(target)? > own_layer).then_some((path.line, message))
-        };
-        let paths = crate_paths(tokens, module);
-        paths.into_iter().filter_map(violation).collect()
+            // An item of the root or of another crate imports nothing here, so it closes no cycle.
+            let to = self.root_names.get(first).unwrap_or(first);
+            if to == from || self.imports_of(from).any(|import| import.to == *to) {
+                continue;
+            }
+            self.imports.push(Import {
+                from: from.clone(),
+                to: to.clone(),
+                location: format!("{}:{}", file.display(), path.line),
+            });
+        }
+    }
+
+    fn imports_of(&self, module: &str) -> impl Iterator<Item = &Import> {
+        let imports = self.imports.iter();
+        imports.filter(move |import| import.from == module)
+    }
+
+    /// Returns a shortest cycle through each module that is on one, unless an earlier cycle already
+    /// shows that module.
+    fn cycles(&self) -> Vec<Cycle<'_>> {
+        let mut remaining: BTreeSet<&str> =
+            self.imports.iter().map(|import| &*import.from).collect();
+        let mut cycles = Vec::new();
+        while let Some(module) = remaining.pop_first() {
+            if let Some(cycle) = self.shortest_cycle(module) {
+                for import in &cycle.0 {
+                    remaining.remove(&*import.to);
+                }
+                cycles.push(cycle);
+            }
+        }
+        cycles
+    }
+
+    /// Searches breadth first for a chain of imports that leads from `start` back to it.
+    fn shortest_cycle<'a>(&'a self, start: &'a str) -> Option<Cycle<'a>> {
+        let mut visited = BTreeSet::new();
+        let mut queue = VecDeque::from([(start, Vec::new())]);
+        while let Some((module, chain)) = queue.pop_front() {
+            for import in self.imports_of(module) {
+                let mut longer = chain.clone();
+                longer.push(import);
+                if import.to == start {
+                    return Some(Cycle(longer));
+                }
+                if visited.insert(&import.to) {
+                    queue.push_back((&import.to, longer));
+                }
+            }
+        }
+        None
+    }
+}
+
+/// A chain of imports that ends at the module where it starts.
+struct Cycle<'a>(Vec<&'a Import>);
+
+impl Display for Cycle<'_> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "cycle between top-level modules:")?;
+        for Import { from, to, location } in &self.0 {
+            write!(out, "\n  {location}: `{from}` imports `{to}`")?;
+        }
+        Ok(())
     }
 }
 
@@ -176,13 +182,22 @@ struct ExpandedPath {
 }
 
 /// Returns the module that a file in a source directory defines. Returns `None` for crate roots,
-/// test modules and files that are not Rust.
-fn module_path(file: &str) -> Option<Vec<String>> {
-    let path = file.strip_suffix(".rs")?;
-    let segments = path.split('/').filter(|segment| *segment != "mod");
-    let module: Vec<String> = segments.map(str::to_owned).collect();
-    let is_test = module.iter().any(|segment| segment == "tests");
-    (!is_test && !matches!(path, "lib" | "main" | "mod")).then_some(module)
+/// unit tests and files that are not Rust.
+fn module_path(file: &Path) -> Option<Vec<String>> {
+    if file.extension()? != "rs" {
+        return None;
+    }
+    let path = file.with_extension("");
+    let segments = path.iter().filter(|segment| *segment != "mod");
+    let module: Vec<String> = segments
+        .map(|segment| segment.display().to_string())
+        .collect();
+    // A top-level `tests` is checked like any other module, because in `e2e` it is one.
+    let (top_level, nested) = module.split_first()?;
+    if top_level == "lib" || top_level == "main" || nested.iter().any(|name| name == "tests") {
+        return None;
+    }
+    Some(module)
 }
 
 /// Returns all paths in the non-test code of `module` that start with `crate::` or `super::`.
@@ -267,6 +282,12 @@ fn strip_separator(tokens: &[TokenTree]) -> Option<&[TokenTree]> {
     }
 }
 
+fn read_tokens(file: &Path) -> TaskResult<Vec<TokenTree>> {
+    let source = std::fs::read_to_string(file).map_err(|error| error.to_string());
+    let tokens = source.and_then(|source| tokenize(&source));
+    tokens.map_err(|error| format!("{}: {error}", file.display()))
+}
+
 fn tokenize(source: &str) -> Result<Vec<TokenTree>, String> {
     let stream = source.parse::<TokenStream>();
     let stream = stream.map_err(|error| error.to_string())?;
@@ -294,72 +315,116 @@ fn is_punct(token: &TokenTree, symbol: char) -> bool {
 mod tests {
     use super::*;
 
-    const LAYERS: Layers = &[&["net", "node"], &["analysis"], &["fuzz"]];
     const ROOT: &str = "
         pub use analysis::{Report, causes::{self, Cause as RootCause}};
-        use crate::fuzz::Fuzzer;
-        pub use node::Host;
-        pub use std::fmt::Display;";
+        use crate::fuzz::Fuzzer;";
 
-    fn violations(file: &str, source: &str) -> Vec<(usize, String)> {
-        let rules = LayerRules::new(LAYERS, &tokenize(ROOT).unwrap());
-        rules.violations(&module_path(file).unwrap(), &tokenize(source).unwrap())
+    fn graph(files: &[(&str, &str)]) -> ImportGraph {
+        let mut graph = ImportGraph::new(&tokenize(ROOT).unwrap());
+        for (file, source) in files {
+            let file = Path::new(file);
+            graph.add_file(
+                file,
+                &module_path(file).unwrap(),
+                &tokenize(source).unwrap(),
+            );
+        }
+        graph
     }
 
-    fn lines(file: &str, source: &str) -> Vec<usize> {
-        violations(file, source).iter().map(|it| it.0).collect()
+    fn cycles(files: &[(&str, &str)]) -> Vec<String> {
+        graph(files).cycles().iter().map(Cycle::to_string).collect()
+    }
+
+    /// Returns the modules that one file imports.
+    fn imports(file: &str, source: &str) -> Vec<String> {
+        let imports = graph(&[(file, source)]).imports;
+        imports.into_iter().map(|import| import.to).collect()
     }
 
     #[test]
-    fn allows_the_same_and_lower_layers() {
-        assert!(lines("net/link.rs", "use crate::{node::Disk, Host};").is_empty());
-        assert!(lines("node/mod.rs", "use crate::{net, Display};").is_empty());
-        assert!(lines("fuzz.rs", "use crate::{analysis, net};").is_empty());
+    fn allows_two_chains_to_the_same_module() {
+        let files = [
+            ("fuzz.rs", "use crate::{analysis, net};"),
+            ("analysis.rs", "use crate::net;"),
+            ("net/link.rs", "use crate::net::Packet;"),
+        ];
+        assert!(cycles(&files).is_empty());
     }
 
     #[test]
-    fn reports_a_higher_layer() {
-        let message = "`analysis` must not import the higher layer `fuzz`".to_owned();
-        let found = violations("analysis.rs", "\nuse crate::fuzz::Fuzzer;");
-        assert_eq!(found, [(2, message)]);
+    fn reports_a_cycle_once_with_the_location_of_each_import() {
+        let files = [
+            ("app.rs", "use crate::net;"),
+            ("fuzz.rs", "use crate::net;"),
+            ("net/link.rs", "use crate::{\nrng,\nnode::Disk};"),
+            ("node/mod.rs", "\nuse crate::Fuzzer;"),
+        ];
+        let expected = "cycle between top-level modules:
+  fuzz.rs:1: `fuzz` imports `net`
+  net/link.rs:3: `net` imports `node`
+  node/mod.rs:2: `node` imports `fuzz`";
+        assert_eq!(cycles(&files), [expected]);
     }
 
     #[test]
-    fn expands_nested_and_multiline_groups() {
-        let source = "use crate::{\nnode::{fuzz, Disk},\nanalysis::{a::{self},\nb::*},\n};";
-        assert_eq!(lines("net/link.rs", source), [3, 4]);
-        assert_eq!(lines("net/link.rs", "use {std::fmt, crate::fuzz};"), [1]);
+    fn reports_cycles_that_share_a_module() {
+        let files = [
+            ("net.rs", "use crate::world;"),
+            ("node.rs", "use crate::world;"),
+            ("world.rs", "use crate::{net, node};"),
+        ];
+        assert_eq!(cycles(&files).len(), 2);
+    }
+
+    #[test]
+    fn finds_all_crates_except_the_core() {
+        let roots = crate_roots().unwrap();
+        let contains = |file| roots.iter().any(|root| root.ends_with(file));
+        assert!(contains("xtask/src/main.rs"));
+        assert!(contains("web/src/lib.rs"));
+        assert!(!contains("core/src/lib.rs"));
+    }
+
+    #[test]
+    fn expands_nested_groups() {
+        let source = "use crate::{node::{fuzz, Disk}, analysis::{a::{self}, b::*}};";
+        assert_eq!(imports("net.rs", source), ["node", "analysis"]);
+        assert_eq!(imports("net.rs", "use {std::fmt, crate::fuzz};"), ["fuzz"]);
     }
 
     #[test]
     fn finds_paths_in_expressions_types_and_macros() {
         for source in [
             "fn f() { crate::fuzz::run(); }",
-            "fn f() { crate::node::get::<crate::fuzz::Seed>(); }",
+            "fn f() { crate::net::get::<crate::fuzz::Seed>(); }",
             "struct S { seed: crate::fuzz::Seed }",
             "fn f() -> Html { html! { <p>{ crate::fuzz::name() }</p> } }",
         ] {
-            assert_eq!(lines("net/link.rs", source), [1], "{source}");
+            assert_eq!(imports("net/link.rs", source), ["fuzz"], "{source}");
         }
     }
 
     #[test]
     fn resolves_super_against_the_enclosing_module() {
-        assert_eq!(lines("net/mod.rs", "use super::fuzz;"), [1]);
-        assert_eq!(lines("net.rs", "use super::fuzz;"), [1]);
-        assert!(lines("net/link.rs", "use super::fuzz;").is_empty());
-        assert_eq!(lines("net/link.rs", "use super::super::fuzz;"), [1]);
-        assert!(lines("net.rs", "mod a { use super::fuzz; }").is_empty());
-        assert_eq!(lines("net.rs", "mod a { use super::super::fuzz; }"), [1]);
+        for (file, source) in [
+            ("net/mod.rs", "use super::fuzz;"),
+            ("net.rs", "use super::fuzz;"),
+            ("net/link.rs", "use super::super::fuzz;"),
+            ("net.rs", "mod a { use super::super::fuzz; }"),
+        ] {
+            assert_eq!(imports(file, source), ["fuzz"], "{file}: {source}");
+        }
+        assert!(imports("net/link.rs", "use super::fuzz;").is_empty());
+        assert!(imports("net.rs", "mod a { use super::fuzz; }").is_empty());
     }
 
     #[test]
     fn follows_names_imported_by_the_crate_root() {
-        for name in ["Report", "RootCause", "causes::Cause", "Fuzzer"] {
-            let source = format!("use crate::{name};");
-            assert_eq!(lines("net/link.rs", &source), [1], "{name}");
+        for path in ["crate::Report", "crate::RootCause", "super::causes::Cause"] {
+            let source = format!("use {path};");
+            assert_eq!(imports("net.rs", &source), ["analysis"], "{path}");
         }
-        assert_eq!(lines("net/mod.rs", "use super::Report;"), [1]);
     }
 
     #[test]
@@ -367,18 +432,12 @@ mod tests {
         let source = r#"//! See [`crate::fuzz`].
             /* crate::fuzz */ // crate::fuzz
             pub(crate) const PATH: &str = "crate::fuzz";
-            #[cfg(test)] use crate::{fuzz, analysis};
+            #[cfg(test)] use crate::{fuzz, node};
             #[cfg(test)] mod tests { use crate::fuzz; }
             #[cfg(not(test))] use crate::analysis;"#;
-        assert_eq!(lines("net/link.rs", source), [6]);
+        assert_eq!(imports("net/link.rs", source), ["analysis"]);
         for file in ["net/tests.rs", "net/tests/loss.rs", "lib.rs", "net/a.txt"] {
-            assert_eq!(module_path(file), None, "{file}");
+            assert_eq!(module_path(Path::new(file)), None, "{file}");
         }
-    }
-
-    #[test]
-    fn reports_a_module_without_a_layer() {
-        let found = violations("disk/mod.rs", "");
-        assert!(found[0].1.starts_with("`disk` has no layer"), "{found:?}");
     }
 }

@@ -1,7 +1,7 @@
 //! Checks and tests that run in continuous integration and before a release.
 //!
-//! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
-//!   imports ([`layers`]).
+//! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and cycles
+//!   between modules ([`layers`]).
 //! - [`adapters`]: the adapters for other Raft libraries.
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.

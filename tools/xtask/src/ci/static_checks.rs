@@ -5,21 +5,23 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::TaskResult;
-use crate::ci::{adapters, release, tidy};
+use crate::ci::{adapters, layers, release, tidy};
 use crate::install::tools;
 use crate::process::{cargo, output, run};
 
 /// Runs all checks except [`docs`], the quickest first.
 pub(crate) fn all() -> TaskResult {
+    tools::rustup("component", "rustfmt", "needed to check formatting")?;
+    tools::rustup("component", "clippy", "needed to run the lints")?;
+    tools::wasm_target()?;
     tidy::check()?;
+    layers::check()?;
     rust_version()?;
     trunk_watches_all_crates()?;
     release::check_packages()?;
-    tools::rustup("component", "rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     benchmark_formatting()?;
     adapters::check_formatting()?;
-    tools::rustup("component", "clippy", "needed to run the lints")?;
     run(&mut cargo(&[
         "clippy",
         "--workspace",
@@ -29,7 +31,6 @@ pub(crate) fn all() -> TaskResult {
         "-D",
         "warnings",
     ]))?;
-    tools::rustup("target", tools::WASM, "needed to build the playground")?;
     let for_page = [
         "clippy",
         "--package",

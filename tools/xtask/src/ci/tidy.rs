@@ -1,11 +1,9 @@
 //! Checks the repository for mistakes that the compiler does not catch. Examples are leftover
-//! debugging macros, imports that break the module layering, and nondeterministic types such as
-//! `HashMap` in the simulator.
+//! debugging macros, and nondeterministic types such as `HashMap` in the simulator.
 
 use std::path::Path;
 use std::process::Command;
 
-use super::layers;
 use crate::TaskResult;
 use crate::process::output;
 
@@ -34,7 +32,7 @@ pub(crate) fn check() -> TaskResult {
         .lines()
         .filter(|file| Path::new(file).is_file())
         .collect();
-    let mut problems = layers::check(&existing);
+    let mut problems = Vec::new();
     for file in existing {
         let Ok(text) = std::fs::read_to_string(file) else {
             continue;
