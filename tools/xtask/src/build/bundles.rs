@@ -7,6 +7,7 @@ use std::process::Command;
 use std::time::SystemTime;
 
 use crate::TaskResult;
+use crate::install::prerequisites::{Host, NPM};
 use crate::process::{output, run};
 
 const PACKAGE: &str = "web/npm";
@@ -18,7 +19,8 @@ pub(crate) const ENGINE: [&str; 2] = ["build-engine.js", "quickjs.wasm"];
 /// Installs the locked packages if needed, and bundles them. Does nothing if npm is missing.
 pub(crate) fn build() -> TaskResult {
     if output(Command::new("npm").arg("--version")).is_none() {
-        println!("npm is not installed; the Build tab needs it for its editor and engine.");
+        println!("{}", Host::current().instructions(&[NPM]));
+        println!("Continuing without the editor and the engine of the Build tab.");
         return Ok(());
     }
     let npm = |arguments: &[&str]| run(Command::new("npm").args(arguments).current_dir(PACKAGE));

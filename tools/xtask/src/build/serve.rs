@@ -32,9 +32,11 @@ pub(crate) struct ServeArguments {
 /// Serves the playground until Trunk exits.
 pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     let ServeArguments { port, release } = *arguments;
-    let tools = tools::for_playground(false)?;
+    // These two report a missing Rust target or npm. Installing the tools can take minutes.
+    tools::wasm_target()?;
     let mut bundled_at = None;
     bundle_if_changed(&mut bundled_at);
+    let tools = tools::for_playground(false)?;
     let port = free_port(port)?;
     let mut command = Command::new("trunk");
     command.args(["serve", "--port", &port.to_string()]);

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::install::browsers::apt_install;
+use crate::install::prerequisites::{ETCD_SOURCE, GO, require};
 use crate::process::{cargo, run};
 
 const CURRENT: &str = "adapters";
@@ -53,7 +53,7 @@ pub(crate) fn test_current() -> TaskResult {
 
 /// Tests the solutions in Python and Go with all seeds of every stage.
 pub(crate) fn stage_solutions() -> TaskResult {
-    apt_install("Go", &[("go", "golang-go")])?;
+    require(&[GO])?;
     run_ignored_cli_tests("stages::with_all_seeds_python_and_go")
 }
 
@@ -116,9 +116,7 @@ fn fuzz_etcd(options: &[&str], adapter_options: &[&str]) -> TaskResult {
 
 /// Builds the adapter for etcd/raft against Debian's source, and returns the program's path.
 fn build_etcd() -> TaskResult<PathBuf> {
-    apt_install("Go", &[("go", "golang-go")])?;
-    let source = format!("{DEBIAN_GOPATH}/src/go.etcd.io/etcd/raft/raft.go");
-    apt_install("etcd/raft", &[(&source, "golang-etcd-server-dev")])?;
+    require(&[GO, ETCD_SOURCE])?;
     let program = std::path::absolute(Path::new(TARGET).join("etcd-raft"));
     let program = program.map_err(|error| error.to_string())?;
     run(go_in_etcd(&["build", "-o"]).arg(&program).arg("."))?;

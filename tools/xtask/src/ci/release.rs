@@ -8,12 +8,13 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use serde_json::Value;
 
 use crate::TaskResult;
-use crate::install::{browsers, tools};
+use crate::install::prerequisites::{SHELLCHECK, require};
+use crate::install::tools;
 use crate::process::{cargo, format_command, output, run};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
 pub(crate) fn lint_workflows() -> TaskResult {
-    browsers::apt_install("workflow", &[("shellcheck", "shellcheck")])?;
+    require(&[SHELLCHECK])?;
     run(Command::new("actionlint").env("PATH", tools::actionlint()?))
 }
 

@@ -1,23 +1,25 @@
-//! Locates the test browsers and their WebDriver servers, and installs missing ones from Debian
-//! packages.
+//! Locates the WebDriver servers of the test browsers. Each server finds its browser by itself.
 
 use std::path::PathBuf;
-use std::process::Command;
 
 use crate::TaskResult;
+use crate::install::prerequisites::{self, Host, Prerequisite, linux_only, require};
 use crate::install::tools::install_crate;
-use crate::process::run;
 
 const GECKODRIVER: &str = "0.37.1";
 
+/// Prerequisites of the tests in Chromium.
+pub(crate) const CHROMIUM: &[Prerequisite] =
+    &[prerequisites::CHROMIUM, prerequisites::CHROMEDRIVER];
+/// Prerequisites of the tests in Firefox. [`firefox`] installs the driver.
+pub(crate) const FIREFOX: &[Prerequisite] = &[prerequisites::FIREFOX];
+/// Prerequisites of the tests in WebKit.
+pub(crate) const WEBKIT: &[Prerequisite] = &[prerequisites::WEBKIT_DRIVER, prerequisites::XVFB];
+
 /// Installs Chromium if needed, and returns the path of its driver.
 pub(crate) fn chromium() -> TaskResult<PathBuf> {
-    let needs = [
-        ("chromedriver", "chromium-driver"),
-        ("chromium", "chromium"),
-    ];
-    apt_install("Chromium", &needs)?;
-    require_on_path("chromedriver")
+    require(CHROMIUM)?;
+    find_driver("chromedriver")
 }
 
 /// Returns the path of Chromium's headless shell, which runs the tests in half the time. Returns
@@ -26,20 +28,18 @@ pub(crate) fn chromium() -> TaskResult<PathBuf> {
 /// This is the binary itself, because killing the wrapper script on `PATH` leaves the browser
 /// running.
 pub(crate) fn headless_shell() -> Option<PathBuf> {
-    const NAME: &str = "chromium-headless-shell";
+    const PATHS: &[&str] = &["/usr/lib/chromium/chromium-headless-shell"];
     if std::env::var_os("CHROMIUM").is_some() {
         return None;
     }
-    apt_install("Chromium", &[(NAME, NAME)]).ok()?;
-    Some(PathBuf::from("/usr/lib/chromium").join(NAME)).filter(|shell| shell.is_file())
+    require(&[linux_only(PATHS, "chromium-headless-shell")]).ok()?;
+    Host::current().find(PATHS)
 }
 
 /// Installs Firefox if needed, and returns the path of its driver, which Debian does not package.
 pub(crate) fn firefox() -> TaskResult<PathBuf> {
-    if find_on_path("firefox").is_none() {
-        apt_install("Firefox", &[("firefox-esr", "firefox-esr")])?;
-    }
-    if let Some(driver) = find_on_path("geckodriver") {
+    require(FIREFOX)?;
+    if let Ok(driver) = find_driver("geckodriver") {
         return Ok(driver);
     }
     let reason = "needed for the Firefox tests";
@@ -56,50 +56,11 @@ pub(crate) fn firefox() -> TaskResult<PathBuf> {
 /// Installs the WebKit driver, its browser and a virtual display if needed, and returns the
 /// driver's path.
 pub(crate) fn webkit() -> TaskResult<PathBuf> {
-    let needs = [("WebKitWebDriver", "webkit2gtk-driver"), ("Xvfb", "xvfb")];
-    apt_install("WebKit", &needs)?;
-    require_on_path("WebKitWebDriver")
+    require(WEBKIT)?;
+    find_driver("WebKitWebDriver")
 }
 
-/// Installs the Debian package of each `(program, package)` pair whose program is missing.
-pub(crate) fn apt_install(subject: &str, needs: &[(&str, &str)]) -> TaskResult {
-    let missing = needs
-        .iter()
-        .filter(|(program, _)| find_on_path(program).is_none());
-    let missing: Vec<(&str, &str)> = missing.copied().collect();
-    if missing.is_empty() {
-        return Ok(());
-    }
-    let programs: Vec<&str> = missing.iter().map(|(program, _)| *program).collect();
-    let packages: Vec<&str> = missing.iter().map(|(_, package)| *package).collect();
-    let (programs, listed) = (programs.join(" and "), packages.join(" "));
-    let help = format!("the {subject} tests need {programs} in PATH");
-    if find_on_path("apt-get").is_none() {
-        return Err(format!("{help}; install them and try again"));
-    }
-    println!("Installing {listed}: needed for the {subject} tests.");
-    let install = |arguments: &[&str]| {
-        let mut command = Command::new("apt-get");
-        // Wait for the lock if another installation is running.
-        command.args(["-o", "DPkg::Lock::Timeout=300"]);
-        command
-            .args(arguments)
-            .env("DEBIAN_FRONTEND", "noninteractive");
-        run(&mut command)
-            .map_err(|error| format!("{error}\n{help}; run `apt-get install {listed}` as root"))
-    };
-    install(&["update"])?;
-    let mut arguments = vec!["install", "--yes", "--no-install-recommends"];
-    arguments.extend(packages);
-    install(&arguments)
-}
-
-fn require_on_path(program: &str) -> TaskResult<PathBuf> {
-    find_on_path(program).ok_or_else(|| format!("cannot find {program} in PATH"))
-}
-
-fn find_on_path(program: &str) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH")?;
-    let mut files = std::env::split_paths(&path).map(|folder| folder.join(program));
-    files.find(|file| file.is_file())
+fn find_driver(program: &str) -> TaskResult<PathBuf> {
+    let driver = Host::current().find(&[program]);
+    driver.ok_or_else(|| format!("cannot find {program} in PATH"))
 }

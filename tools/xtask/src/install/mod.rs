@@ -3,8 +3,10 @@
 //!
 //! - [`tools`]: build tools and Rust components.
 //! - [`trunk`]: downloads of released binaries, verified by checksum.
+//! - [`prerequisites`]: programs that must come from the system.
 //! - [`browsers`]: browsers and their drivers for the end-to-end tests.
 
 pub(crate) mod browsers;
+pub(crate) mod prerequisites;
 pub(crate) mod tools;
 pub(crate) mod trunk;

@@ -112,6 +112,18 @@ pub(crate) fn rustup(kind: &str, name: &str, reason: &str) -> TaskResult {
     run(Command::new("rustup").args([kind, "add", name]))
 }
 
+/// Installs the WebAssembly target if it is missing, and checks that the compiler has it.
+pub(crate) fn wasm_target() -> TaskResult {
+    rustup("target", WASM, "needed to build the playground")?;
+    let folder = output(Command::new("rustc").args(["--print", "target-libdir", "--target", WASM]));
+    if folder.is_some_and(|folder| Path::new(folder.trim()).is_dir()) {
+        return Ok(());
+    }
+    Err(format!(
+        "the Rust target {WASM} is missing; install Rust with https://rustup.rs"
+    ))
+}
+
 /// Installs an npm package unless it is cached, and returns the `node_modules` directory. Returns
 /// `None` if npm is missing or fails.
 pub(crate) fn npm_package(name: &str, version: &str, reason: &str) -> Option<PathBuf> {
@@ -222,7 +234,7 @@ pub(crate) struct BuildTools {
 
 /// Installs the WebAssembly target and wasm-bindgen, and returns the latter's `bin` directory.
 pub(crate) fn for_wasm_tests() -> TaskResult<PathBuf> {
-    rustup("target", WASM, "needed to build the playground")?;
+    wasm_target()?;
     let version = wasm_bindgen_version()?;
     let reason = "needed to generate the JavaScript bindings";
     install_crate("wasm-bindgen-cli", &version, "wasm-bindgen", reason, &[])

@@ -6,118 +6,118 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 
-use super::test::{TaskStep, run_steps};
+use super::test::{TaskStep, run_steps, step};
 use crate::TaskResult;
 use crate::ci::{adapters, embedding_guide, fuzz_deployment, reproducible};
 use crate::measure::{coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
 
 const STEPS: &[TaskStep] = &[
-    TaskStep {
-        name: "reproducible",
-        description: "two clean builds of the playground are identical",
-        run: reproducible::check,
-    },
-    TaskStep {
-        name: "many-machines",
-        description: "the scripts in deploy/ resume a killed task and match a single run",
-        run: fuzz_deployment::check,
-    },
-    TaskStep {
-        name: "seeds",
-        description: "fuzzing of a million seeds with all fault types (an hour or more on one CPU core)",
-        run: seeds,
-    },
-    TaskStep {
-        name: "adapters",
-        description: "the known bugs of other libraries are found, and fixed releases pass 20,000 seeds",
-        run: adapters::campaign,
-    },
-    TaskStep {
-        name: "etcd-raft",
-        description: "fuzzing of etcd/raft through the process protocol finds no new failure",
-        run: adapters::etcd_campaign,
-    },
-    TaskStep {
-        name: "stage-languages",
-        description: "the solutions in Python and Go pass every stage with the digests of JavaScript",
-        run: adapters::stage_solutions,
-    },
-    TaskStep {
-        name: "claims",
-        description: "every statement about 100,000 random runs is true",
-        run: claims,
-    },
-    TaskStep {
-        name: "convictions",
-        description: "fuzzing of a million seeds with signed messages; no honest server is accused",
-        run: false_accusations,
-    },
-    TaskStep {
-        name: "second-opinion",
-        description: "differential testing of the checkers on 20,000 seeds with a rule disabled",
-        run: differential,
-    },
-    TaskStep {
-        name: "rules",
-        description: "no disabled rule causes a panic (500 seeds per rule)",
-        run: rules,
-    },
-    TaskStep {
-        name: "stages",
-        description: "safe designs pass every stage with 600 seeds, and stage 8 catches earlier bugs",
-        run: stages,
-    },
-    TaskStep {
-        name: "kills",
-        description: "the replicated store stays linearizable through ten minutes of process kills",
-        run: kills,
-    },
-    TaskStep {
-        name: "logs",
-        description: "check-trace agrees with a real etcd cluster and with raft-rs (needs etcd)",
-        run: real_logs,
-    },
-    TaskStep {
-        name: "what-if",
-        description: "10,000 fault tolerance predictions match the simulation",
-        run: what_if,
-    },
-    TaskStep {
-        name: "labs",
-        description: "the labs' statements about 200 random clusters match independent oracles",
-        run: lab_claims,
-    },
-    TaskStep {
-        name: "recipes",
-        description: "the embedding recipes work with the real documentation tools",
-        run: embedding_guide::check,
-    },
-    TaskStep {
-        name: "states",
-        description: "model checking of a three-server cluster with larger bounds",
-        run: model_check,
-    },
-    TaskStep {
-        name: "coverage",
-        description: "line coverage of the core under the fuzzer alone",
-        run: coverage::measure,
-    },
-    TaskStep {
-        name: "subtle",
-        description: "hand-written mutants, and how soon the fuzzer finds each",
-        run: handwritten_mutants,
-    },
-    TaskStep {
-        name: "unseen",
-        description: "the fuzzer finds 90% of the mutants written without knowledge of it",
-        run: unseen_mutants,
-    },
-    TaskStep {
-        name: "mutants",
-        description: "mutation testing of the core with cargo-mutants",
-        run: mutants,
-    },
+    step(
+        "reproducible",
+        "two clean builds of the playground are identical",
+        reproducible::check,
+    ),
+    step(
+        "many-machines",
+        "the scripts in deploy/ resume a killed task and match a single run",
+        fuzz_deployment::check,
+    ),
+    step(
+        "seeds",
+        "fuzzing of a million seeds with all fault types (an hour or more on one CPU core)",
+        seeds,
+    ),
+    step(
+        "adapters",
+        "the known bugs of other libraries are found, and fixed releases pass 20,000 seeds",
+        adapters::campaign,
+    ),
+    step(
+        "etcd-raft",
+        "fuzzing of etcd/raft through the process protocol finds no new failure",
+        adapters::etcd_campaign,
+    ),
+    step(
+        "stage-languages",
+        "the solutions in Python and Go pass every stage with the digests of JavaScript",
+        adapters::stage_solutions,
+    ),
+    step(
+        "claims",
+        "every statement about 100,000 random runs is true",
+        claims,
+    ),
+    step(
+        "convictions",
+        "fuzzing of a million seeds with signed messages; no honest server is accused",
+        false_accusations,
+    ),
+    step(
+        "second-opinion",
+        "differential testing of the checkers on 20,000 seeds with a rule disabled",
+        differential,
+    ),
+    step(
+        "rules",
+        "no disabled rule causes a panic (500 seeds per rule)",
+        rules,
+    ),
+    step(
+        "stages",
+        "safe designs pass every stage with 600 seeds, and stage 8 catches earlier bugs",
+        stages,
+    ),
+    step(
+        "kills",
+        "the replicated store stays linearizable through ten minutes of process kills",
+        kills,
+    ),
+    step(
+        "logs",
+        "check-trace agrees with a real etcd cluster and with raft-rs (needs etcd)",
+        real_logs,
+    ),
+    step(
+        "what-if",
+        "10,000 fault tolerance predictions match the simulation",
+        what_if,
+    ),
+    step(
+        "labs",
+        "the labs' statements about 200 random clusters match independent oracles",
+        lab_claims,
+    ),
+    step(
+        "recipes",
+        "the embedding recipes work with the real documentation tools",
+        embedding_guide::check,
+    ),
+    step(
+        "states",
+        "model checking of a three-server cluster with larger bounds",
+        model_check,
+    ),
+    step(
+        "coverage",
+        "line coverage of the core under the fuzzer alone",
+        coverage::measure,
+    ),
+    step(
+        "subtle",
+        "hand-written mutants, and how soon the fuzzer finds each",
+        handwritten_mutants,
+    ),
+    step(
+        "unseen",
+        "the fuzzer finds 90% of the mutants written without knowledge of it",
+        unseen_mutants,
+    ),
+    step(
+        "mutants",
+        "mutation testing of the core with cargo-mutants",
+        mutants,
+    ),
 ];
 
 /// Options of `cargo xtask campaign`.

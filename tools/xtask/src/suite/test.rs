@@ -11,6 +11,9 @@ use clap::Args;
 use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
 use crate::ci::{adapters, release, static_checks};
+use crate::install::prerequisites::{
+    CURL, ETCD_SOURCE, GIT, GO, Host, NPM, PYTHON, Prerequisite, SHELLCHECK, require,
+};
 use crate::install::{browsers, tools};
 use crate::measure::bench;
 use crate::process::{cargo, run as run_command};
@@ -23,13 +26,35 @@ pub(crate) struct TaskStep {
     /// One-line description.
     pub(crate) description: &'static str,
     pub(crate) run: fn() -> TaskResult,
+    /// Programs that `cargo xtask test` looks for before it runs any step.
+    prerequisites: &'static [Prerequisite],
 }
 
-const fn step(name: &'static str, description: &'static str, run: fn() -> TaskResult) -> TaskStep {
+impl TaskStep {
+    const fn needs(self, prerequisites: &'static [Prerequisite]) -> TaskStep {
+        TaskStep {
+            prerequisites,
+            ..self
+        }
+    }
+
+    fn can_run_without(&self, missing: &[Prerequisite]) -> bool {
+        !missing
+            .iter()
+            .any(|prerequisite| self.prerequisites.contains(prerequisite))
+    }
+}
+
+pub(super) const fn step(
+    name: &'static str,
+    description: &'static str,
+    run: fn() -> TaskResult,
+) -> TaskStep {
     TaskStep {
         name,
         description,
         run,
+        prerequisites: &[],
     }
 }
 
@@ -39,16 +64,14 @@ const NATIVE: &[TaskStep] = &[
         "check",
         "formatting, lints and repository hygiene",
         static_checks::all,
-    ),
-    step("native", "native tests of all crates", native),
+    )
+    .needs(&[GIT]),
+    step("native", "native tests of all crates", native).needs(&[PYTHON, CURL]),
 ];
 
 /// First phase, background: link-time optimization uses only one core.
-const BUILD: &[TaskStep] = &[step(
-    "build",
-    "optimized playground and its size limits",
-    build,
-)];
+const BUILD: &[TaskStep] =
+    &[step("build", "optimized playground and its size limits", build).needs(&[NPM])];
 
 /// Second phase, foreground. These need the results of the first phase.
 const BROWSER: &[TaskStep] = &[
@@ -56,14 +79,15 @@ const BROWSER: &[TaskStep] = &[
         "site",
         "book, API documentation and npm tarball, with all links",
         site,
-    ),
-    step("end-to-end", "end-to-end tests in Chromium", chromium),
+    )
+    .needs(&[NPM]),
+    step("end-to-end", "end-to-end tests in Chromium", chromium).needs(browsers::CHROMIUM),
 ];
 
 /// Second phase, background: mostly compiling, while the browser tests mostly wait.
 const WASM: &[TaskStep] = &[
-    step("wasm", "wasm-bindgen-test in Chromium", wasm),
-    step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox),
+    step("wasm", "wasm-bindgen-test in Chromium", wasm).needs(browsers::CHROMIUM),
+    step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox).needs(browsers::FIREFOX),
     step(
         "adapter",
         "fuzzing of noraft through its adapter",
@@ -77,14 +101,16 @@ const FULL_BROWSER: &[TaskStep] = &[
         "views",
         "accessibility of every view: axe, contrast and target sizes",
         views,
-    ),
+    )
+    .needs(browsers::CHROMIUM),
     step(
         "package",
         "the npm tarball in TypeScript, Node and a React app",
         npm_package::test,
-    ),
-    step("firefox", "end-to-end tests in Firefox", firefox),
-    step("webkit", "end-to-end tests in WebKit", webkit),
+    )
+    .needs(browsers::CHROMIUM),
+    step("firefox", "end-to-end tests in Firefox", firefox).needs(browsers::FIREFOX),
+    step("webkit", "end-to-end tests in WebKit", webkit).needs(browsers::WEBKIT),
 ];
 
 /// Added to the second phase's background by `--full`.
@@ -108,7 +134,8 @@ const FULL_BUILDS: &[TaskStep] = &[
         "workflows",
         "the GitHub workflows pass actionlint",
         release::lint_workflows,
-    ),
+    )
+    .needs(&[SHELLCHECK, PYTHON]),
     step(
         "crates",
         "every published crate builds from its package",
@@ -118,7 +145,8 @@ const FULL_BUILDS: &[TaskStep] = &[
         "adapters",
         "the adapters for all current releases, and the Go clients",
         adapters::test_current,
-    ),
+    )
+    .needs(&[GO, ETCD_SOURCE]),
     step("benchmarks", "the benchmarks compile", bench::compile),
     step(
         "release",
@@ -153,13 +181,33 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
         return run_steps("test", &extra, None, true);
     }
     if only.is_some() {
-        return run_steps("test", &[default, extra].concat(), only, false);
+        let steps = select(&[default, extra].concat(), only)?;
+        // A step that the user has asked for is never skipped.
+        require(&prerequisites_of(&steps))?;
+        return steps.iter().try_for_each(|step| run_step("test", step));
     }
     let if_full = |steps: &'static [TaskStep]| if full { steps } else { &[] };
-    let foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
-    let background = [WASM, if_full(FULL_BUILDS)].concat();
+    let mut foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
+    let mut background = [WASM, if_full(FULL_BUILDS)].concat();
+
+    let all = [NATIVE, BUILD, &foreground, &background].concat();
+    let host = Host::current();
+    let missing = host.install(&prerequisites_of(&all));
+    let is_ci = std::env::var_os("CI").is_some();
+    let skipped = steps_to_skip(&all, &missing, is_ci)
+        .map_err(|reason| format!("{reason}:\n{}", host.instructions(&missing)))?;
+    let print_skipped = || {
+        if !skipped.is_empty() {
+            println!("\nSkipped steps: {}", skipped.join(", "));
+            println!("{}", host.instructions(&missing));
+        }
+    };
+    print_skipped();
+    foreground.retain(|step| !skipped.contains(&step.name));
+    background.retain(|step| !skipped.contains(&step.name));
+
     // Install the target first: both lanes need it, and rustup cannot run concurrently.
-    tools::rustup("target", tools::WASM, "needed to build the playground")?;
+    tools::wasm_target()?;
     let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
     let failed = AtomicBool::new(false);
     let until_one_fails = |steps: &[TaskStep], run_one: &dyn Fn(&TaskStep) -> TaskResult| {
@@ -183,9 +231,42 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
     };
     run_in_parallel(NATIVE, BUILD, true)?;
     run_in_parallel(&foreground, &background, false)?;
-    let steps = NATIVE.len() + BUILD.len() + foreground.len() + background.len();
-    println!("\nxtask: {steps} passed, 0 failed");
+    print_skipped();
+    let passed = all.len() - skipped.len();
+    println!(
+        "\nxtask: {passed} passed, 0 failed, {} skipped",
+        skipped.len()
+    );
     Ok(())
+}
+
+fn prerequisites_of(steps: &[TaskStep]) -> Vec<Prerequisite> {
+    steps
+        .iter()
+        .flat_map(|step| step.prerequisites)
+        .copied()
+        .collect()
+}
+
+/// Returns the names of the steps that need a missing prerequisite, or the reason why they must not
+/// be skipped.
+fn steps_to_skip(
+    steps: &[TaskStep],
+    missing: &[Prerequisite],
+    is_ci: bool,
+) -> TaskResult<Vec<&'static str>> {
+    if missing.iter().any(|prerequisite| !prerequisite.is_optional) {
+        return Err("the tests cannot start".to_owned());
+    }
+    let skipped = steps.iter().filter(|step| !step.can_run_without(missing));
+    let skipped: Vec<&str> = skipped.map(|step| step.name).collect();
+    if is_ci && !skipped.is_empty() {
+        return Err(format!(
+            "cannot skip {} because CI is set",
+            skipped.join(", ")
+        ));
+    }
+    Ok(skipped)
 }
 
 /// Runs a step in a child process and buffers its output, so that the lanes do not interleave.
@@ -237,26 +318,29 @@ pub(crate) fn run_steps(
     only: Option<&str>,
     list: bool,
 ) -> TaskResult {
-    let exact = only.filter(|only| all.iter().any(|step| step.name == *only));
-    let chosen = |step: &&TaskStep| match (exact, only) {
-        (Some(name), _) => step.name == name,
-        (None, Some(part)) => step.name.contains(part),
-        (None, None) => true,
-    };
-    let steps: Vec<&TaskStep> = all.iter().filter(chosen).collect();
-    if list || steps.is_empty() {
+    if list {
         for step in all {
             println!("{:<12} {}", step.name, step.description);
         }
-        return if list {
-            Ok(())
-        } else {
-            Err("no such step".to_owned())
-        };
+        return Ok(());
     }
-    steps
-        .into_iter()
+    select(all, only)?
+        .iter()
         .try_for_each(|step| run_step(command, step))
+}
+
+/// Returns the step named `only`, or else all steps whose name contains it.
+fn select(all: &[TaskStep], only: Option<&str>) -> TaskResult<Vec<TaskStep>> {
+    let only = only.unwrap_or_default();
+    if let Some(exact) = all.iter().find(|step| step.name == only) {
+        return Ok(vec![*exact]);
+    }
+    let mut steps = all.to_vec();
+    steps.retain(|step| step.name.contains(only));
+    if steps.is_empty() {
+        return Err(format!("no step matches `{only}`; --list shows the steps"));
+    }
+    Ok(steps)
 }
 
 fn build() -> TaskResult {
@@ -265,7 +349,6 @@ fn build() -> TaskResult {
 }
 
 fn native() -> TaskResult {
-    browsers::apt_install("Python client", &[("python3", "python3")])?;
     run_command(&mut cargo(&["test", "--workspace", "--quiet"]))
 }
 
@@ -378,10 +461,6 @@ fn firefox() -> TaskResult {
 }
 
 fn webkit() -> TaskResult {
-    if cfg!(not(target_os = "linux")) {
-        println!("Skipped: WebKitGTK needs Linux.");
-        return Ok(());
-    }
     in_browser("webkit", "WEBKITDRIVER", browsers::webkit()?)
 }
 
@@ -404,4 +483,38 @@ fn in_chromium(arguments: &[&str]) -> TaskResult {
     // One test builds a book.
     command.env("PATH", tools::mdbook()?);
     run_command(command.env("AXE", tools::axe()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::install::prerequisites::{CHROMEDRIVER, FIREFOX};
+
+    fn skipped(missing: &[Prerequisite], is_ci: bool) -> TaskResult<Vec<&'static str>> {
+        steps_to_skip(&[NATIVE, BUILD, BROWSER, WASM].concat(), missing, is_ci)
+    }
+
+    #[test]
+    fn a_missing_browser_skips_only_its_steps() {
+        assert_eq!(skipped(&[FIREFOX], false).unwrap(), ["wasm-firefox"]);
+        assert_eq!(
+            skipped(&[CHROMEDRIVER], false).unwrap(),
+            ["end-to-end", "wasm"]
+        );
+    }
+
+    #[test]
+    fn skipping_is_an_error_in_ci() {
+        assert!(skipped(&[], true).unwrap().is_empty());
+        assert!(
+            skipped(&[FIREFOX], true)
+                .unwrap_err()
+                .contains("wasm-firefox")
+        );
+    }
+
+    #[test]
+    fn a_missing_required_program_is_an_error() {
+        assert!(skipped(&[NPM], false).is_err());
+    }
 }
