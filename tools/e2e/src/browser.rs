@@ -4,10 +4,16 @@
 use std::fmt::Debug;
 use std::time::{Duration, Instant};
 
+use fantoccini::actions::{
+    Actions, InputSource, KeyAction, KeyActions, MOUSE_BUTTON_LEFT, MouseActions, PointerAction,
+    TouchActions,
+};
+use fantoccini::key::Key;
+use fantoccini::print::{PrintConfiguration, PrintOrientation};
 use serde_json::{Value, json};
 
+pub(crate) use crate::device::DeviceProfile;
 use crate::driver::{BrowserKind, WebDriver};
-use crate::error::TestError;
 pub(crate) use crate::error::TestResult;
 use crate::session::WebDriverSession;
 
@@ -27,47 +33,10 @@ return (async () => {
   }
 })();";
 
-/// Viewport size, input type and user preferences of an emulated device.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct DeviceProfile {
-    /// Viewport width in CSS pixels.
-    pub(crate) width: u32,
-    /// Viewport height in CSS pixels.
-    pub(crate) height: u32,
-    /// Whether the user prefers a dark color scheme.
-    pub(crate) dark: bool,
-    /// Whether the user prefers reduced motion.
-    pub(crate) reduced_motion: bool,
-    /// Whether the device has a touchscreen instead of a mouse.
-    pub(crate) touch: bool,
-}
+const FRAME_REQUESTS_SCRIPT: &str = include_str!("scripts/frame_requests.js");
 
-impl DeviceProfile {
-    /// A laptop with the light theme.
-    pub(crate) const DESKTOP: DeviceProfile = DeviceProfile {
-        width: 1280,
-        height: 800,
-        dark: false,
-        reduced_motion: false,
-        touch: false,
-    };
-
-    /// A tablet in portrait orientation.
-    pub(crate) const TABLET: DeviceProfile = DeviceProfile {
-        width: 768,
-        height: 1024,
-        ..DeviceProfile::DESKTOP
-    };
-
-    /// A phone with a touchscreen.
-    pub(crate) const PHONE: DeviceProfile = DeviceProfile {
-        width: 390,
-        height: 844,
-        dark: false,
-        reduced_motion: false,
-        touch: true,
-    };
-}
+/// Duration of each pointer movement within a drag.
+const DRAG_STEP: Duration = Duration::from_millis(30);
 
 /// A browser window, which closes on drop.
 pub(crate) struct Browser<'a> {
@@ -90,13 +59,9 @@ impl<'a> Browser<'a> {
         self.session.kind()
     }
 
-    fn post(&self, path: &str, body: &Value) -> TestResult<Value> {
-        self.session.post(path, body)
-    }
-
     /// Navigates to a URL.
     pub(crate) fn navigate(&self, url: &str) -> TestResult {
-        self.post("/url", &json!({ "url": url })).map(drop)
+        self.session.call(|client| client.goto(url))
     }
 
     /// Runs a script and returns its result, awaiting it if it is a promise.
@@ -106,8 +71,11 @@ impl<'a> Browser<'a> {
 
     /// Like [`Browser::run`], and passes a JSON array to the script as `arguments`.
     pub(crate) fn run_with(&self, script: &str, arguments: &Value) -> TestResult<Value> {
-        let body = json!({ "script": script, "args": arguments });
-        self.post("/execute/sync", &body)
+        let arguments = arguments
+            .as_array()
+            .ok_or("expected an array of arguments")?;
+        self.session
+            .call(|client| client.execute(script, arguments.clone()))
     }
 
     /// Returns the cluster state from the playground's JavaScript API.
@@ -140,11 +108,7 @@ impl<'a> Browser<'a> {
                     return Ok(value);
                 }
                 _ if start.elapsed() < timeout => {}
-                Ok(_) => {
-                    return Err(TestError::Timeout(format!(
-                        "timed out waiting for {description}"
-                    )));
-                }
+                Ok(_) => return Err(format!("timed out waiting for {description}").into()),
                 Err(error) => return Err(error.context(format!("waiting for {description}"))),
             }
         }
@@ -162,15 +126,16 @@ impl<'a> Browser<'a> {
         self.run(frames).map(drop)
     }
 
-    fn find(&self, selector: &str) -> TestResult<String> {
-        let exists = format!("return !!document.querySelector({})", json!(selector));
-        self.wait(selector, &exists)?;
-        let body = json!({ "using": "css selector", "value": selector });
-        let value = self.post("/element", &body)?;
-        let element = value.as_object().and_then(|object| object.values().next());
-        let id = element.and_then(Value::as_str);
-        id.map(str::to_owned)
-            .ok_or_else(|| format!("no element matches {selector}").into())
+    /// Returns how many animation frames the page requests while the browser draws 20.
+    pub(crate) fn frame_requests(&self) -> TestResult<Value> {
+        self.run(FRAME_REQUESTS_SCRIPT)
+    }
+
+    /// Waits until the page has stopped requesting animation frames.
+    pub(crate) fn wait_until_idle(&self) -> TestResult {
+        let requests = format!("(() => {{ {FRAME_REQUESTS_SCRIPT} }})()");
+        let is_idle = format!("return {requests}.then((requests) => requests === 0)");
+        self.wait("rendering to stop", &is_idle).map(drop)
     }
 
     /// Clicks an element, or taps it on a touchscreen.
@@ -191,53 +156,51 @@ impl<'a> Browser<'a> {
 
     /// Moves the mouse to a position in the viewport.
     pub(crate) fn hover_at(&self, x: f64, y: f64) -> TestResult {
-        self.pointer_actions("mouse", &json!([pointer_move((x, y), 0)]))
+        self.perform(MouseActions::new("mouse".into()).then(pointer_move((x, y), Duration::ZERO)))
     }
 
     /// Presses at the first point, moves through the rest and releases. A single point is a click
     /// or tap.
     pub(crate) fn drag(&self, points: &[(f64, f64)]) -> TestResult {
-        let pointer = if self.session.device().touch {
-            "touch"
+        let (first, rest) = points.split_first().ok_or("a drag needs a point")?;
+        let button = MOUSE_BUTTON_LEFT;
+        let mut steps = vec![
+            pointer_move(*first, Duration::ZERO),
+            PointerAction::Down { button },
+        ];
+        steps.extend(rest.iter().map(|point| pointer_move(*point, DRAG_STEP)));
+        steps.push(PointerAction::Up { button });
+        let steps = steps.into_iter();
+        if self.session.device().touch {
+            self.perform(steps.fold(TouchActions::new("touch".into()), InputSource::then))
         } else {
-            "mouse"
-        };
-        let moves = points.iter().enumerate();
-        let moves = moves.map(|(n, position)| pointer_move(*position, if n == 0 { 0 } else { 30 }));
-        let mut steps: Vec<Value> = moves.collect();
-        steps.insert(1, json!({ "type": "pointerDown", "button": 0 }));
-        steps.push(json!({ "type": "pointerUp", "button": 0 }));
-        self.pointer_actions(pointer, &Value::Array(steps))
+            self.perform(steps.fold(MouseActions::new("mouse".into()), InputSource::then))
+        }
     }
 
-    fn pointer_actions(&self, kind: &str, steps: &Value) -> TestResult {
-        let body = json!({ "actions": [{
-            "type": "pointer", "id": kind, "parameters": { "pointerType": kind },
-            "actions": steps,
-        }] });
-        self.post("/actions", &body).map(drop)
+    fn perform(&self, actions: impl Into<Actions>) -> TestResult {
+        self.session.call(|client| client.perform_actions(actions))
     }
 
     /// Presses keys in sequence. Each is a name that [`key_code`] knows, a character, or a chord
     /// such as `Ctrl+z`.
     pub(crate) fn press(&self, keys: &[&str]) -> TestResult {
-        let mut steps = Vec::new();
+        let mut actions = KeyActions::new("keys".into());
         for name in keys {
             let parts: Vec<&str> = if *name == "+" {
                 vec!["+"]
             } else {
                 name.split('+').collect()
             };
-            let codes: Vec<String> = parts.into_iter().map(key_code).collect();
-            for code in &codes {
-                steps.push(json!({ "type": "keyDown", "value": code }));
+            let codes: Vec<char> = parts.into_iter().map(key_code).collect();
+            for &value in &codes {
+                actions = actions.then(KeyAction::Down { value });
             }
-            for code in codes.iter().rev() {
-                steps.push(json!({ "type": "keyUp", "value": code }));
+            for &value in codes.iter().rev() {
+                actions = actions.then(KeyAction::Up { value });
             }
         }
-        let body = json!({ "actions": [{ "type": "key", "id": "keys", "actions": steps }] });
-        self.post("/actions", &body).map(drop)
+        self.perform(actions)
     }
 
     /// Types into the focused element.
@@ -261,14 +224,11 @@ impl<'a> Browser<'a> {
 
     /// Switches to an iframe, or to the top-level page for `None`.
     pub(crate) fn switch_to_frame(&self, selector: Option<&str>) -> TestResult {
-        let id = match selector {
-            Some(selector) => {
-                let element = self.find(selector)?;
-                json!({ "element-6066-11e4-a52e-4f735466cecf": element })
-            }
-            None => Value::Null,
+        let Some(selector) = selector else {
+            return self.session.switch_to_frame(&Value::Null);
         };
-        self.post("/frame", &json!({ "id": id })).map(drop)
+        let script = format!("return document.querySelector({})", json!(selector));
+        self.session.switch_to_frame(&self.wait(selector, &script)?)
     }
 
     /// Switches to the frame in the shadow root of a `<raft-playground>`.
@@ -276,12 +236,12 @@ impl<'a> Browser<'a> {
         let player = format!("document.querySelector({})", json!(selector));
         let script = format!("return {player}.shadowRoot.querySelector('iframe')");
         let frame = self.wait("the player's frame", &script)?;
-        self.post("/frame", &json!({ "id": frame })).map(drop)
+        self.session.switch_to_frame(&frame)
     }
 
     /// Returns a PNG screenshot of the viewport.
     pub(crate) fn screenshot(&self) -> TestResult<Vec<u8>> {
-        decode_base64(&self.session.get("/screenshot")?)
+        self.session.call(fantoccini::Client::screenshot)
     }
 
     /// Sends a Chrome `DevTools` Protocol command.
@@ -306,7 +266,9 @@ impl<'a> Browser<'a> {
 
     /// Prints the page to a PDF.
     pub(crate) fn print_to_pdf(&self) -> TestResult<Vec<u8>> {
-        decode_base64(&self.post("/print", &json!({ "orientation": "landscape" }))?)
+        let page = PrintConfiguration::builder().orientation(PrintOrientation::Landscape);
+        let page = page.build().map_err(|error| error.to_string())?;
+        self.session.call(|client| client.print(page))
     }
 
     /// Turns emulation of print media on or off. Chromium only.
@@ -327,7 +289,7 @@ impl<'a> Browser<'a> {
             let seen = seen.as_array().cloned().unwrap_or_default();
             return Ok(seen.iter().map(ToString::to_string).collect());
         }
-        let log = self.post("/se/log", &json!({ "type": "browser" }))?;
+        let log = self.session.post("se/log", &json!({ "type": "browser" }))?;
         let entries = log.as_array().cloned().unwrap_or_default();
         let bad = entries.iter().filter(|entry| {
             let level = entry["level"].as_str().unwrap_or_default();
@@ -337,39 +299,32 @@ impl<'a> Browser<'a> {
     }
 }
 
-fn pointer_move((x, y): (f64, f64), duration: u32) -> Value {
-    json!({ "type": "pointerMove", "duration": duration, "x": x.round() as i64, "y": y.round() as i64 })
-}
-
-/// Decodes a base64 string.
-fn decode_base64(value: &Value) -> TestResult<Vec<u8>> {
-    use base64::Engine as _;
-    let text = value
-        .as_str()
-        .ok_or("expected a base64 string from the driver")?;
-    let bytes = base64::engine::general_purpose::STANDARD.decode(text);
-    bytes.map_err(|error| error.to_string().into())
+fn pointer_move((x, y): (f64, f64), duration: Duration) -> PointerAction {
+    PointerAction::MoveTo {
+        duration: Some(duration),
+        x: x.round(),
+        y: y.round(),
+    }
 }
 
 /// Returns the WebDriver code for a key name or character.
-fn key_code(name: &str) -> String {
-    let code = match name {
-        "Enter" => '\u{e007}',
-        "Tab" => '\u{e004}',
-        "Ctrl" => '\u{e009}',
-        "Shift" => '\u{e008}',
-        "Escape" => '\u{e00c}',
+fn key_code(name: &str) -> char {
+    match name {
+        "Enter" => Key::Enter.into(),
+        "Tab" => Key::Tab.into(),
+        "Ctrl" => Key::Control.into(),
+        "Shift" => Key::Shift.into(),
+        "Escape" => Key::Escape.into(),
+        "Left" => Key::Left.into(),
+        "Right" => Key::Right.into(),
+        "Up" => Key::Up.into(),
+        "Down" => Key::Down.into(),
+        "Home" => Key::Home.into(),
+        "End" => Key::End.into(),
+        "F1" => Key::F1.into(),
         "Space" => ' ',
-        "Left" => '\u{e012}',
-        "Right" => '\u{e014}',
-        "Up" => '\u{e013}',
-        "Down" => '\u{e015}',
-        "Home" => '\u{e011}',
-        "F1" => '\u{e031}',
-        "End" => '\u{e010}',
         other => other.chars().next().unwrap_or(' '),
-    };
-    code.to_string()
+    }
 }
 
 /// Fails with both values if they differ.

@@ -130,9 +130,9 @@ impl WebDriver {
         })
     }
 
-    /// Returns the URL of a WebDriver endpoint.
-    pub(crate) fn url(&self, path: &str) -> String {
-        format!("http://127.0.0.1:{}{path}", self.port)
+    /// Returns the URL of the server.
+    pub(crate) fn url(&self) -> String {
+        format!("http://127.0.0.1:{}", self.port)
     }
 }
 

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".tgz");
 
@@ -50,18 +51,18 @@ impl WebHost {
         }
     }
 
-    /// Returns the host's cross-origin headers, each with its line ending.
-    pub(crate) fn headers(self) -> &'static str {
+    /// Returns the names and values of the host's cross-origin headers.
+    pub(crate) fn headers(self) -> &'static [(&'static str, &'static str)] {
+        const CORS: (&str, &str) = ("Access-Control-Allow-Origin", "*");
         match self {
-            WebHost::Site | WebHost::Unprotected | WebHost::Redirect => {
-                "Access-Control-Allow-Origin: *\r\n"
-            }
-            WebHost::Isolated => {
-                "Access-Control-Allow-Origin: *\r\nCross-Origin-Embedder-Policy: require-corp\r\n\
-                 Cross-Origin-Resource-Policy: cross-origin\r\n"
-            }
-            WebHost::Cdn => "Access-Control-Allow-Origin: *\r\nX-Content-Type-Options: nosniff\r\n",
-            WebHost::Package | WebHost::Blank | WebHost::React => "",
+            WebHost::Site | WebHost::Unprotected | WebHost::Redirect => &[CORS],
+            WebHost::Isolated => &[
+                CORS,
+                ("Cross-Origin-Embedder-Policy", "require-corp"),
+                ("Cross-Origin-Resource-Policy", "cross-origin"),
+            ],
+            WebHost::Cdn => &[CORS, ("X-Content-Type-Options", "nosniff")],
+            WebHost::Package | WebHost::Blank | WebHost::React => &[],
         }
     }
 
@@ -80,9 +81,12 @@ pub(crate) struct HostedFiles {
 }
 
 impl HostedFiles {
-    /// Serves `site` and the tarball in it. `port` keeps the folders of several servers apart.
-    pub(crate) fn new(site: &Path, port: u16) -> HostedFiles {
-        let name = format!("raftworks-e2e-package-{}-{port}", std::process::id());
+    /// Serves `site` and the tarball in it.
+    pub(crate) fn new(site: &Path) -> HostedFiles {
+        // Each server deletes its folder on drop, so they cannot share one.
+        static SERVERS: AtomicUsize = AtomicUsize::new(0);
+        let server = SERVERS.fetch_add(1, Ordering::Relaxed);
+        let name = format!("raftworks-e2e-package-{}-{server}", std::process::id());
         HostedFiles {
             site: site.to_owned(),
             unpacked: std::env::temp_dir().join(name),

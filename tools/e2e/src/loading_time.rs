@@ -2,17 +2,17 @@
 //! connection, gzip compression and an empty browser cache.
 
 use std::collections::BTreeMap;
-use std::io::{self, BufRead as _, BufReader, Write as _};
-use std::net::{TcpListener, TcpStream};
+use std::io::{self, Write as _};
 use std::path::Path;
-use std::sync::Arc;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use hyper::{Response, StatusCode};
 use serde_json::json;
 
 use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::driver::WebDriver;
+use crate::http::HttpServer;
 use crate::server::mime;
 
 const BYTES_PER_SECOND: u32 = 1_600_000 / 8;
@@ -35,7 +35,8 @@ type CompressedFiles = BTreeMap<String, Vec<u8>>;
 
 /// Prints the median time to interactive for each kind of visit.
 pub(crate) fn print(driver: &WebDriver, dist: &Path) -> TestResult {
-    let origin = serve(dist).map_err(|error| format!("{}: {error}", dist.display()))?;
+    let server = serve(dist).map_err(|error| format!("{}: {error}", dist.display()))?;
+    let origin = format!("http://{}", server.address);
     for (name, path) in VISITS {
         let runs = (0..RUNS).map(|_| measure(driver, &format!("{origin}/{path}")));
         let mut times_ms = runs.collect::<TestResult<Vec<f64>>>()?;
@@ -64,9 +65,9 @@ fn measure(driver: &WebDriver, url: &str) -> TestResult<f64> {
     Ok(time_ms.as_f64().unwrap_or(f64::INFINITY))
 }
 
-/// Serves the compressed playground until the process exits, and returns its origin. The test
-/// server is unsuitable: it does not compress, and it adds a blocking script to each page.
-fn serve(dist: &Path) -> io::Result<String> {
+/// Serves the compressed playground. The test server is unsuitable: it does not compress, and it
+/// adds a blocking script to each page.
+fn serve(dist: &Path) -> io::Result<HttpServer> {
     let mut files = CompressedFiles::from([("article.html".to_owned(), gzip(ARTICLE.as_bytes())?)]);
     for entry in std::fs::read_dir(dist)? {
         let entry = entry?;
@@ -75,15 +76,7 @@ fn serve(dist: &Path) -> io::Result<String> {
             files.insert(name, gzip(&std::fs::read(entry.path())?)?);
         }
     }
-    let (files, listener) = (Arc::new(files), TcpListener::bind("127.0.0.1:0")?);
-    let origin = format!("http://{}", listener.local_addr()?);
-    std::thread::spawn(move || {
-        for stream in listener.incoming().map_while(Result::ok) {
-            let files = Arc::clone(&files);
-            std::thread::spawn(move || respond(&files, &stream));
-        }
-    });
-    Ok(origin)
+    HttpServer::start(move |_, path| respond(&files, path))
 }
 
 fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
@@ -92,21 +85,14 @@ fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
     encoder.finish()
 }
 
-fn respond(files: &CompressedFiles, mut stream: &TcpStream) -> io::Result<()> {
-    let lines = BufReader::new(stream).lines().map_while(Result::ok);
-    let request: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
-    let path = request
-        .first()
-        .and_then(|line| line.split([' ', '?']).nth(1));
-    let name = path.unwrap_or_default().trim_start_matches('/');
-    let Some(body) = files.get(name) else {
-        return stream.write_all(b"HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n");
+fn respond(files: &CompressedFiles, path: &str) -> Response<Vec<u8>> {
+    let response = Response::builder();
+    let response = match files.get(path.trim_start_matches('/')) {
+        Some(body) => response
+            .header("Content-Type", mime(path))
+            .header("Content-Encoding", "gzip")
+            .body(body.clone()),
+        None => response.status(StatusCode::NOT_FOUND).body(Vec::new()),
     };
-    let (kind, length) = (mime(name), body.len());
-    write!(
-        stream,
-        "HTTP/1.1 200 OK\r\nContent-Type: {kind}\r\nContent-Encoding: gzip\r\n\
-         Content-Length: {length}\r\nConnection: close\r\n\r\n"
-    )?;
-    stream.write_all(body)
+    response.expect("the headers are valid")
 }

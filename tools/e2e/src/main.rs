@@ -6,9 +6,11 @@
 mod benchmarks;
 mod browser;
 mod build_tab;
+mod device;
 mod driver;
 mod error;
 mod hosts;
+mod http;
 mod learner_code;
 mod loading_time;
 mod screenshots;

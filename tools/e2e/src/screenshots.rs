@@ -9,7 +9,6 @@ use std::path::{Path, PathBuf};
 use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::driver::{BrowserKind, WebDriver};
 use crate::server::TestServer;
-use crate::tests::{BrowserTest, chromium_only, test};
 use crate::ui_states::VIEWS;
 
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
@@ -21,12 +20,6 @@ const README: [(&str, bool); 4] = [
     ("recording", false),
     ("two-leaders", true),
 ];
-
-pub(crate) const TESTS: &[BrowserTest] = &[chromium_only(test(
-    "the_readme_screenshots_are_current",
-    "index.html",
-    compare,
-))];
 
 fn readme_file(view: &str, extension: &str) -> PathBuf {
     Path::new("docs/pictures")
@@ -63,7 +56,8 @@ pub(crate) fn take_for_readme(dist: &Path) -> TestResult {
     Ok(())
 }
 
-fn compare(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+/// Fails if a screenshot of the README no longer matches the playground.
+pub(crate) fn compare(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for (name, _) in README {
         let stored = std::fs::read_to_string(readme_file(name, "txt"));
         let stored = stored.map_err(|error| format!("{name}: {error}"))?;

@@ -2,15 +2,12 @@
 //! Policy. The site is available both at `/` and in a subdirectory, so that tests can verify that
 //! its paths are relative.
 
-use std::io::{BufRead, BufReader, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Component, Path, PathBuf};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread::JoinHandle;
-use std::time::Duration;
+
+use hyper::{Response, StatusCode};
 
 use crate::hosts::{HostedFiles, WebHost};
+use crate::http::HttpServer;
 
 /// URL prefix under which the site is served a second time, to verify that its paths are relative.
 pub(crate) const SUB_FOLDER: &str = "/some/folder/";
@@ -26,9 +23,6 @@ const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; 
 const BOOK_POLICY: &str = "default-src 'none'; script-src 'self' 'unsafe-inline'; \
      style-src 'self' 'unsafe-inline'; img-src 'self' data:; connect-src 'self'; frame-src 'self'";
 
-/// Timeout for reading a request.
-const READ_TIMEOUT: Duration = Duration::from_secs(60);
-
 /// Script that records errors in `window.witness`, for drivers that do not expose the console.
 const ERROR_RECORDER: &str = "window.witness = [];
 const note = (...words) => window.witness.push(words.map(String).join(' '));
@@ -41,11 +35,9 @@ for (const level of ['error', 'warn']) {
 }
 ";
 
-/// A running HTTP server, which stops accepting connections on drop.
+/// A web server for the site, which goes offline on drop.
 pub(crate) struct TestServer {
-    stopped: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
-    address: SocketAddr,
+    http: HttpServer,
     folder: PathBuf,
 }
 
@@ -58,27 +50,10 @@ impl TestServer {
                 folder.display()
             ));
         }
-        let listener = TcpListener::bind("127.0.0.1:0").map_err(|error| error.to_string())?;
-        let address = listener.local_addr().map_err(|error| error.to_string())?;
-        let stopped = Arc::new(AtomicBool::new(false));
-        let thread = {
-            let stopped = Arc::clone(&stopped);
-            let files = Arc::new(HostedFiles::new(folder, address.port()));
-            std::thread::spawn(move || {
-                for stream in listener.incoming().map_while(Result::ok) {
-                    if stopped.load(Ordering::SeqCst) {
-                        return;
-                    }
-                    let files = Arc::clone(&files);
-                    // Ignore I/O errors, since the browser may have closed the connection.
-                    std::thread::spawn(move || handle_connection(&files, stream).ok());
-                }
-            })
-        };
+        let files = HostedFiles::new(folder);
+        let http = HttpServer::start(move |port, path| respond(&files, port, path));
         Ok(TestServer {
-            stopped,
-            thread: Some(thread),
-            address,
+            http: http.map_err(|error| error.to_string())?,
             folder: folder.to_owned(),
         })
     }
@@ -90,69 +65,51 @@ impl TestServer {
 
     /// Returns the URL of a file on a second origin that this server also answers.
     pub(crate) fn other_origin_url(&self, path: &str) -> String {
-        format!("http://localhost:{}/{path}", self.address.port())
+        format!("http://localhost:{}/{path}", self.http.address.port())
     }
 
     /// Returns the URL of a file.
     pub(crate) fn url(&self, path: &str) -> String {
-        format!("http://{}/{}", self.address, path.trim_start_matches('/'))
+        format!(
+            "http://{}/{}",
+            self.http.address,
+            path.trim_start_matches('/')
+        )
     }
 }
 
-impl Drop for TestServer {
-    fn drop(&mut self) {
-        self.stopped.store(true, Ordering::SeqCst);
-        // Wake the thread that is blocked in `accept`.
-        let _ = TcpStream::connect(self.address);
-        if let Some(thread) = self.thread.take() {
-            let _ = thread.join();
-        }
-    }
-}
-
-/// Handles a connection, which carries exactly one request.
-fn handle_connection(files: &HostedFiles, mut stream: TcpStream) -> std::io::Result<()> {
-    stream.set_read_timeout(Some(READ_TIMEOUT))?;
-    let mut lines = BufReader::new(stream.try_clone()?).lines();
-    let request = lines.next().unwrap_or_else(|| Ok(String::new()))?;
-    while lines
-        .next()
-        .is_some_and(|line| line.is_ok_and(|line| !line.is_empty()))
-    {}
-    let path = request.split(' ').nth(1).unwrap_or("/");
-    let path = path.split(['?', '#']).next().unwrap_or("/");
+/// Returns the response to a request for `path` on the server at `port`.
+fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
     let path = path
         .strip_prefix(SUB_FOLDER.trim_end_matches('/'))
         .unwrap_or(path);
     let path = path.trim_start_matches('/');
     let (host, path) = WebHost::from_path(path);
     let path = if path.is_empty() { "index.html" } else { path };
-    let mut headers = vec![host.headers().to_owned()];
-    let (status, body) = match file(files, host, path) {
-        Some(body) => ("200 OK", body),
-        None if host == WebHost::Redirect => {
-            let port = stream.local_addr()?.port();
-            headers.push(format!("Location: http://localhost:{port}/cdn/{path}\r\n"));
-            ("302 Found", Vec::new())
-        }
-        None => ("404 Not Found", Vec::new()),
-    };
-    if host.has_policy() {
-        let is_book = path.starts_with("book/");
-        let policy = if is_book { BOOK_POLICY } else { POLICY };
-        headers.push(format!("Content-Security-Policy: {policy}\r\n"));
-    }
     let kind = match mime(path) {
         kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
         kind => kind,
     };
-    let (headers, length) = (headers.concat(), body.len());
-    write!(
-        stream,
-        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {length}\r\n\
-         Cache-Control: no-store\r\n{headers}Connection: close\r\n\r\n"
-    )?;
-    stream.write_all(&body)
+    let mut response = Response::builder()
+        .header("Content-Type", kind)
+        .header("Cache-Control", "no-store");
+    for &(name, value) in host.headers() {
+        response = response.header(name, value);
+    }
+    if host.has_policy() {
+        let is_book = path.starts_with("book/");
+        let policy = if is_book { BOOK_POLICY } else { POLICY };
+        response = response.header("Content-Security-Policy", policy);
+    }
+    let response = match file(files, host, path) {
+        Some(body) => response.body(body),
+        None if host == WebHost::Redirect => response
+            .status(StatusCode::FOUND)
+            .header("Location", format!("http://localhost:{port}/cdn/{path}"))
+            .body(Vec::new()),
+        None => response.status(StatusCode::NOT_FOUND).body(Vec::new()),
+    };
+    response.expect("the headers are valid")
 }
 
 /// Returns the content that a host serves for a path.

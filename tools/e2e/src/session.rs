@@ -1,19 +1,29 @@
-//! Controls a browser for the end-to-end tests through the WebDriver protocol (JSON over HTTP). It
-//! includes the browser-specific code that emulates devices such as phones.
+//! A blocking wrapper around a `fantoccini` WebDriver session. It includes the browser-specific code
+//! that emulates devices such as phones.
 
 use std::time::Duration;
 
+use fantoccini::error::CmdError;
+use fantoccini::wd::{Capabilities, TimeoutConfiguration, WebDriverCompatibleCommand};
+use fantoccini::{Client, ClientBuilder};
+use hyper::Method;
+use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
-use ureq::RequestBuilder;
+use tokio::runtime::Runtime;
+use url::Url;
 
-use crate::browser::DeviceProfile;
+use crate::device::DeviceProfile;
 use crate::driver::{BrowserKind, WebDriver};
-use crate::error::{TestError, TestResult};
+use crate::error::TestResult;
 
 /// Approximate minimum width of a window with toolbars, in CSS pixels.
 const MIN_WINDOW_WIDTH: u32 = 500;
 
-/// HTTP timeout, which must exceed the script timeout.
+/// Timeout for a script. The slowest passes a stage of the Build tab, which takes WebKit about two
+/// minutes on a busy machine.
+const SCRIPT_TIMEOUT: Duration = Duration::from_secs(240);
+
+/// Timeout for the driver's response, which must exceed the script timeout.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(270);
 
 /// Interval between checks of the window size. It is long enough for a resize to begin.
@@ -22,37 +32,9 @@ const RESIZE_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// A WebDriver session, which ends on drop.
 pub(crate) struct WebDriverSession<'a> {
     driver: &'a WebDriver,
-    id: String,
+    runtime: Runtime,
+    client: Client,
     device: DeviceProfile,
-}
-
-/// Sets the timeout, and treats HTTP error statuses as responses so that their bodies can be read.
-fn configure<B>(request: RequestBuilder<B>) -> RequestBuilder<B> {
-    let config = request.config().http_status_as_error(false);
-    config.timeout_global(Some(REQUEST_TIMEOUT)).build()
-}
-
-fn call(method: &str, url: &str, body: &Value) -> TestResult<Value> {
-    let response = match method {
-        "GET" => configure(ureq::get(url)).call(),
-        "DELETE" => configure(ureq::delete(url)).call(),
-        _ => configure(ureq::post(url)).send_json(body),
-    };
-    let mut response =
-        response.map_err(|error| TestError::Driver(format!("{method} {url}: {error}")))?;
-    // Screenshots and PDFs are large.
-    let body = response.body_mut().with_config().limit(64 << 20);
-    let response: Value = body
-        .read_json()
-        .map_err(|error| TestError::Driver(error.to_string()))?;
-    let value = response["value"].clone();
-    match value["error"].as_str() {
-        Some(name) => {
-            let message = value["message"].as_str().unwrap_or_default();
-            Err(TestError::from_webdriver(name, message))
-        }
-        None => Ok(value),
-    }
 }
 
 impl<'a> WebDriverSession<'a> {
@@ -66,23 +48,29 @@ impl<'a> WebDriverSession<'a> {
             BrowserKind::Firefox => ("moz:firefoxOptions", firefox_options(device)),
             BrowserKind::Webkit => ("webkitgtk:browserOptions", webkit_options()?),
         };
-        let mut capabilities = json!({ name: options, "unhandledPromptBehavior": "accept" });
+        let mut capabilities = Capabilities::new();
+        capabilities.insert(name.into(), options);
+        capabilities.insert("unhandledPromptBehavior".into(), json!("accept"));
         if driver.kind == BrowserKind::Chromium {
-            capabilities["goog:loggingPrefs"] = json!({ "browser": "ALL" });
+            capabilities.insert("goog:loggingPrefs".into(), json!({ "browser": "ALL" }));
         }
-        let capabilities = json!({ "capabilities": { "alwaysMatch": capabilities } });
-        let value = call("POST", &driver.url("/session"), &capabilities)?;
-        let id = value["sessionId"]
-            .as_str()
-            .ok_or("missing session ID")?
-            .to_owned();
-        let session = WebDriverSession { driver, id, device };
+        let runtime = Runtime::new().map_err(|error| error.to_string())?;
+        let mut builder = ClientBuilder::new(HttpConnector::new());
+        let client = block_on(
+            &runtime,
+            builder.capabilities(capabilities).connect(&driver.url()),
+        )?;
+        let session = WebDriverSession {
+            driver,
+            runtime,
+            client,
+            device,
+        };
         if driver.kind == BrowserKind::Firefox && device.width < MIN_WINDOW_WIDTH {
             session.switch_to_popup()?;
         }
-        // The slowest script passes a stage of the Build tab, which takes WebKit about two minutes
-        // on a busy machine.
-        session.post("/timeouts", &json!({ "script": 240_000 }))?;
+        let timeouts = TimeoutConfiguration::new(Some(SCRIPT_TIMEOUT), None, None);
+        session.call(|client| client.update_timeouts(timeouts))?;
         session.apply_device_profile()?;
         Ok(session)
     }
@@ -90,20 +78,18 @@ impl<'a> WebDriverSession<'a> {
     /// Switches to a popup window, which has no toolbars and can therefore be as narrow as a phone.
     fn switch_to_popup(&self) -> TestResult {
         let script = "window.open('about:blank', '', 'popup,width=390,height=844')";
-        self.post("/execute/sync", &json!({ "script": script, "args": [] }))?;
-        let handles = self.get("/window/handles")?;
-        let last = handles.as_array().and_then(|handles| handles.last());
-        self.post("/window", &json!({ "handle": last })).map(drop)
+        self.call(|client| client.execute(script, Vec::new()))?;
+        let popup = self.call(Client::windows)?.pop().ok_or("no popup window")?;
+        self.call(|client| client.switch_to_window(popup))
     }
 
     /// Prepares for the next test: releases all keys and pointers, clears local storage and loads a
     /// blank page.
     pub(crate) fn reset(&self) -> TestResult {
-        call("DELETE", &self.url("/actions"), &Value::Null)?;
-        self.post("/frame", &json!({ "id": Value::Null }))?;
-        let forget = json!({ "script": "localStorage.clear()", "args": [] });
-        self.post("/execute/sync", &forget)?;
-        self.post("/url", &json!({ "url": "about:blank" }))?;
+        self.call(Client::release_actions)?;
+        self.switch_to_frame(&Value::Null)?;
+        self.call(|client| client.execute("localStorage.clear()", Vec::new()))?;
+        self.call(|client| client.goto("about:blank"))?;
         match self.kind() {
             // A download bar persists across pages and shrinks the viewport, so resize again.
             BrowserKind::Webkit => self.apply_device_profile(),
@@ -119,18 +105,23 @@ impl<'a> WebDriverSession<'a> {
         self.driver.kind
     }
 
-    fn url(&self, path: &str) -> String {
-        self.driver.url(&format!("/session/{}{path}", self.id))
+    /// Runs a command of the client, and waits for its result.
+    pub(crate) fn call<'s, T, F>(&'s self, command: impl FnOnce(&'s Client) -> F) -> TestResult<T>
+    where
+        F: Future<Output = Result<T, CmdError>>,
+    {
+        block_on(&self.runtime, command(&self.client))
     }
 
-    /// Sends a POST command to the session.
-    pub(crate) fn post(&self, path: &str, body: &Value) -> TestResult<Value> {
-        call("POST", &self.url(path), body)
+    /// Sends a command for which the client has no method.
+    pub(crate) fn post(&self, path: &'static str, body: &Value) -> TestResult<Value> {
+        let body = body.to_string();
+        self.call(|client| client.issue_cmd(Post { path, body }))
     }
 
-    /// Sends a GET command to the session.
-    pub(crate) fn get(&self, path: &str) -> TestResult<Value> {
-        call("GET", &self.url(path), &Value::Null)
+    /// Switches to a frame element that a script has returned, or to the top-level page for `null`.
+    pub(crate) fn switch_to_frame(&self, frame: &Value) -> TestResult {
+        self.post("frame", &json!({ "id": frame })).map(drop)
     }
 
     /// Applies the parts of the device profile that can change after startup.
@@ -146,7 +137,7 @@ impl<'a> WebDriverSession<'a> {
     /// Sends a Chrome `DevTools` Protocol command.
     pub(crate) fn cdp(&self, command: &str, parameters: &Value) -> TestResult<Value> {
         let body = json!({ "cmd": command, "params": parameters });
-        self.post("/goog/cdp/execute", &body)
+        self.post("goog/cdp/execute", &body)
     }
 
     fn emulate(&self, device: DeviceProfile) -> TestResult {
@@ -179,37 +170,32 @@ impl<'a> WebDriverSession<'a> {
 
     /// Resizes the window until the viewport, which excludes the toolbars, has the given size.
     fn resize(&self, width: u32, height: u32) -> TestResult {
-        let (mut outer_width, mut outer_height) = (i64::from(width), i64::from(height));
-        let mut inner = (0, 0);
+        let mut outer_width = width;
+        let mut outer_height = height;
         for _ in 0..20 {
-            let rect = json!({ "x": 0, "y": 0, "width": outer_width, "height": outer_height });
-            self.post("/window/rect", &rect)?;
-            inner = self.settled_size()?;
-            let is_at_min_width = outer_width < MIN_WINDOW_WIDTH.into() && inner.0 > outer_width;
-            if inner == (i64::from(width), i64::from(height))
-                || is_at_min_width && inner.1 == i64::from(height)
-            {
+            self.call(|client| client.set_window_rect(0, 0, outer_width, outer_height))?;
+            let (inner_width, inner_height) = self.settled_size()?;
+            let is_at_min_width = outer_width < MIN_WINDOW_WIDTH && inner_width > outer_width;
+            if inner_height == height && (inner_width == width || is_at_min_width) {
                 return Ok(());
             }
-            outer_width += i64::from(width) - inner.0;
-            outer_height += i64::from(height) - inner.1;
+            outer_width = (outer_width + width).saturating_sub(inner_width);
+            outer_height = (outer_height + height).saturating_sub(inner_height);
         }
-        let found =
-            format!("cannot resize the viewport to {width}x{height}; its size is {inner:?}");
-        Err(TestError::Driver(found))
+        let size = self.settled_size()?;
+        Err(format!("cannot resize the viewport to {width}x{height}; its size is {size:?}").into())
     }
 
     /// Returns the viewport size once two consecutive readings agree. Resizing is asynchronous.
-    fn settled_size(&self) -> TestResult<(i64, i64)> {
-        let script = json!({ "script": "return [innerWidth, innerHeight]", "args": [] });
+    fn settled_size(&self) -> TestResult<(u32, u32)> {
+        let script = "return [innerWidth, innerHeight]";
         let mut before = None;
         loop {
             std::thread::sleep(RESIZE_POLL_INTERVAL);
-            let size = self.post("/execute/sync", &script)?;
-            let number = |n: usize| size[n].as_i64().unwrap_or_default();
-            let now = (number(0), number(1));
-            if before.replace(now) == Some(now) {
-                return Ok(now);
+            let size = self.call(|client| client.execute(script, Vec::new()))?;
+            let size = serde_json::from_value(size).map_err(|error| error.to_string())?;
+            if before.replace(size) == Some(size) {
+                return Ok(size);
             }
         }
     }
@@ -217,7 +203,36 @@ impl<'a> WebDriverSession<'a> {
 
 impl Drop for WebDriverSession<'_> {
     fn drop(&mut self) {
-        let _ = call("DELETE", &self.url(""), &Value::Null);
+        let _ = self.call(|client| client.clone().close());
+    }
+}
+
+/// Waits for the driver's response.
+fn block_on<T, E: std::error::Error>(
+    runtime: &Runtime,
+    request: impl Future<Output = Result<T, E>>,
+) -> TestResult<T> {
+    match runtime.block_on(async { tokio::time::timeout(REQUEST_TIMEOUT, request).await }) {
+        Ok(response) => response.map_err(|error| error.to_string().into()),
+        Err(_) => Err("the WebDriver server does not respond".into()),
+    }
+}
+
+/// A POST request to a path below the session's URL.
+#[derive(Debug)]
+struct Post {
+    path: &'static str,
+    body: String,
+}
+
+impl WebDriverCompatibleCommand for Post {
+    fn endpoint(&self, base: &Url, session: Option<&str>) -> Result<Url, url::ParseError> {
+        let session = session.unwrap_or_default();
+        base.join(&format!("session/{session}/{}", self.path))
+    }
+
+    fn method_and_body(&self, _: &Url) -> (Method, Option<String>) {
+        (Method::POST, Some(self.body.clone()))
     }
 }
 

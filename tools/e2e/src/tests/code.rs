@@ -95,6 +95,14 @@ fn typing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     expect_first_line(browser, "// 1 s/e?u m")
 }
 
+/// Waits for the end of the editor's `interactionDelay`, during which an open list ignores Enter.
+fn wait_until_completion_accepts_keys(browser: &Browser<'_>) -> TestResult {
+    let fields = "all('.cm-content')[0].cmTile.view.state.values";
+    let is_ready = "field?.open && !field.open.disabled && Date.now() - field.open.timestamp >= 75";
+    let condition = format!("{fields}.some((field) => {is_ready})");
+    expect(browser, "the completion list to accept keys", &condition)
+}
+
 fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let shows = |signature: &str| {
         let condition = format!("text('.documentation').includes({})", json!(signature));
@@ -102,8 +110,7 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     };
     prepend(browser, "timing.electionMi")?;
     shows("timing.electionMin: number")?;
-    // The editor ignores Enter for a moment after the list opens.
-    browser.run("return new Promise((done) => setTimeout(done, 100))")?;
+    wait_until_completion_accepts_keys(browser)?;
     browser.press(&["Enter"])?;
     expect_first_line(browser, "timing.electionMin")?;
     browser.type_text(" + isMaj")?;
@@ -116,7 +123,7 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     prepend(browser, "commitIndex")?;
     shows("commitIndex")?;
-    browser.run("return new Promise((done) => setTimeout(done, 100))")?;
+    wait_until_completion_accepts_keys(browser)?;
     browser.press(&["Enter"])?;
     expect(
         browser,

@@ -245,7 +245,9 @@ fn poster(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const button = player.shadowRoot.querySelector("button");
         await until(() => isShown(button));
         same("the poster", [button.innerText.trim(), isShown(button.querySelector(".cluster"))], ["My lesson", true]);
-        await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 100)));
+        // A lazy player would start to load once its intersection observer has fired.
+        await new Promise((resolve) => new IntersectionObserver(resolve).observe(player));
+        await new Promise(requestAnimationFrame);
         same("the frame before the click", frameOf(player), null);"#;
     script(browser, body)?;
     browser.click("raft-playground")?;

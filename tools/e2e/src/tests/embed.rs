@@ -60,7 +60,7 @@ fn pauses_off_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("window.scrollTo(0, 0)")?;
     browser.switch_to_frame(Some("iframe"))?;
     // Once the intersection observers have fired, an off-screen player requests no frames.
-    browser.wait("rendering to stop while offscreen", "const n = raftworks.frames().length; return new Promise(done => setTimeout(() => done(raftworks.frames().length === n), 100))")?;
+    browser.wait_until_idle()?;
     let time = browser.run("return raftworks.state().time_us")?;
     check_eq(
         "the time while offscreen",

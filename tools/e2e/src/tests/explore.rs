@@ -235,8 +235,13 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
 fn wait_for_panels(browser: &Browser<'_>) -> TestResult {
     let is_loaded = "return !document.querySelector('.panel-body > p[role=status]')";
     browser.wait("the panels", is_loaded)?;
-    // During playback, the views take turns to update.
-    browser.run("return new Promise(done => setTimeout(done, 150))")?;
+    // During playback the views take turns to update, but pausing updates them all.
+    let was_playing = browser.state()?["playing"] == true;
+    if was_playing {
+        browser.run("raftworks.pause()")?;
+        browser.wait_for_render()?;
+        browser.run("raftworks.play()")?;
+    }
     browser.wait_for_render()
 }
 

@@ -117,12 +117,13 @@ fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     set_body(browser, &(gap + &one.repeat(6)))?;
     // Insert the players again, so that the measurement covers their whole life.
     browser.run("window.insertedAt = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
-    let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => it.startTime > insertedAt && /wasm|embed/.test(it.name)).length]), 500))";
     check_eq(
-        "animation frame requests and player downloads",
-        browser.run(idle)?,
-        json!([0, 0]),
+        "animation frame requests",
+        browser.frame_requests()?,
+        json!(0),
     )?;
+    let downloads = "return performance.getEntriesByType('resource').filter(entry => entry.startTime > insertedAt && /wasm|embed/.test(entry.name)).length";
+    check_eq("player downloads", browser.run(downloads)?, json!(0))?;
     let size = "return fetch('raft-playground.js').then(it => it.text()).then(it => it.length)";
     let size = browser.run(size)?.as_u64().unwrap_or(u64::MAX);
     check("the script is small", size < 60_000)

@@ -419,8 +419,8 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
     browser.click("[data-part=ending] summary")?;
-    let ledger = browser.text("[data-part=ending] p")?;
-    check(&ledger, ledger.contains("Ben withdrew 80"))?;
+    let ledger = "return document.querySelector('[data-part=ending] p').innerText.includes('Ben withdrew 80')";
+    browser.wait("the ledger", ledger)?;
     let shared = browser.run("return raftworks.link().split('#')[1]")?;
     let digest = browser.run("return raftworks.digest()")?;
     at(2_700)?;

@@ -127,7 +127,7 @@ fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     visit(browser, server, "index.html")?;
     browser.wait(
         "a moving message",
-        "const it = document.querySelector('.animation.wide .message'); const at = () => it.getBoundingClientRect().x; const x = at(); return new Promise(done => setTimeout(() => done(at() !== x), 200))",
+        "const { x } = document.querySelector('.animation.wide .message').getBoundingClientRect(); window.firstX ??= x; return x !== firstX",
     )?;
     check_eq("the text and the layout", browser.run(headline)?, first)?;
     let retrying = "return document.getElementById('boot')?.innerText.includes('Retrying')";
@@ -182,18 +182,20 @@ fn slow_module(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// Keys pressed after `/` must become search text, not shortcuts (`c` crashes a server).
 fn early_typing(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    browser.set_network_latency(1000, true)?;
+    block(browser, &["*_bg.wasm"])?;
     browser.navigate(&server.url("index.html"))?;
     browser.press(&["/", "c"])?;
     let is_early = browser.run("return typeof raftworks !== 'object'")?;
     check_eq("the module is not loaded yet", is_early, true.into())?;
-    browser.set_network_latency(0, false)?;
+    block(browser, &[])?;
     browser.wait(
         "the search",
         "return document.querySelector('[data-part=find] input')?.value === 'c'",
     )?;
     let up = browser.run("return raftworks.state().servers.every(server => server.up)")?;
-    check_eq("all servers are up", up, true.into())
+    check_eq("all servers are up", up, true.into())?;
+    // Discard the errors for the blocked module.
+    browser.take_console_errors().map(drop)
 }
 
 fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {

@@ -33,7 +33,6 @@ use std::time::Instant;
 
 use crate::browser::{Browser, DeviceProfile, TestResult};
 use crate::driver::{BrowserKind, WebDriver};
-use crate::error::TestError;
 use crate::hosts::WebHost;
 use crate::server::TestServer;
 
@@ -108,7 +107,11 @@ const TOPICS: &[&[BrowserTest]] = &[
     offline::TESTS,
     labs::TESTS,
     loading::TESTS,
-    crate::screenshots::TESTS,
+    &[chromium_only(test(
+        "the_readme_screenshots_are_current",
+        "index.html",
+        crate::screenshots::compare,
+    ))],
     book::TESTS,
 ];
 
@@ -182,10 +185,10 @@ pub(crate) fn run(dist: &Path, kind: BrowserKind, filter: &str, views: bool) -> 
     if failed == 0 && passed > 0 {
         return Ok(());
     }
-    Err(TestError::Page(format!(
+    Err(format!(
         "end-to-end tests failed; to rerun one: cargo run -p e2e -- test --browser {} --filter NAME",
         kind.to_string().to_lowercase()
-    )))
+    ).into())
 }
 
 /// Runs tests from the queue until it is empty, and returns the numbers that passed and failed.
@@ -202,73 +205,43 @@ fn run_worker(
         let Some(test) = next else {
             return Ok((passed, failed));
         };
-        // Drivers occasionally drop a key press or a click, or lose the browser. Retry such a
-        // failure once and report the retry.
-        for retries_left in (0..2).rev() {
-            let start = Instant::now();
-            // Reuse the window, except in Chromium, which opens a new one quickly.
-            let reused = window.take().filter(|(device, browser)| {
-                kind != BrowserKind::Chromium && *device == test.device && browser.reset().is_ok()
-            });
-            let opened = match reused {
-                Some((_, browser)) => Ok(browser),
-                None => open(&driver, test),
-            };
-            let (browser, outcome) = match opened {
-                Ok(browser) => {
-                    let outcome = run_test(&browser, server, test);
-                    (Some(browser), outcome)
-                }
-                Err(failure) => (None, Err(failure)),
-            };
-            let seconds = start.elapsed().as_secs_f64();
-            let name = test.name;
-            match outcome {
-                Ok(()) => {
-                    passed += 1;
-                    println!("test {name} ... ok ({seconds:.1} s)");
-                    window = browser.map(|browser| (test.device, browser));
-                    break;
-                }
-                Err(failure) if retries_left > 0 && failure.is_retryable() => {
-                    println!("test {name} ... retrying after {seconds:.1} s\n    {failure}");
-                }
-                Err(failure) => {
-                    failed += 1;
-                    println!("test {name} ... FAILED ({seconds:.1} s)\n    {failure}");
-                    if let Some(browser) = browser {
-                        save_screenshot(&browser, name);
-                    }
-                    break;
-                }
+        let start = Instant::now();
+        // Reuse the window, except in Chromium, which opens a new one quickly.
+        let browser = match window.take() {
+            Some((device, browser)) if kind != BrowserKind::Chromium && device == test.device => {
+                browser.reset().map(|()| browser)
+            }
+            other => {
+                // Firefox's and WebKit's drivers allow only one session at a time.
+                drop(other);
+                Browser::open(&driver, test.device)
+            }
+        };
+        let outcome = match browser {
+            Ok(browser) => run_test(&browser, server, test)
+                .inspect_err(|_| save_screenshot(&browser, test.name))
+                .map(|()| browser),
+            Err(failure) => Err(failure.context("preparing a window")),
+        };
+        let seconds = start.elapsed().as_secs_f64();
+        match outcome {
+            Ok(browser) => {
+                passed += 1;
+                println!("test {} ... ok ({seconds:.1} s)", test.name);
+                window = Some((test.device, browser));
+            }
+            Err(failure) => {
+                failed += 1;
+                println!(
+                    "test {} ... FAILED ({seconds:.1} s)\n    {failure}",
+                    test.name
+                );
             }
         }
     }
 }
 
-/// Opens a window for a test. A failure here cannot be the page's fault, so it is reported and
-/// retried once.
-fn open<'a>(driver: &'a WebDriver, test: &BrowserTest) -> TestResult<Browser<'a>> {
-    let opened = Browser::open(driver, test.device).or_else(|failure| {
-        let name = test.name;
-        println!("test {name} ... retrying because no window opened\n    {failure}");
-        Browser::open(driver, test.device)
-    });
-    opened.map_err(|failure| failure.into_driver_error().context("opening a window"))
-}
-
-/// Traps that WebKit on Linux raises intermittently, mostly on a loaded machine.
-///
-/// The first also occurs in other programs (<https://bugs.webkit.org/show_bug.cgi?id=259441>,
-/// <https://github.com/wasm-bindgen/wasm-bindgen/issues/3470>). The second is a failed bounds
-/// check on a server index in the event loop, in deterministic runs that pass when repeated. Its
-/// cause is unknown. A real panic still fails the test in the other browsers, and here on retry.
-const WEBKIT_TRAPS: [&str; 2] = [
-    "RuntimeError: Out of bounds memory access",
-    "RuntimeError: Unreachable code should not be executed",
-];
-
-/// Runs a test. Any console error fails it without a retry, except for `WEBKIT_TRAPS`.
+/// Runs a test. Any console error fails it.
 fn run_test(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> TestResult {
     let outcome = load_and_run(browser, server, test);
     let errors = match &outcome {
@@ -279,17 +252,10 @@ fn run_test(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> T
         return outcome;
     }
     let message = format!("console errors: {}", errors.join("; "));
-    let message = match outcome {
-        Ok(()) => message,
-        Err(failure) => format!("{failure}; {message}"),
-    };
-    let is_trap = |error: &String| WEBKIT_TRAPS.iter().any(|trap| error.contains(trap));
-    let trapped = browser.kind() == BrowserKind::Webkit && errors.iter().all(is_trap);
-    Err(if trapped {
-        TestError::Driver(message)
-    } else {
-        TestError::Page(message)
-    })
+    match outcome {
+        Ok(()) => Err(message.into()),
+        Err(failure) => Err(format!("{failure}; {message}").into()),
+    }
 }
 
 fn load_and_run(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> TestResult {
@@ -314,6 +280,6 @@ fn save_screenshot(browser: &Browser<'_>, name: &str) {
         && std::fs::create_dir_all(folder).is_ok()
         && std::fs::write(&file, screenshot).is_ok()
     {
-        println!("    see {}", file.display());
+        println!("test {name} ... saved {}", file.display());
     }
 }

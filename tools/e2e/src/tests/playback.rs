@@ -147,10 +147,7 @@ fn undo(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn idle(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
-    browser.wait_for_render()?;
-    browser.wait_for_render()?;
-    let count_frames = "let n = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = f => { n++; return ask(f); }; return new Promise(done => setTimeout(() => { window.requestAnimationFrame = ask; done(n); }, 300))";
-    check_eq("frames while paused", browser.run(count_frames)?, json!(0))
+    browser.wait_until_idle()
 }
 
 fn subdirectory(browser: &Browser<'_>, _: &TestServer) -> TestResult {

@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check};
-use crate::error::TestError;
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -201,17 +200,13 @@ fn follow_all(
 ) -> TestResult {
     let mut failures = Vec::new();
     for route in ROUTES {
-        match follow(browser, server, route, steps(route)) {
-            Ok(()) => {}
-            Err(failure @ TestError::Driver(_)) => return Err(failure.context(route.feature)),
-            Err(failure) => {
-                // Read the console now, because the next route loads a new page.
-                let console = browser.take_console_errors().unwrap_or_default();
-                failures.push(format!(
-                    "{}: {failure}; console: {console:?}",
-                    route.feature
-                ));
-            }
+        if let Err(failure) = follow(browser, server, route, steps(route)) {
+            // Read the console now, because the next route loads a new page.
+            let console = browser.take_console_errors().unwrap_or_default();
+            failures.push(format!(
+                "{}: {failure}; console: {console:?}",
+                route.feature
+            ));
         }
     }
     if failures.is_empty() {

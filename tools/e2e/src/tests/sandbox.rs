@@ -15,7 +15,6 @@ use super::offline::{SiteCopy, visit};
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::build_tab::{BUILD, run_tests, wait_for_tab};
-use crate::error::TestError;
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -67,10 +66,6 @@ fn check_cases(browser: &Browser<'_>, cases: &[(&str, Outcome<'_>)]) -> TestResu
         let result = run_tests(browser, 1, &cases::source(code))?;
         let (text, expected) = (result["text"].to_string(), expected_text(outcome));
         let description = format!("`{code}` gives “{expected}”, not {text}");
-        // On an overloaded machine the watchdog can fire first, which is worth one retry.
-        if result["headline"] == UNRESPONSIVE {
-            return Err(TestError::Timeout(description));
-        }
         check(&description, text.contains(&expected))?;
         if let Outcome::Syntax(line, column) = outcome {
             let script = format!("{CURSOR} return line === {line} && column === {column}");

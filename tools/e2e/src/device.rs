@@ -1,0 +1,43 @@
+//! The devices that a browser window can emulate.
+
+/// Viewport size, input type and user preferences of an emulated device.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct DeviceProfile {
+    /// Viewport width in CSS pixels.
+    pub(crate) width: u32,
+    /// Viewport height in CSS pixels.
+    pub(crate) height: u32,
+    /// Whether the user prefers a dark color scheme.
+    pub(crate) dark: bool,
+    /// Whether the user prefers reduced motion.
+    pub(crate) reduced_motion: bool,
+    /// Whether the device has a touchscreen instead of a mouse.
+    pub(crate) touch: bool,
+}
+
+impl DeviceProfile {
+    /// A laptop with the light theme.
+    pub(crate) const DESKTOP: DeviceProfile = DeviceProfile {
+        width: 1280,
+        height: 800,
+        dark: false,
+        reduced_motion: false,
+        touch: false,
+    };
+
+    /// A tablet in portrait orientation.
+    pub(crate) const TABLET: DeviceProfile = DeviceProfile {
+        width: 768,
+        height: 1024,
+        ..DeviceProfile::DESKTOP
+    };
+
+    /// A phone with a touchscreen.
+    pub(crate) const PHONE: DeviceProfile = DeviceProfile {
+        width: 390,
+        height: 844,
+        dark: false,
+        reduced_motion: false,
+        touch: true,
+    };
+}

@@ -1,0 +1,47 @@
+//! Runs an HTTP server in the background of blocking code.
+
+use std::convert::Infallible;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use http_body_util::Full;
+use hyper::body::{Bytes, Incoming};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Request, Response};
+use hyper_util::rt::TokioIo;
+use tokio::net::TcpListener;
+use tokio::runtime::Runtime;
+
+/// A running HTTP server. Dropping it closes the port and all connections.
+pub(crate) struct HttpServer {
+    pub(crate) address: SocketAddr,
+    _runtime: Runtime,
+}
+
+impl HttpServer {
+    /// Listens on a free local port. `respond` receives that port and the path of each request.
+    pub(crate) fn start(
+        respond: impl Fn(u16, &str) -> Response<Vec<u8>> + Send + Sync + 'static,
+    ) -> io::Result<HttpServer> {
+        let runtime = Runtime::new()?;
+        let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0"))?;
+        let address = listener.local_addr()?;
+        let respond = Arc::new(respond);
+        let service = service_fn(move |request: Request<Incoming>| {
+            let response = respond(address.port(), request.uri().path());
+            std::future::ready(Ok::<_, Infallible>(response.map(Full::<Bytes>::from)))
+        });
+        runtime.spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                let stream = TokioIo::new(stream);
+                tokio::spawn(http1::Builder::new().serve_connection(stream, service.clone()));
+            }
+        });
+        Ok(HttpServer {
+            address,
+            _runtime: runtime,
+        })
+    }
+}
