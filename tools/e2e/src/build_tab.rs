@@ -47,7 +47,11 @@ pub(crate) fn print_benchmarks(dist: &Path) -> TestResult {
     for stage in Stage::ALL {
         passes.push(run("the solution", stage, stage.solution(), "pass")?);
     }
-    let is_shrunk = |it: &&Value| it["label"].as_str().is_some_and(|it| it.contains("shrunk"));
+    let is_shrunk = |result: &&Value| {
+        result["label"]
+            .as_str()
+            .is_some_and(|label| label.contains("shrunk"))
+    };
     print_times("first failure, cold", failures.iter().take(1), 1.0);
     print_times("failure", failures.iter(), 1.0);
     print_times("shrunk failure", failures.iter().filter(is_shrunk), 1.0);
@@ -56,7 +60,7 @@ pub(crate) fn print_benchmarks(dist: &Path) -> TestResult {
 }
 
 fn print_times<'a>(name: &str, results: impl Iterator<Item = &'a Value>, target_s: f64) {
-    let times = results.filter_map(|it| Some(it["ms"].as_f64()? / 1000.0));
+    let times = results.filter_map(|result| Some(result["ms"].as_f64()? / 1000.0));
     let mut times: Vec<f64> = times.collect();
     times.sort_by(f64::total_cmp);
     let (Some(&median), Some(slowest)) = (times.get(times.len() / 2), times.last()) else {

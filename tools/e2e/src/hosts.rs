@@ -97,7 +97,11 @@ impl HostedFiles {
     /// Reads a file of a host.
     pub(crate) fn read(&self, host: WebHost, path: &str) -> Option<Vec<u8>> {
         let folder = match host {
-            WebHost::Unprotected if Path::new(path).extension().is_some_and(|it| it == "html") => {
+            WebHost::Unprotected
+                if Path::new(path)
+                    .extension()
+                    .is_some_and(|extension| extension == "html") =>
+            {
                 let page = std::fs::read_to_string(self.site.join(path)).ok()?;
                 let policy = "http-equiv=\"Content-Security-Policy\"";
                 return Some(page.replace(policy, "name=\"disabled\"").into());

@@ -20,7 +20,7 @@ pub(crate) fn truncating() -> String {
     let solution = Stage::Replication.solution();
     let append = solution.find("  entries.forEach(");
     let (before, after) = solution.split_at(append.expect("the solution appends entries"));
-    let before = before.rsplit_once("\n\n").map_or(before, |it| it.0);
+    let before = before.rsplit_once("\n\n").map_or(before, |parts| parts.0);
     let print = r#"console.log("keep", prevLogIndex, "add", entries.length);"#;
     format!("{before}\n\n  {print}\n  {TRUNCATION}\n{after}")
 }

@@ -66,7 +66,7 @@ pub(crate) fn compare(browser: &Browser<'_>, server: &TestServer) -> TestResult 
             let only_in = |one: &str, other: &str| {
                 let lines = one
                     .lines()
-                    .filter(|line| !other.lines().any(|it| it == *line));
+                    .filter(|line| !other.lines().any(|other_line| other_line == *line));
                 lines.collect::<Vec<_>>().join(" | ")
             };
             let (removed, added) = (only_in(&stored, &current), only_in(&current, &stored));

@@ -1,7 +1,7 @@
 // Returns the rendered text and the names of the rendered controls, sorted, one per line.
 // It waits for fades to end, and does not depend on where the installed fonts wrap lines.
-const fades = document.getAnimations().filter((it) => it.effect.getComputedTiming().endTime < 5000);
-return Promise.allSettled(fades.map((it) => it.finished)).then(() => {
+const fades = document.getAnimations().filter((animation) => animation.effect.getComputedTiming().endTime < 5000);
+return Promise.allSettled(fades.map((fade) => fade.finished)).then(() => {
   const isRendered = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest(".hidden");
   const tidy = (text) => text.replace(/\s+/g, " ").trim();
   const lines = new Set();

@@ -232,7 +232,8 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         )
     };
     let leader = name("[data-key=server-5]")?;
-    let begins = |name: &Value, with: &str| name.as_str().is_some_and(|it| it.starts_with(with));
+    let begins =
+        |name: &Value, with: &str| name.as_str().is_some_and(|name| name.starts_with(with));
     check(
         &format!("the label {leader} describes the leader"),
         begins(&leader, "server 5, leader in term 2"),

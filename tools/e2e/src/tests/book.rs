@@ -43,7 +43,7 @@ fn search(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             "book/index.html?search={}",
             term.replace(' ', "%20")
         )))?;
-        let results = "const links = [...document.querySelectorAll('#mdbook-searchresults a')]; return links.length > 0 && links.slice(0, 3).map(it => it.pathname + it.hash).join(' ')";
+        let results = "const links = [...document.querySelectorAll('#mdbook-searchresults a')]; return links.length > 0 && links.slice(0, 3).map(link => link.pathname + link.hash).join(' ')";
         let found = browser.wait("search results", results)?.to_string();
         let is_helpful = helpful.iter().any(|page| found.contains(page));
         check(
@@ -81,7 +81,11 @@ fn links(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         .flatten()
         .flatten()
     {
-        if module.path().extension().is_some_and(|it| it == "wasm") {
+        if module
+            .path()
+            .extension()
+            .is_some_and(|extension| extension == "wasm")
+        {
             let bytes = std::fs::read(module.path()).map_err(|error| error.to_string())?;
             for rest in String::from_utf8_lossy(&bytes).split("book/").skip(1) {
                 let page = rest.split_once(".html").map(|(page, _)| page);
@@ -107,7 +111,7 @@ fn embedded_players(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         let path = page.strip_prefix(server.folder()).unwrap_or(&page);
         let path = path.to_string_lossy().replace('\\', "/");
         browser.navigate(&server.url(&path))?;
-        let is_running = browser.run("return customElements.whenDefined('raft-playground').then(() => Promise.all([...document.querySelectorAll('raft-playground')].map(it => it.state()))).then(all => all.every(it => it.servers.length > 1), error => error.message)")?;
+        let is_running = browser.run("return customElements.whenDefined('raft-playground').then(() => Promise.all([...document.querySelectorAll('raft-playground')].map(player => player.state()))).then(all => all.every(state => state.servers.length > 1), error => error.message)")?;
         check(
             &format!("every player in {path} loads (result: {is_running})"),
             is_running == true,
@@ -121,10 +125,12 @@ fn find_pages_with_players(folder: &Path, pages: &mut Vec<PathBuf>) {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     for path in entries.map(|entry| entry.path()) {
         let has_player =
-            || std::fs::read_to_string(&path).is_ok_and(|it| it.contains("<raft-playground"));
+            || std::fs::read_to_string(&path).is_ok_and(|page| page.contains("<raft-playground"));
         if path.is_dir() {
             find_pages_with_players(&path, pages);
-        } else if path.extension().is_some_and(|it| it == "html")
+        } else if path
+            .extension()
+            .is_some_and(|extension| extension == "html")
             && !path.ends_with("print.html")
             && has_player()
         {

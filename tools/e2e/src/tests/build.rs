@@ -73,13 +73,13 @@ fn saved_file(browser: &Browser<'_>) -> TestResult<String> {
 }
 
 fn filled_buttons(browser: &Browser<'_>) -> TestResult<Value> {
-    browser.run("return [...document.querySelectorAll('main .pill:not(.is-line)')].map(it => it.dataset.command)")
+    browser.run("return [...document.querySelectorAll('main .pill:not(.is-line)')].map(button => button.dataset.command)")
 }
 
 /// Clicks on the visible line that contains `text`, and turns it into a comment.
 fn comment_out(browser: &Browser<'_>, text: &str) -> TestResult {
     let script = format!(
-        "const line = [...{EDITOR}.querySelectorAll('.cm-line')].find(it => it.textContent.includes({}));
+        "const line = [...{EDITOR}.querySelectorAll('.cm-line')].find(row => row.textContent.includes({}));
          line.scrollIntoView({{ block: 'center' }});
          line.closest('.cm-scroller').scrollLeft = 0;
          const box = line.getBoundingClientRect();
@@ -135,7 +135,7 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for(browser, "[data-brief=task] .brief-text:focus")?;
     wait_for_text(browser, "[data-part=where]", "stage 4 of 8")?;
     check_eq("the code", saved_file(browser)?, passing)?;
-    let passed = "return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(it => it.dataset.stage)";
+    let passed = "return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(button => button.dataset.stage)";
     check_eq("the passed stages", browser.run(passed)?, json!(["3"]))
 }
 
@@ -149,7 +149,7 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let numbers = format!(
         "const main = document.querySelector('main');
          const all = [main.querySelector('.decisive .number'), {EDITOR}.querySelector('.step'), main.querySelector('.step-number.is-failure'), main.querySelector('.beat-n.is-bad')];
-         return new Set(all.map(it => it.textContent)).size"
+         return new Set(all.map(element => element.textContent)).size"
     );
     check_eq(
         "the failing step's numbers",
@@ -319,8 +319,7 @@ fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 }
 
 fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let shown =
-        "return ['.brief', '.stage', '.code'].filter(it => document.querySelector(it).offsetWidth)";
+    let shown = "return ['.brief', '.stage', '.code'].filter(selector => document.querySelector(selector).offsetWidth)";
     open(browser, 3, &truncating())?;
     browser.click("[data-pane=code]")?;
     wait_for(browser, "[data-pane=code][aria-pressed=true]")?;

@@ -22,7 +22,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
 /// Defines `all(selector)`, which searches the editor's shadow root, `text(selector)` and `saved`.
 const PRELUDE: &str = "
 const all = (selector, page = document) => [...page.querySelector('[data-part=editor] > div')?.shadowRoot.querySelectorAll(selector) ?? []];
-const text = (selector, page) => all(selector, page).map((it) => it.textContent).join('\\n');
+const text = (selector, page) => all(selector, page).map((element) => element.textContent).join('\\n');
 const saved = localStorage.getItem('raftworks-build-file');";
 
 /// Returns a link to stage 1 with the code `arguments[0]`, encoded as the book describes.
@@ -131,7 +131,7 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "saved.startsWith('commitIndex\\n\\n')",
     )?;
 
-    let name = "all('.strong').find((it) => it.textContent === 'onStart')";
+    let name = "all('.strong').find((token) => token.textContent === 'onStart')";
     let script = format!(
         "{PRELUDE} {name}.scrollIntoView({{ block: 'nearest' }});
         const box = {name}.getBoundingClientRect(); return [box.x + 20, box.y + 6]"

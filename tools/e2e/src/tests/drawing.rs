@@ -43,7 +43,9 @@ fn open_writes(browser: &Browser<'_>) -> TestResult {
 
 /// Returns a script that lists the text of all elements that match `selector`.
 fn texts(selector: &str) -> String {
-    format!("return [...document.querySelectorAll('{selector}')].map(it => it.textContent)")
+    format!(
+        "return [...document.querySelectorAll('{selector}')].map(element => element.textContent)"
+    )
 }
 
 fn commands(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -56,8 +58,7 @@ fn commands(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let numbers = browser.run(&texts(".logs tr:nth-child(2) td.number"))?;
     check_eq("the numbers of server 2", numbers, json!(["5", "5", "6"]))?;
-    let fits =
-        "const it = document.querySelector('.log-scroll'); return it.scrollWidth <= it.clientWidth";
+    let fits = "const element = document.querySelector('.log-scroll'); return element.scrollWidth <= element.clientWidth";
     check("the table fits its column", browser.run(fits)? == true)?;
 
     let in_cluster = texts("[data-key=server-2] .command");
@@ -89,7 +90,7 @@ fn snapshot(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn forced_timeout(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_writes(browser)?;
-    browser.run("window.drained = []; addEventListener('animationstart', it => it.animationName === 'drain' && drained.push(it.target.parentNode.dataset.key)); raftworks.act('timeout 2')")?;
+    browser.run("window.drained = []; addEventListener('animationstart', event => event.animationName === 'drain' && drained.push(event.target.parentNode.dataset.key)); raftworks.act('timeout 2')")?;
     browser.wait("a ring to drain", "return drained.length > 0")?;
     check_eq(
         "the drained rings",

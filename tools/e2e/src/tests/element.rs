@@ -63,7 +63,7 @@ fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         contains("the error", await rejection(player.act("crsh 1")), "crsh");
         same("the digest after rejected actions", await player.digest(), digest);
         await player.act("crash 2");
-        same("the servers", (await player.state()).servers.map((it) => it.up), [true, false, true]);"#;
+        same("the servers", (await player.state()).servers.map((server) => server.up), [true, false, true]);"#;
     script(browser, body).map(drop)
 }
 
@@ -77,7 +77,7 @@ fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         await player.seek(0);
         same("the events of a rewind", player.events.splice(0), ["timeupdate", "leaderchange"]);
 
-        const playback = () => player.events.splice(0).filter((it) => /play|pause|ended/.test(it));
+        const playback = () => player.events.splice(0).filter((type) => /play|pause|ended/.test(type));
         await player.play();
         await until(() => player.events.includes("ended"));
         same("the events up to the end", playback(), ["play", "pause", "ended"]);
@@ -235,7 +235,7 @@ fn harmless(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const [player] = mount("<raft-playground scenario=leader-crash lang=fr theme=blue controls name=a alt=b poster=c data-x=d></raft-playground>");
         await player.state();
         same("the controls", isShown(inside(player, "[data-command=play]")), true);
-        same("the warnings", warnings.map((it) => /"(.*?)"/.exec(it)[1]).sort(), ["alt", "blue", "name", "poster"]);"#;
+        same("the warnings", warnings.map((warning) => /"(.*?)"/.exec(warning)[1]).sort(), ["alt", "blue", "name", "poster"]);"#;
     script(browser, body).map(drop)
 }
 
@@ -265,7 +265,7 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             then invite crash leader
             then after 20ms say "Who?" bet candidates
             then when election say "This one."`;
-        const crashed = async (player) => (await player.state()).servers.filter((it) => !it.up).length;
+        const crashed = async (player) => (await player.state()).servers.filter((server) => !server.up).length;
         const visible = (player, selector) => until(() => allInside(player, selector).find(isShown));
         for (const attributes of ["", "views=logs"]) {
             const [player] = mount(`<raft-playground text='${text}' start=1s speed=1 autoplay ${attributes}></raft-playground>`);
@@ -289,7 +289,7 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const [player] = mount("<raft-playground scenario=figure-7 views='cluster logs sequence'></raft-playground>");
         document.body.style.maxWidth = "none";
         await player.state();
-        const isUnclipped = (it) => it.scrollHeight <= it.clientHeight + 1;
+        const isUnclipped = (element) => element.scrollHeight <= element.clientHeight + 1;
         for (const width of [740, 360]) {
             player.width = width;
             await until(() => inside(player, "html").clientWidth === width);
@@ -299,7 +299,7 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             await until(() => isUnclipped(inside(player, ".narration-text")));
             await until(() => isUnclipped(inside(player, ".log-scroll")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
-            await until(() => allInside(player, ".lane-names button").every((it) => it.offsetHeight >= 30));
+            await until(() => allInside(player, ".lane-names button").every((button) => button.offsetHeight >= 30));
         }
 
         Object.assign(player, { views: "logs", width: 740 });
@@ -320,7 +320,7 @@ fn documented(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const link = new URLSearchParams(new URL(raftworks.link()).hash.slice(1));
         const names = [...Object.keys(raftworks), ...Object.keys(raftworks.state()), ...link.keys()];
         same("undocumented API names", missing(names, pages[0]), []);
-        const members = Object.getOwnPropertyNames(RaftPlaygroundElement.prototype).filter((it) => !/constructor|Callback/.test(it));
+        const members = Object.getOwnPropertyNames(RaftPlaygroundElement.prototype).filter((name) => !/constructor|Callback/.test(name));
         same("undocumented members", missing(members, pages[1]), []);
         same("members without types", members.filter((name) => !new RegExp(` ${name}[:(]`).test(pages[2])), []);"#;
     let pages = json!([
@@ -333,7 +333,7 @@ fn documented(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn react(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const click = (label) => [...document.querySelectorAll("button")].find((it) => it.textContent === label).click();
+        const click = (label) => [...document.querySelectorAll("button")].find((button) => button.textContent === label).click();
         const [first, second] = await until(() => players().length === 2 && players());
         same("the server-rendered player", (await first.state()).servers.length, 3);
         click("Crash the leader");

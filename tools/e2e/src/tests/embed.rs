@@ -75,7 +75,7 @@ fn pauses_off_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// The element plays a custom scenario from `start` to `end`, responds to API calls and dispatches
 /// events.
 fn custom_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("window.told = []; const it = document.querySelector('#own'); for (const name of ['ready', 'play', 'ended', 'leaderchange', 'error']) it.addEventListener(name, event => told.push(name + (event.detail?.leader ?? event.detail?.message ?? ''))); it.scrollIntoView({block: 'center'})")?;
+    browser.run("window.told = []; const player = document.querySelector('#own'); for (const name of ['ready', 'play', 'ended', 'leaderchange', 'error']) player.addEventListener(name, event => told.push(name + (event.detail?.leader ?? event.detail?.message ?? ''))); player.scrollIntoView({block: 'center'})")?;
     browser.wait(
         "the player to be ready",
         "return told.includes('ready') && document.querySelector('#own img').offsetHeight === 0",
@@ -87,13 +87,13 @@ fn custom_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         serde_json::json!([1_000_000, 3, false]),
     )?;
     browser
-        .run("const it = document.querySelector('#own'); it.playbackRate = 1; return it.play()")?;
+        .run("const player = document.querySelector('#own'); player.playbackRate = 1; return player.play()")?;
     browser.wait(
         "playback to end",
         "return told.includes('ended') && document.querySelector('#own').paused",
     )?;
     let end = browser
-        .run("const it = document.querySelector('#own'); return [it.currentTime, it.duration]")?;
+        .run("const player = document.querySelector('#own'); return [player.currentTime, player.duration]")?;
     check_eq(
         "the final time and the duration",
         end,
@@ -108,7 +108,7 @@ fn custom_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("return document.querySelector('#own').play()")?;
     browser.wait(
         "playback to restart",
-        "const it = document.querySelector('#own'); return !it.paused && it.currentTime < 1.35",
+        "const player = document.querySelector('#own'); return !player.paused && player.currentTime < 1.35",
     )?;
     // A moved element keeps its scenario and responds to API calls before it is scrolled into view.
     browser.run("document.body.prepend(document.querySelector('#own')); window.scrollTo(0, document.body.scrollHeight)")?;
@@ -123,11 +123,11 @@ fn custom_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// A question in the player must not steal keyboard focus from the host page.
 fn keeps_host_focus(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let script = "const [field, player, text] = ['input', 'raft-playground', 'script'].map(it => document.createElement(it)); text.type = 'text/raft'; text.textContent = 'servers 3\\nwhen leader ask \"Who leads?\" right \"One\" wrong \"All\" because \"One vote each.\"'; player.append(text); document.body.replaceChildren(field, player); field.focus(); player.playbackRate = 1; return player.play()";
+    let script = "const [field, player, text] = ['input', 'raft-playground', 'script'].map(tag => document.createElement(tag)); text.type = 'text/raft'; text.textContent = 'servers 3\\nwhen leader ask \"Who leads?\" right \"One\" wrong \"All\" because \"One vote each.\"'; player.append(text); document.body.replaceChildren(field, player); field.focus(); player.playbackRate = 1; return player.play()";
     browser.run(script)?;
     browser.wait(
         "the question",
-        "return document.querySelector('raft-playground').state().then(it => it.caption?.includes('Who leads?'))",
+        "return document.querySelector('raft-playground').state().then(state => state.caption?.includes('Who leads?'))",
     )?;
     browser.wait_for_render()?;
     let active = browser.run("return document.activeElement.tagName")?;

@@ -97,7 +97,7 @@ const JOBS: &[Job] = {
             max_clicks: 2,
             given: None,
             steps: &[Leader, Command("Crash", "c"), Wait],
-            result: "!leader.up && state.servers.some(it => it.up && it.role === 'leader')",
+            result: "!leader.up && state.servers.some(server => server.up && server.role === 'leader')",
         },
         Job {
             name: "write to a chosen server",
@@ -123,7 +123,7 @@ const JOBS: &[Job] = {
             max_clicks: 2,
             given: None,
             steps: &[Command("add-server", "a"), Wait],
-            result: "state.servers.length === 6 && state.servers.every(it => it.configuration.voters.length === 6)",
+            result: "state.servers.length === 6 && state.servers.every(server => server.configuration.voters.length === 6)",
         },
         Job {
             name: "see nextIndex and matchIndex",
@@ -195,7 +195,7 @@ fn do_all(browser: &Browser<'_>, server: &TestServer, input: Input) -> TestResul
 fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
     let id_of = |role: &str| {
         browser.run(&format!(
-            "return raftworks.state().servers.find(it => it.role === '{role}').id"
+            "return raftworks.state().servers.find(server => server.role === '{role}').id"
         ))
     };
     let (leader, follower) = (id_of("leader")?, id_of("follower")?);
@@ -276,7 +276,7 @@ const CLUSTER: &str = "const s = raftworks.state(); return [s.servers, s.cut, s.
 
 fn untouched(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-nav=explore]")?;
-    let is_healthy = "const { servers } = raftworks.state(); return !!document.querySelector('.toolbar') && servers.length === 5 && servers.every(it => it.up && it.commit_index === 4)";
+    let is_healthy = "const { servers } = raftworks.state(); return !!document.querySelector('.toolbar') && servers.length === 5 && servers.every(server => server.up && server.commit_index === 4)";
     browser.wait("a healthy cluster of five", is_healthy)?;
     let before = browser.run(CLUSTER)?;
     browser.run("raftworks.speed(100)")?;
@@ -360,7 +360,7 @@ fn replacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "Explore",
         "return !!document.querySelector('.player.explore')",
     )?;
-    let later = "const before = raftworks.state(); raftworks.seekTime(before.time_us + 5000000); const after = raftworks.state(); return [after.caption, after.last_action === before.last_action, after.servers.every((it, n) => it.up === before.servers[n].up)]";
+    let later = "const before = raftworks.state(); raftworks.seekTime(before.time_us + 5000000); const after = raftworks.state(); return [after.caption, after.last_action === before.last_action, after.servers.every((server, n) => server.up === before.servers[n].up)]";
     check_eq(
         "the copy five seconds later",
         browser.run(later)?,
@@ -376,7 +376,7 @@ fn search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 /// Script that defines `box(selector)` and `isInside(inner, outer)`.
-const GEOMETRY: &str = "const box = it => document.querySelector(it).getBoundingClientRect(), isInside = (a, b) => a.top >= b.top - 1 && a.bottom <= b.bottom + 1;";
+const GEOMETRY: &str = "const box = selector => document.querySelector(selector).getBoundingClientRect(), isInside = (a, b) => a.top >= b.top - 1 && a.bottom <= b.bottom + 1;";
 
 fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let holds = |what: &str, condition: &str| {
@@ -387,7 +387,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
     let tabs_top = format!("{GEOMETRY} return Math.round(box('.tabs').top)");
     let top = browser.run(&tabs_top)?;
-    browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(it => it.kind === 'AppendEntries')) raftworks.step(1)")?;
+    browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(message => message.kind === 'AppendEntries')) raftworks.step(1)")?;
     browser.wait_for_render()?;
     browser.press(&["m"])?;
     holds(
@@ -397,7 +397,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
     holds(
         "six events",
-        "[...document.querySelectorAll('.event-row')].filter(it => isInside(it.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.sidebar'))",
+        "[...document.querySelectorAll('.event-row')].filter(row => isInside(row.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.sidebar'))",
     )?;
     browser.run("raftworks.act('crash 1'); raftworks.act('crash 1'); raftworks.act('crash all'); raftworks.play()")?;
     holds("a suggested repair", "!!document.querySelector('.repair')")?;

@@ -57,11 +57,11 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser,
         "<raft-playground scenario=leader-crash start=1s views='cluster logs' controls=basic height=480></raft-playground>",
     )?;
-    let servers = browser.run("return all()[0].state().then(it => it.servers.length)")?;
+    let servers = browser.run("return all()[0].state().then(state => state.servers.length)")?;
     check_eq("servers", servers, 5.into())?;
     browser.switch_to_player_frame("raft-playground")?;
-    browser.wait("the styled log view", "const it = document.querySelector('.logs td.committed > span'); return !!it && getComputedStyle(it).display === 'grid'")?;
-    let seen = "return ['.cluster .server', '.logs tbody tr'].map(it => document.querySelectorAll(it).length)";
+    browser.wait("the styled log view", "const cell = document.querySelector('.logs td.committed > span'); return !!cell && getComputedStyle(cell).display === 'grid'")?;
+    let seen = "return ['.cluster .server', '.logs tbody tr'].map(selector => document.querySelectorAll(selector).length)";
     check_eq(
         "servers in the cluster view and the log view",
         browser.run(seen)?,
@@ -95,7 +95,8 @@ fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &"<raft-playground scenario=clean-election controls=none height=200></raft-playground>"
             .repeat(2),
     )?;
-    let paused = |states: &str| format!("return String(all().map(it => it.paused)) === '{states}'");
+    let paused =
+        |states: &str| format!("return String(all().map(player => player.paused)) === '{states}'");
     browser.run("return all()[0].play()")?;
     browser.wait("the first player to play", &paused("false,true"))?;
     browser.run("return all()[1].play()")?;
@@ -105,8 +106,8 @@ fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     browser.run("return all()[1].pause()")?;
     browser.wait("both players to pause", &paused("true,true"))?;
-    browser.run("all().forEach(it => it.setAttribute('together', ''))")?;
-    browser.run("return Promise.all(all().map(it => it.play()))")?;
+    browser.run("all().forEach(player => player.setAttribute('together', ''))")?;
+    browser.run("return Promise.all(all().map(player => player.play()))")?;
     browser.wait("both players to play", &paused("false,false"))?;
     Ok(())
 }
@@ -116,7 +117,7 @@ fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let gap = "<div class=host-gap></div>".repeat(10);
     set_body(browser, &(gap + &one.repeat(6)))?;
     // Insert the players again, so that the measurement covers their whole life.
-    browser.run("window.insertedAt = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
+    browser.run("window.insertedAt = performance.now(); all().forEach(player => player.replaceWith(player.cloneNode(true)))")?;
     check_eq(
         "animation frame requests",
         browser.frame_requests()?,
@@ -124,37 +125,37 @@ fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let downloads = "return performance.getEntriesByType('resource').filter(entry => entry.startTime > insertedAt && /wasm|embed/.test(entry.name)).length";
     check_eq("player downloads", browser.run(downloads)?, json!(0))?;
-    let size = "return fetch('raft-playground.js').then(it => it.text()).then(it => it.length)";
+    let size = "return fetch('raft-playground.js').then(response => response.text()).then(text => text.length)";
     let size = browser.run(size)?.as_u64().unwrap_or(u64::MAX);
     check("the script is small", size < 60_000)
 }
 
-const PLAYER_IS_RUNNING: &str = "const it = document.querySelector('#own'); return !!it && customElements.whenDefined('raft-playground').then(() => it.state()).then(it => it.servers.length === 3)";
+const PLAYER_IS_RUNNING: &str = "const player = document.querySelector('#own'); return !!player && customElements.whenDefined('raft-playground').then(() => player.state()).then(state => state.servers.length === 3)";
 
 /// Loads the host page again in an iframe and waits for its player. `sandbox` is a script that may
 /// configure the iframe.
 fn load_in_iframe(browser: &Browser<'_>, sandbox: &str) -> TestResult {
-    browser.run(&format!("const it = document.createElement('iframe'); it.id = 'frame'; {sandbox} it.src = 'host.html'; document.body.prepend(it); return new Promise(done => {{ it.onload = done; }})"))?;
+    browser.run(&format!("const frame = document.createElement('iframe'); frame.id = 'frame'; {sandbox} frame.src = 'host.html'; document.body.prepend(frame); return new Promise(done => {{ frame.onload = done; }})"))?;
     browser.switch_to_frame(Some("#frame"))?;
     browser.wait("a player in a frame", PLAYER_IS_RUNNING)?;
     browser.switch_to_frame(None)
 }
 
 fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    load_in_iframe(browser, "it.sandbox = 'allow-scripts';")
+    load_in_iframe(browser, "frame.sandbox = 'allow-scripts';")
 }
 
 /// The player works on a cross-origin isolated page and in an iframe of it. Loading a second copy
 /// of the script has no effect.
 fn cross_origin_isolated(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("const it = document.createElement('script'); it.type = 'module'; it.src = 'raft-playground.js?other'; document.head.append(it); return new Promise(done => { it.onload = done; })")?;
+    browser.run("const script = document.createElement('script'); script.type = 'module'; script.src = 'raft-playground.js?other'; document.head.append(script); return new Promise(done => { script.onload = done; })")?;
     browser.wait("a player", PLAYER_IS_RUNNING)?;
     load_in_iframe(browser, "")?;
-    let gone = "const it = document.querySelector('#own'); it.remove(); return it.state().then(() => '', error => error.message)";
+    let gone = "const player = document.querySelector('#own'); player.remove(); return player.state().then(() => '', error => error.message)";
     let gone = browser.run(gone)?;
     check(
         "calls to a removed player are rejected",
         gone.as_str()
-            .is_some_and(|it| it.contains("not in the page")),
+            .is_some_and(|message| message.contains("not in the page")),
     )
 }

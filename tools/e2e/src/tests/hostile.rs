@@ -45,7 +45,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
 const HELPERS: &str = "
     const injected = (root) => top.pwned ? 'a script ran' : root.querySelector(
         'img[src=x], [onerror], [onload], [onfocus], [href^=javascript], [src*=\"//pwned\"]:not([src^=data])'
-    )?.outerHTML ?? [...root.querySelectorAll('script, style')].find(it => it.textContent.includes('pwned'))?.outerHTML ?? null;
+    )?.outerHTML ?? [...root.querySelectorAll('script, style')].find(element => element.textContent.includes('pwned'))?.outerHTML ?? null;
     const frame = () => new Promise(requestAnimationFrame);
     const until = async (condition) => {
         const deadline = performance.now() + 20000;
@@ -144,7 +144,7 @@ fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const label = `title \"${index} `;
         const text = 'servers 1\\nuntil 30ms\\nelection-timeout 2ms..3ms\\nheartbeat 1ms\\nclient pause 5ms';
         location.hash = new URLSearchParams({ v: 2, text, tab: 'performance', compare: label + title });
-        await until(() => [...document.querySelectorAll('svg text')].some(it => it.textContent.includes(label)));";
+        await until(() => [...document.querySelectorAll('svg text')].some(text => text.textContent.includes(label)));";
     for (index, (text, scenario)) in cases()?.iter().enumerate() {
         assert_clean(
             browser,

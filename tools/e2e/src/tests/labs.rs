@@ -119,7 +119,7 @@ fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-section=leader-placement]")?;
     wait_for_caption(browser, "Server 3 should be the leader.")?;
     wait_for_source(browser, "Example")?;
-    browser.run("const it = document.querySelectorAll('.parameter input')[2]; it.value = 60; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    browser.run("const field = document.querySelectorAll('.parameter input')[2]; field.value = 60; field.dispatchEvent(new Event('input', { bubbles: true }))")?;
     wait_for_caption(browser, "Server 2 should be the leader.")?;
     browser.wait(
         "the URL",
@@ -143,7 +143,7 @@ fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// [`check_controls_did_not_move`].
 fn watch_controls(browser: &Browser<'_>, lab: &str) -> TestResult {
     let watch = format!(
-        "window.places = new Set(); new MutationObserver(() => {{ const it = document.querySelector('.{lab} > .lab'); if (it) places.add(it.offsetTop) }}).observe(document.body, {{ subtree: true, childList: true, characterData: true }})"
+        "window.places = new Set(); new MutationObserver(() => {{ const element = document.querySelector('.{lab} > .lab'); if (element) places.add(element.offsetTop) }}).observe(document.body, {{ subtree: true, childList: true, characterData: true }})"
     );
     browser.run(&watch).map(drop)
 }
@@ -202,7 +202,7 @@ fn disjoint_quorums(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let marked = "return document.querySelectorAll('.cluster .is-wrong .around').length === 2 && document.querySelectorAll('.server path.body').length === 2";
     browser.wait("two unsafe quorums with a leader each", marked)?;
     browser.click("[data-command=watch]")?;
-    let violation = "const { servers } = raftworks.state(); return !!document.querySelector('[data-part=broken]') && servers.length === 7 && servers.filter(it => it.role === 'leader').length === 2";
+    let violation = "const { servers } = raftworks.state(); return !!document.querySelector('[data-part=broken]') && servers.length === 7 && servers.filter(server => server.role === 'leader').length === 2";
     browser.wait("two leaders among seven servers", violation)?;
     browser.click("[data-command=lab-back]")?;
     wait_for_source(browser, "Your cluster")
@@ -258,7 +258,7 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_labelled = "const chart = document.querySelector('.chart').textContent; return chart.includes('Latency (ms)') && chart.includes('Client network') && document.querySelector('[data-part=reading]').innerText.startsWith('Half of the requests')";
     browser.wait("the axes and the reading", is_labelled)?;
     let enter = |settings: &str| {
-        browser.run(&format!("const it = document.querySelector('#overrides'); it.value = '{settings}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
+        browser.run(&format!("const field = document.querySelector('#overrides'); field.value = '{settings}'; field.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
     enter("latency 20ms,2ms")?;
     expect_text("for latency 2ms, the best of 2")?;
@@ -281,7 +281,7 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     watch_controls(browser, "failover")?;
     // Simulate 1,000 leader crashes in the default cluster, and later with a wider timeout
     // range.
-    let median = "const it = /time is ([\\d.]+) (m?s)/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.breadcrumb > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
+    let median = "const match = /time is ([\\d.]+) (m?s)/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.breadcrumb > span').innerText.startsWith('1000 '); return runs && match && (match[2] === 's' ? 1000 : 1) * match[1]";
     let wide = browser.wait("all trials to finish", median)?;
     let wide = wide.as_f64().unwrap_or_default();
     check(
@@ -296,12 +296,12 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Keep the current curve for comparison with the next one.
     browser.click("[data-command=compare]")?;
     curves(2)?;
-    browser.run("const it = document.querySelectorAll('.parameter input')[1]; it.value = 9; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    browser.run("const field = document.querySelectorAll('.parameter input')[1]; field.value = 9; field.dispatchEvent(new Event('input', { bubbles: true }))")?;
     browser.wait(
         "a longer median failover time",
         &median.replace(
-            "return runs && it &&",
-            "return runs && it && it[1] > 235 &&",
+            "return runs && match &&",
+            "return runs && match && match[1] > 235 &&",
         ),
     )?;
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
@@ -332,13 +332,13 @@ fn timeout_recommendation(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Waits until the longest timeout exceeds `max_ms`, and returns the shortest.
     let shortest = |max_ms: u32| {
         let script = format!(
-            "const it = /timeouts of (\\d+) ms to (\\d+) ms/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); return it && it[2] > {max_ms} && it[1]"
+            "const match = /timeouts of (\\d+) ms to (\\d+) ms/.exec(document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ')); return match && match[2] > {max_ms} && match[1]"
         );
         browser.wait("a timeout recommendation", &script)
     };
     shortest(100)?;
     let enter = |text: &str| {
-        browser.run(&format!("const it = document.querySelector('#round-trip'); it.value = '{text}'; it.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
+        browser.run(&format!("const field = document.querySelector('#round-trip'); field.value = '{text}'; field.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
     enter("eighty")?;
     let error_shown = "return document.querySelector('.lab-form [role=alert]')?.innerText.includes('a time from')";
@@ -368,7 +368,7 @@ fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let median = "return /(\\d+) ms/.exec(document.querySelector('.headline')?.innerText)?.[1]";
     analyze(browser, "servers 5\n", "failover", "failover")?;
-    browser.run("const it = document.querySelectorAll('.parameter input')[0]; it.value = 2; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
+    browser.run("const field = document.querySelectorAll('.parameter input')[0]; field.value = 2; field.dispatchEvent(new Event('input', { bubbles: true }))")?;
     let quick = "return document.querySelector('.breadcrumb > span').innerText.startsWith('1000 ') && document.querySelector('.parameter output').innerText === '50 ms' && /time is 1[12]\\d ms/.test(document.querySelector('.headline').innerText.replace(/\\s+/g, ' '))";
     browser.wait("all trials to finish", quick)?;
     let before = browser.run(median)?;
@@ -385,7 +385,7 @@ fn restore_experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     // Open the slowest failover, starting at the leader's crash.
     browser.run("document.querySelector('.mark:last-child').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))")?;
-    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.lab-replay [data-key=server-1]') && raftworks.state().servers.some(it => !it.up) && !raftworks.state().playing")?;
+    browser.wait("the paused cluster with its crashed leader", "return !!document.querySelector('.lab-replay [data-key=server-1]') && raftworks.state().servers.some(server => !server.up) && !raftworks.state().playing")?;
     browser.wait(
         "the URL to name the replay",
         "return location.hash.includes('tab=lab-replay')",
@@ -410,7 +410,7 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let at = |ms: u32| browser.run(&format!("raftworks.pause(); raftworks.seekTime({ms}000)"));
     let ends = |with_raft: &str, without: &str| {
         let cells = format!(
-            "const cells = [...document.querySelectorAll('.lab > .crdt-comparison tbody tr:last-child td')].map(it => it.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
+            "const cells = [...document.querySelectorAll('.lab > .crdt-comparison tbody tr:last-child td')].map(cell => cell.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
         );
         browser.wait("the final balances", &cells).map(drop)
     };

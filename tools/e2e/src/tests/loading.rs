@@ -68,7 +68,7 @@ const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]'
 
 /// Returns whether a resource whose URL contains `name` has been downloaded.
 fn is_loaded(browser: &Browser<'_>, name: &str) -> TestResult<bool> {
-    let script = "return performance.getEntriesByType('resource').some(it => it.name.includes(arguments[0]))";
+    let script = "return performance.getEntriesByType('resource').some(entry => entry.name.includes(arguments[0]))";
     Ok(browser.run_with(script, &json!([name]))? == true)
 }
 
@@ -108,8 +108,7 @@ fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     browser.press(&["?"])?;
     browser.wait("the help", DIALOG_IS_OPEN)?;
-    let loaded =
-        "return performance.getEntriesByType('resource').some(it => it.name.includes('lazy-'))";
+    let loaded = "return performance.getEntriesByType('resource').some(entry => entry.name.includes('lazy-'))";
     browser.wait("the lazy module to load", loaded)?;
     browser.press(&["Escape"])?;
     browser.wait(
@@ -121,7 +120,7 @@ fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let headline = "const place = it => JSON.stringify(document.querySelector(it)?.getBoundingClientRect()); return [document.querySelector('.sentence')?.innerText, ...['.headline', '.sentence .more', '.stage'].map(place)]";
+    let headline = "const place = selector => JSON.stringify(document.querySelector(selector)?.getBoundingClientRect()); return [document.querySelector('.sentence')?.innerText, ...['.headline', '.sentence .more', '.stage'].map(place)]";
     let first = browser.run(headline)?;
     block(browser, &["*_bg.wasm"])?;
     visit(browser, server, "index.html")?;
@@ -134,7 +133,7 @@ fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait("the error message", retrying)?;
     // A share link does not show the first screen's animation.
     visit(browser, server, "index.html#v=2&scenario=leader-crash")?;
-    browser.wait("the animation to be hidden", "const it = document.querySelector('.animation.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
+    browser.wait("the animation to be hidden", "const animation = document.querySelector('.animation.wide'); return !!animation && getComputedStyle(animation).display === 'none'")?;
     browser.wait("the error message", retrying)?;
     block(browser, &[])?;
     browser.wait_ready()?;

@@ -262,7 +262,9 @@ fn load_and_run(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) 
     browser.navigate(&server.url(test.path))?;
     let (host, path) = WebHost::from_path(test.path);
     if matches!(host, WebHost::Site | WebHost::Unprotected)
-        && !["host", "book"].iter().any(|it| path.starts_with(it))
+        && !["host", "book"]
+            .iter()
+            .any(|prefix| path.starts_with(prefix))
     {
         browser.wait_ready()?;
     }

@@ -27,7 +27,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
 /// Returns the files of the Build tab in all caches.
 const CACHED_BUILD_FILES: &str = "const files = caches.keys()
   .then(names => Promise.all(names.map(async name => (await caches.open(name)).keys())))
-  .then(lists => lists.flat().map(it => it.url.split('/').pop()).filter(it => /build|quickjs/.test(it)));";
+  .then(lists => lists.flat().map(request => request.url.split('/').pop()).filter(name => /build|quickjs/.test(name)));";
 const HAS_ONLY_NEWER_CACHE: &str = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
 
 /// A temporary, writable copy of the built playground, removed on drop.
@@ -181,15 +181,15 @@ fn build(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.press(&["?"])?;
     browser.wait("the help", "return document.querySelector('dialog')?.open")?;
     browser.press(&["Escape"])?;
-    let used = "performance.getEntriesByType('resource').map(it => it.name).filter(it => /(build|quickjs)[^/]*$/.test(it))";
-    let early = format!("{CACHED_BUILD_FILES} return files.then(it => [...it, ...{used}])");
+    let used = "performance.getEntriesByType('resource').map(entry => entry.name).filter(name => /(build|quickjs)[^/]*$/.test(name))";
+    let early = format!("{CACHED_BUILD_FILES} return files.then(names => [...names, ...{used}])");
     let none = serde_json::json!([]);
     check_eq("the files before the first use", browser.run(&early)?, none)?;
 
     // Opening the tab is enough to cache the engine too.
     browser.click("[data-nav=build]")?;
     let has_engine =
-        format!("{CACHED_BUILD_FILES} return files.then(it => it.includes('quickjs.wasm'))");
+        format!("{CACHED_BUILD_FILES} return files.then(names => names.includes('quickjs.wasm'))");
     browser.wait("the engine to be cached", &has_engine)?;
 
     // An update downloads these files again, although the tab is not open.

@@ -124,7 +124,7 @@ fn hostile(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             document.body.replaceChildren(player);
             return player;
         };
-        const outline = (root) => [...root.querySelectorAll("*")].map((it) => `${it.localName} ${it.getAttributeNames()}`);
+        const outline = (root) => [...root.querySelectorAll("*")].map((element) => `${element.localName} ${element.getAttributeNames()}`);
         const frameOutline = async (player) => {
             const { srcdoc } = await until(() => frameOf(player));
             return outline(new DOMParser().parseFromString(srcdoc, "text/html"));

@@ -107,7 +107,7 @@ fn set_field(browser: &Browser<'_>, selector: &str, value: &str) -> TestResult {
 /// Waits until an element that matches `selector` contains `text`.
 fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
     let script = format!(
-        "return [...document.querySelectorAll({selector:?})].some(it => it.innerText.includes({text:?}))"
+        "return [...document.querySelectorAll({selector:?})].some(element => element.innerText.includes({text:?}))"
     );
     browser.wait(text, &script).map(drop)
 }
@@ -115,7 +115,7 @@ fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResul
 /// Waits until the run's share link contains the action.
 pub(super) fn wait_for_action(browser: &Browser<'_>, action: &str) -> TestResult {
     let script = format!(
-        "return new URLSearchParams(raftworks.link().split('#')[1]).getAll('do').some(it => it.includes({action:?}))"
+        "return new URLSearchParams(raftworks.link().split('#')[1]).getAll('do').some(line => line.includes({action:?}))"
     );
     browser.wait(action, &script).map(drop)
 }
@@ -188,7 +188,7 @@ fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
     browser.wait_for_render()?;
     // Delivering the last message now moves it to the top of the list.
-    let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const it = rows.at(-1); it.querySelector('[data-action=next-now]').id = 'chosen'; return it.querySelector('.next-text').innerText.replace(/:[^:]*$/, '')";
+    let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const row = rows.at(-1); row.querySelector('[data-action=next-now]').id = 'chosen'; return row.querySelector('.next-text').innerText.replace(/:[^:]*$/, '')";
     let text = browser.run(last)?;
     browser.click("#chosen")?;
     browser.wait("the chosen message to be first in the queue", &format!("return document.querySelector('[data-part=coming] li .next-text').innerText.startsWith({text})"))?;
@@ -209,7 +209,7 @@ fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let highlighted = "return [...new Set([...document.querySelectorAll('.server[data-lit]')].map(it => it.dataset.key))]";
+    let highlighted = "return [...new Set([...document.querySelectorAll('.server[data-lit]')].map(server => server.dataset.key))]";
     let (x, y) = browser.center_of(".logs tbody tr:nth-child(4) td.entry")?;
     browser.hover_at(x, y)?;
     browser.wait_for_render()?;
@@ -222,7 +222,7 @@ fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.hover_at(5.0, 5.0)?;
     browser.run("document.querySelector('[data-key=server-2]').focus()")?;
     browser.wait_for_render()?;
-    let rows = "return [...document.querySelectorAll('.logs th.row-name[data-lit]')].map(it => it.innerText.slice(0, 2))";
+    let rows = "return [...document.querySelectorAll('.logs th.row-name[data-lit]')].map(heading => heading.innerText.slice(0, 2))";
     check_eq("the highlighted log row", browser.run(rows)?, json!(["S2"]))
 }
 

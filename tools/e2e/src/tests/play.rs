@@ -84,7 +84,7 @@ fn act(browser: &Browser<'_>, action: &str) -> TestResult {
 
 fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
     let before = digest(browser)?;
-    let tools = "return [...document.querySelectorAll('.toolbar button')].map(it => it.dataset.command).join(' ')";
+    let tools = "return [...document.querySelectorAll('.toolbar button')].map(button => button.dataset.command).join(' ')";
     let expected = json!("write partition undo redo panels");
     check_eq("the toolbar", browser.run(tools)?, expected)?;
     for key in ["a", "o", "e"] {
@@ -92,7 +92,9 @@ fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
     }
     for action in ["restart 1", "snapshot 1", "read x index", "disk 1 stuck"] {
         let error = browser.run(&format!("return raftworks.act('{action}')?.message"))?;
-        let is_refused = error.as_str().is_some_and(|it| it.contains("support"));
+        let is_refused = error
+            .as_str()
+            .is_some_and(|error| error.contains("support"));
         check(action, is_refused)?;
     }
     browser.press(&["2"])?;

@@ -91,7 +91,8 @@ fn digest(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let output = command.output();
     let _ = std::fs::remove_file(&file);
     let output = output.map_err(|error| error.to_string())?;
-    let native: Value = serde_json::from_slice(&output.stdout).map_err(|it| it.to_string())?;
+    let native: Value =
+        serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())?;
     let result = run_tests(browser, 8, solution)?;
     check_eq("the result", &result["headline"], &json!("Stage 8 passed."))?;
     check("the CLI prints a digest", native["digest"].is_string())?;

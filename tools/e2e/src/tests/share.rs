@@ -66,7 +66,7 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     )?;
     let link = browser.run("return document.querySelector('[data-part=link]').value")?;
     let link = link.as_str().unwrap_or_default().to_owned();
-    let frame = "const code = document.querySelector('[data-part=frame-code]').value; const it = new DOMParser().parseFromString(code, 'text/html'); return it.querySelector('iframe').src";
+    let frame = "const code = document.querySelector('[data-part=frame-code]').value; const page = new DOMParser().parseFromString(code, 'text/html'); return page.querySelector('iframe').src";
     let frame = browser.run(frame)?;
     let frame = frame.as_str().unwrap_or_default().to_owned();
     // The link also works in an embed and when the site is served from a subdirectory.

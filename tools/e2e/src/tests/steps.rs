@@ -95,7 +95,7 @@ fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     check_eq("sentences", text.matches('.').count(), 2)?;
     check("the text names consensus", text.contains("consensus"))?;
     check_eq("filled buttons", &first["filled"], &json!(1))?;
-    let seen = "const seen = it => it.checkVisibility({ visibilityProperty: true }) && it.getClientRects().length; const { width, height } = document.querySelector('.stage').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
+    let seen = "const seen = element => element.checkVisibility({ visibilityProperty: true }) && element.getClientRects().length; const { width, height } = document.querySelector('.stage').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
     let seen = browser.run(seen)?;
     check(
         &format!("few controls, and the cluster covers half of the screen (found {seen})"),
@@ -187,7 +187,7 @@ fn check_course(visited: &[String]) -> TestResult {
     visited.dedup();
     let counts: Vec<usize> = visited
         .iter()
-        .filter_map(|it| it.strip_prefix("1 of ")?.parse().ok())
+        .filter_map(|label| label.strip_prefix("1 of ")?.parse().ok())
         .collect();
     let chapter = |&count: &usize| (1..=count).map(move |step| format!("{step} of {count}"));
     let expected: Vec<String> = counts.iter().flat_map(chapter).collect();
@@ -254,7 +254,10 @@ fn step_to(browser: &Browser<'_>, text: &str) -> TestResult {
     browser.run("raftworks.speed(0.001)")?;
     for _ in 0..MAX_PRESSES {
         let step = click(browser, NEXT)?;
-        if step["text"].as_str().is_some_and(|it| it.contains(text)) {
+        if step["text"]
+            .as_str()
+            .is_some_and(|caption| caption.contains(text))
+        {
             return Ok(());
         }
     }
@@ -266,7 +269,7 @@ fn lost_bet(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     step_to(browser, "still lack entry 3")?;
     wait_for(browser, "[data-part=bet]")?;
     let choices =
-        "return [...document.querySelectorAll('[data-part=bet]')].map(it => it.dataset.at)";
+        "return [...document.querySelectorAll('[data-part=bet]')].map(bet => bet.dataset.at)";
     check_eq(
         "the choices",
         browser.run(choices)?,
@@ -318,7 +321,7 @@ fn lesson(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     browser.run(RECORD_ANNOUNCEMENTS)?;
     browser.run("raftworks.speed(0.01)")?;
-    let summary = |it: &Value| json!([it["text"], it["step"], it["playButton"]]);
+    let summary = |step: &Value| json!([step["text"], step["step"], step["playButton"]]);
     let playing = click(browser, NEXT)?;
     check_eq(
         "on the way",

@@ -34,23 +34,30 @@ pub(crate) fn build() -> TaskResult {
 /// Returns the time of the latest change to the sources of the bundles.
 pub(crate) fn last_change() -> Option<SystemTime> {
     let paths = std::fs::read_dir(PACKAGE).ok()?.flatten();
-    let files = paths.map(|it| it.path()).filter(|it| it.is_file());
-    files.filter_map(|it| modified(&it)).max()
+    let files = paths
+        .map(|entry| entry.path())
+        .filter(|path| path.is_file());
+    files.filter_map(|file| modified(&file)).max()
 }
 
 /// Returns whether the file is one of the bundles, which are already optimized.
 pub(crate) fn is_bundle(path: &Path) -> bool {
-    EDITOR.iter().chain(&ENGINE).any(|it| path.ends_with(it))
+    EDITOR
+        .iter()
+        .chain(&ENGINE)
+        .any(|name| path.ends_with(name))
 }
 
 /// Returns whether only the Build tab needs the file with this name in `dist/`.
 pub(crate) fn belongs_to_build_tab(name: &str) -> bool {
     let prefixes = ["build", "quickjs", "split_build"];
-    prefixes.iter().any(|it| name.starts_with(it))
+    prefixes.iter().any(|prefix| name.starts_with(prefix))
 }
 
 fn modified(path: &Path) -> Option<SystemTime> {
-    path.metadata().and_then(|it| it.modified()).ok()
+    path.metadata()
+        .and_then(|metadata| metadata.modified())
+        .ok()
 }
 
 #[cfg(test)]

@@ -111,8 +111,9 @@ fn tarball() -> TaskResult<PathBuf> {
 }
 
 fn is_asset(path: &Path) -> bool {
-    let is_in =
-        |list: &[&str], part: Option<&OsStr>| list.iter().any(|it| part == Some(OsStr::new(it)));
+    let is_in = |list: &[&str], part: Option<&OsStr>| {
+        list.iter().any(|item| part == Some(OsStr::new(item)))
+    };
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.parent() == Some(Path::new(DIST))
         && !bundles::belongs_to_build_tab(&name)

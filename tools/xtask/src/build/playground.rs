@@ -47,7 +47,7 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
         let matches = move |file: &&PathBuf| {
             wanted
                 .iter()
-                .any(|it| file.extension() == Some(it.as_ref()))
+                .any(|extension| file.extension() == Some(extension.as_ref()))
         };
         files.iter().filter(matches)
     };
@@ -61,7 +61,7 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     }
     if tools.esbuild {
         // `service_worker::write` still has to find its placeholders in the service worker.
-        let texts = with_extension(&["js", "css"]).filter(|it| !it.ends_with("offline.js"));
+        let texts = with_extension(&["js", "css"]).filter(|file| !file.ends_with("offline.js"));
         run(Command::new("esbuild")
             .args(["--minify", "--allow-overwrite", "--log-level=error"])
             .args(texts)

@@ -50,8 +50,8 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     let is_built = || {
         index
             .metadata()
-            .and_then(|it| it.modified())
-            .is_ok_and(|it| it > started)
+            .and_then(|metadata| metadata.modified())
+            .is_ok_and(|modified| modified > started)
     };
     while !is_built() {
         if !is_still_running(&mut trunk)? {

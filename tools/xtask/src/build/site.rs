@@ -109,7 +109,7 @@ fn fill_in_base_url(folder: &Path, url: &str) -> TaskResult {
         // The search index, a script, holds the text of the pages too.
         if file
             .extension()
-            .is_some_and(|it| it == "html" || it == "js")
+            .is_some_and(|extension| extension == "html" || extension == "js")
         {
             std::fs::read_to_string(&file)
                 .and_then(|text| std::fs::write(&file, text.replace(PLACEHOLDER_URL, url)))

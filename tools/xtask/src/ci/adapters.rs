@@ -139,8 +139,10 @@ fn adapter_command(subcommand: &str, manifest: &Path) -> Command {
 /// Returns the manifests in the subfolders of `folder`, sorted.
 fn manifests(folder: &str) -> TaskResult<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder).map_err(|error| format!("{folder}: {error}"))?;
-    let manifests = entries.flatten().map(|it| it.path().join("Cargo.toml"));
-    let mut manifests: Vec<PathBuf> = manifests.filter(|it| it.exists()).collect();
+    let manifests = entries
+        .flatten()
+        .map(|entry| entry.path().join("Cargo.toml"));
+    let mut manifests: Vec<PathBuf> = manifests.filter(|manifest| manifest.exists()).collect();
     manifests.sort();
     Ok(manifests)
 }

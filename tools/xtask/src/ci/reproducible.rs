@@ -13,9 +13,9 @@ pub(crate) fn check() -> TaskResult {
     let (first, second) = (build("first")?, build("second-clone")?);
     let names = first
         .keys()
-        .chain(second.keys().filter(|it| !first.contains_key(*it)));
+        .chain(second.keys().filter(|name| !first.contains_key(*name)));
     let different: Vec<_> = names
-        .filter(|it| first.get(*it) != second.get(*it))
+        .filter(|name| first.get(*name) != second.get(*name))
         .collect();
     if !different.is_empty() {
         return Err(format!("two clean builds differ in {different:?}"));

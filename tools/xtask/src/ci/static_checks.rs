@@ -68,7 +68,7 @@ fn trunk_watches_all_crates() -> TaskResult {
         .filter_map(|line| line.strip_prefix("raftworks-"))
     {
         let folder = line.split(' ').next().unwrap_or_default();
-        if !watched.is_some_and(|it| it.contains(&format!("\"{folder}\""))) {
+        if !watched.is_some_and(|list| list.contains(&format!("\"{folder}\""))) {
             return Err(format!("add \"{folder}\" to the watch list in Trunk.toml"));
         }
     }

@@ -54,7 +54,7 @@ fn is_unregistered_test(file: &Path) -> bool {
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     let lacks = |other: &str, line: String| {
         let text = std::fs::read_to_string(file.with_file_name(other));
-        text.is_ok_and(|text| !text.lines().any(|it| it == line))
+        text.is_ok_and(|text| !text.lines().any(|other_line| other_line == line))
     };
     lacks("all.rs", format!("mod {name};")) && lacks("../Cargo.toml", format!("name = \"{name}\""))
 }
