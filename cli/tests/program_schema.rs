@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::common::json_schema::validate;
 use crate::common::python::{command, example, exits_with, install};
 use crate::common::{file, json_lines, temp_path};
 
@@ -56,6 +55,22 @@ fn schema() -> Value {
     serde_json::from_str(include_str!("../../docs/protocol.schema.json")).expect("JSON")
 }
 
+/// Compiles the part of the schema at the JSON pointer `pointer` into a validation function.
+fn validator(pointer: &str) -> impl Fn(&Value) -> Result<(), String> + use<> {
+    const URL: &str = "file:///protocol.schema.json";
+    let mut compiler = boon::Compiler::new();
+    compiler.add_resource(URL, schema()).expect("a valid URL");
+    let mut schemas = boon::Schemas::new();
+    let index = compiler
+        .compile(&format!("{URL}#{pointer}"), &mut schemas)
+        .expect("a valid schema");
+    move |value| {
+        schemas
+            .validate(value, index)
+            .map_err(|error| format!("{error:#}"))
+    }
+}
+
 /// Runs `scenario` against `program`, and returns the inputs and the replies.
 fn traffic(program: &str, scenario: &str, arguments: &str) -> [Vec<Value>; 2] {
     install(program);
@@ -89,12 +104,12 @@ fn handler_traffic() -> [Vec<Value>; 2] {
 fn declared_types(definition: &Value) -> BTreeSet<&str> {
     let variants = definition["oneOf"].as_array().expect("variants").iter();
     let types = variants.map(|variant| &variant["properties"]["type"]);
-    let names = types.flat_map(|it| {
-        it["enum"]
+    let names = types.flat_map(|definition| {
+        definition["enum"]
             .as_array()
             .into_iter()
             .flatten()
-            .chain(it.get("const"))
+            .chain(definition.get("const"))
     });
     names.filter_map(Value::as_str).collect()
 }
@@ -116,10 +131,12 @@ fn real_traffic_matches_the_schema_and_covers_it() {
         replies.extend(more_replies);
     }
     assert_eq!(inputs.len(), replies.len());
+    let validate_line = validator("");
     for (name, lines) in [("input", &inputs), ("reply", &replies)] {
+        let validate_definition = validator(&format!("/$defs/{name}"));
         for line in lines {
-            assert_eq!(validate(&schema, &schema, line), Ok(()));
-            assert_eq!(validate(&schema, &schema["$defs"][name], line), Ok(()));
+            assert_eq!(validate_line(line), Ok(()), "{line}");
+            assert_eq!(validate_definition(line), Ok(()), "{line}");
         }
     }
     assert_eq!(
@@ -128,7 +145,7 @@ fn real_traffic_matches_the_schema_and_covers_it() {
     );
     let outputs = replies
         .iter()
-        .filter_map(|it| it["outputs"].as_array())
+        .filter_map(|reply| reply["outputs"].as_array())
         .flatten();
     assert_eq!(
         used_types(outputs),
@@ -153,8 +170,8 @@ fn the_reference_names_every_type_and_field() {
         let variants = definition["oneOf"].as_array().into_iter().flatten();
         let objects = variants
             .chain([definition])
-            .filter_map(|it| it["properties"].as_object());
-        names.extend(objects.flat_map(|it| it.keys()).map(String::as_str));
+            .filter_map(|definition| definition["properties"].as_object());
+        names.extend(objects.flat_map(|object| object.keys()).map(String::as_str));
     }
     for name in names {
         let is_named = ['`', '"']
@@ -166,7 +183,7 @@ fn the_reference_names_every_type_and_field() {
 
 #[test]
 fn invalid_lines_are_rejected() {
-    let schema = schema();
+    let validate = validator("");
     for invalid in [
         json!({}),
         json!({ "seq": 1, "type": "message", "node": 1, "now_us": 0, "from": 2 }),
@@ -175,6 +192,6 @@ fn invalid_lines_are_rejected() {
         json!({ "seq": 1, "state": {}, "effects": [{ "call": "sleep", "args": [] }] }),
         json!({ "seq": 1, "outputs": [{ "type": "wake_at", "time_us": 1.5 }] }),
     ] {
-        assert!(validate(&schema, &schema, &invalid).is_err(), "{invalid}");
+        assert!(validate(&invalid).is_err(), "{invalid}");
     }
 }

@@ -1,6 +1,5 @@
 //! Helpers for the CLI tests.
 
-pub(crate) mod json_schema;
 pub(crate) mod python;
 
 use std::path::PathBuf;
@@ -41,7 +40,10 @@ pub(crate) fn scenarios() -> Vec<String> {
     let files = std::fs::read_dir(folder).expect("the scenarios");
     let mut names: Vec<String> = files
         .map(|file| file.expect("a file").path())
-        .filter(|path| path.extension().is_some_and(|it| it == "raft"))
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|extension| extension == "raft")
+        })
         .map(|path| {
             path.file_stem()
                 .expect("a name")
