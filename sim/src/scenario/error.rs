@@ -78,26 +78,17 @@ pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     if let Some(word) = keywords.find(|word| words.contains(word)) {
         return Some(word.to_owned());
     }
+    // The distance takes time in proportion to the length, and no keyword is this long.
+    let prefix: String = found.chars().take(64).collect();
     // Break ties in favor of the word with the most similar length.
-    let rank = |word: &str| (distance(found, word), word.len().abs_diff(found.len()));
+    let rank = |word: &str| {
+        (
+            strsim::levenshtein(&prefix, word),
+            word.len().abs_diff(found.len()),
+        )
+    };
     let candidates = words.iter().map(|word| (rank(word), *word));
     let ((distance, _), word) = candidates.min()?;
     let close = distance > 0 && distance * 3 <= word.len().max(3);
     (close && !found.is_empty()).then(|| word.to_owned())
-}
-
-/// Returns the Levenshtein distance between `b` and the first 64 characters of `a`.
-fn distance(a: &str, b: &str) -> usize {
-    let b: Vec<char> = b.chars().collect();
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, x) in a.chars().take(64).enumerate() {
-        let mut diagonal = row[0];
-        row[0] = i + 1;
-        for (j, y) in b.iter().enumerate() {
-            let replaced = diagonal + usize::from(x != *y);
-            diagonal = row[j + 1];
-            row[j + 1] = replaced.min(row[j] + 1).min(diagonal + 1);
-        }
-    }
-    row[b.len()]
 }

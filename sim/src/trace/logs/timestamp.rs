@@ -3,6 +3,8 @@
 //! Timestamps only serve to estimate clock skew. No check depends on them, so a missing year or
 //! time zone does no harm.
 
+use jiff::civil::Date;
+
 const SECOND_US: u64 = 1_000_000;
 const MONTHS: [&str; 12] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
@@ -48,6 +50,8 @@ impl<'a> Timestamp<'a> {
 }
 
 /// Parses `2024-01-07T18:21:45.755+0100`, `2024/01/07 18:21:45` or `Jan  7 18:21:45.755`.
+///
+/// `jiff`'s `strptime` would need a format for each mix of separators, fraction and zone.
 fn date_time(rest: &mut &str) -> Option<u64> {
     let days = date(rest)?;
     *rest = rest.strip_prefix([' ', 'T'])?;
@@ -77,11 +81,14 @@ fn date(rest: &mut &str) -> Option<u64> {
 }
 
 fn days_since_1970(year: u64, month: u64, day: u64) -> Option<u64> {
-    const DAYS_BEFORE: [u64; 12] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334];
-    let leap_days = |year: u64| year / 4 - year / 100 + year / 400;
-    let in_year = DAYS_BEFORE.get(month.checked_sub(1)? as usize)? + day.checked_sub(1)?;
-    let whole_years = year.checked_sub(1970)? * 365;
-    Some(whole_years + leap_days(year - u64::from(month <= 2)) - leap_days(1969) + in_year)
+    const EPOCH: Date = Date::constant(1970, 1, 1);
+    let date = Date::new(
+        year.try_into().ok()?,
+        month.try_into().ok()?,
+        day.try_into().ok()?,
+    )
+    .ok()?;
+    u64::try_from(date.duration_since(EPOCH).as_hours() / 24).ok()
 }
 
 /// Parses seconds since 1970, such as `1718271672.969`.
@@ -160,5 +167,6 @@ mod tests {
         let us = |line| Timestamp::find(line).map(|it| it.us);
         assert_eq!(us("Mar  1 12:00:05 a"), us("raft2000/03/01 12:00:05 INFO"));
         assert_eq!(us("2024-13-01 12:00:05 Marü 2é"), None);
+        assert_eq!(us("2023-02-29 12:00:05"), None);
     }
 }
