@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use expect_test::expect_file;
 use raftworks_harness::{Failure, FailureKind, Harness, Property, Report};
 
 /// Asserts that the default search violates `property` first, and that the failure shrinks well.
@@ -13,7 +14,7 @@ pub fn assert_found(harness: Harness, property: Property) {
 }
 
 /// Asserts that `example.raft` violates `property`, and that the playground has its current
-/// recording. With `RAFTWORKS_BLESS=1`, replaces that recording instead.
+/// recording. With `UPDATE_EXPECT=1`, replaces that recording instead.
 pub fn assert_recorded(harness: &Harness, property: Property) {
     let report = harness.run_file("example.raft");
     let recording = violation(&report, property)
@@ -21,19 +22,13 @@ pub fn assert_recorded(harness: &Harness, property: Property) {
         .as_ref()
         .unwrap();
     let name = harness.implementation().name().replace(' ', "-");
-    let shipped = format!("../../../docs/recordings/{name}.raftrec");
-    if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-        std::fs::copy(recording, &shipped).unwrap();
-    }
-    let is_current = std::fs::read(recording).unwrap() == std::fs::read(&shipped).unwrap();
-    assert!(
-        is_current,
-        "{shipped} is out of date; run this test with RAFTWORKS_BLESS=1"
-    );
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/recordings");
+    let actual = std::fs::read_to_string(recording).unwrap();
+    expect_file![format!("{folder}/{name}.raftrec")].assert_eq(&actual);
 }
 
 fn violation(report: &Report, property: Property) -> &Failure {
     let failure = report.failure();
-    let failure = failure.filter(|it| it.kind == FailureKind::Violation(property));
+    let failure = failure.filter(|failure| failure.kind == FailureKind::Violation(property));
     failure.unwrap_or_else(|| panic!("expected a violation of {property:?}\n{report}"))
 }

@@ -5,13 +5,15 @@
 //! libraries.
 //!
 //! To regenerate the expected output, run
-//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-core transcripts::` and review the diff.
+//! `UPDATE_EXPECT=1 cargo test -p raftworks-core transcripts::` and review the diff.
 
 mod format;
 mod script;
 mod world;
 
 use std::path::PathBuf;
+
+use expect_test::expect_file;
 
 fn transcript_dir() -> PathBuf {
     PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/transcripts"))
@@ -26,21 +28,12 @@ fn transcripts_match_their_golden_files() {
         .collect();
     files.sort();
     let count = files.len();
-    let mut failed = Vec::new();
     for path in files {
         let golden = std::fs::read_to_string(&path).expect("a text");
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let actual = script::play(&name, &golden);
-        if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-            std::fs::write(&path, actual).expect("the file");
-        } else if actual != golden {
-            let differ = golden.lines().zip(actual.lines()).zip(1..);
-            let first = differ.into_iter().find(|((old, new), _)| old != new);
-            let ((old, new), line) = first.unwrap_or((("", "(more or fewer lines)"), 0));
-            failed.push(format!("{name}:{line}\n  expected {old}\n  found    {new}"));
-        }
+        expect_file![path].assert_eq(&actual);
     }
-    assert!(failed.is_empty(), "{}", failed.join("\n"));
     assert!(count > 60, "only {count} transcripts");
 }
 

@@ -3,7 +3,7 @@
 //! digest test reads the same file and also runs in release builds.
 //!
 //! After an intended change in behavior, regenerate the file with
-//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-labs --test digests`.
+//! `UPDATE_EXPECT=1 cargo test -p raftworks-labs --test digests`.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -15,8 +15,6 @@ use raftworks_view::scenarios;
 
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
-
-const GOLDEN: &str = include_str!("digests.txt");
 
 /// Number of fuzzer seeds to run.
 const SWARM_SEEDS: u64 = 30;
@@ -54,11 +52,10 @@ fn digests() -> String {
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 fn digests_match_the_golden_file() {
     let actual = digests();
-    #[cfg(not(target_arch = "wasm32"))]
-    if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/digests.txt");
-        std::fs::write(path, &actual).expect("the file");
-        return;
+    if cfg!(target_arch = "wasm32") {
+        // A browser cannot read files.
+        assert_eq!(actual, include_str!("digests.txt"));
+    } else {
+        expect_test::expect_file!["digests.txt"].assert_eq(&actual);
     }
-    assert_eq!(actual, GOLDEN);
 }

@@ -166,7 +166,7 @@ fn progress(world: &World) -> String {
 
 /// Each caption describes the state on screen, which no test can check. So `chapters.txt` records
 /// that state for review: if it changes, read the caption again. Regenerate the file with
-/// `RAFTWORKS_BLESS=1 cargo test -p raftworks-sim chapters::`.
+/// `UPDATE_EXPECT=1 cargo test -p raftworks-sim chapters::`.
 #[test]
 fn captions_appear_in_the_recorded_states() {
     let mut lines = Vec::new();
@@ -191,11 +191,7 @@ fn captions_appear_in_the_recorded_states() {
         }
     }
     let actual = lines.join("\n") + "\n";
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/chapters.txt");
-    if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-        std::fs::write(path, &actual).expect("a writable file");
-    }
-    assert_eq!(actual, std::fs::read_to_string(path).expect("the file"));
+    expect_test::expect_file!["chapters.txt"].assert_eq(&actual);
 }
 
 /// Plays a chapter, accepting each invitation with the next of `choices`, an index into the servers

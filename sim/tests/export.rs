@@ -100,20 +100,11 @@ fn export_reports_where_it_diverges() {
 #[test]
 fn exported_test_matches_the_golden_file() {
     let text = export::as_test(&run(), "2 of a kind: cut & heal!");
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/run.rs.txt");
     let text = format!(
         "//! What `export::as_test` writes; `tests/export.rs` compares and includes it.\n\n{text}"
     );
     let text = text.replacen("//!", "//", 1);
-    if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-        std::fs::write(path, &text).expect("the file");
-        return;
-    }
-    assert_eq!(
-        text,
-        include_str!("saved/run.rs.txt"),
-        "behaviour changed? RAFTWORKS_BLESS=1 cargo test -p raftworks-sim export::"
-    );
+    expect_test::expect_file!["saved/run.rs.txt"].assert_eq(&text);
 }
 
 #[test]

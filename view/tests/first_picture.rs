@@ -3,13 +3,14 @@
 //! One is the placeholder that shows the first screen while the WebAssembly module loads, after
 //! which the app resumes from the same point. The other is the election shown in the README.
 //!
-//! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test first_picture`.
+//! Regenerate them with `UPDATE_EXPECT=1 cargo test -p raftworks-view --test first_picture`.
 
 #![cfg(not(target_arch = "wasm32"))]
 
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use expect_test::expect_file;
 use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
@@ -18,10 +19,10 @@ use raftworks_view::scenarios::{chapter_file, introduction};
 use raftworks_view::t;
 use raftworks_view::timeline::caption_pacing::until_next_caption;
 
-const PLACEHOLDER_HTML: &str = "../static/first.html";
-const PLACEHOLDER_CSS: &str = "../static/first.css";
+const PLACEHOLDER_HTML: &str = "../../static/first.html";
+const PLACEHOLDER_CSS: &str = "../../static/first.css";
 
-const README_SVG: &str = "../docs/pictures/election.svg";
+const README_SVG: &str = "../../docs/pictures/election.svg";
 
 /// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
 const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 317.0)];
@@ -117,16 +118,7 @@ fn placeholder() -> (String, String) {
 #[test]
 fn generated_animations_are_up_to_date() {
     let (html, style) = placeholder();
-    for (path, text) in [
-        (PLACEHOLDER_HTML, html),
-        (PLACEHOLDER_CSS, style),
-        (README_SVG, election_svg()),
-    ] {
-        if std::env::var_os("RAFTWORKS_BLESS").is_some() {
-            std::fs::write(path, text).unwrap();
-        } else {
-            let on_disk = std::fs::read_to_string(path).unwrap_or_default();
-            assert!(on_disk == text, "{path} is out of date");
-        }
-    }
+    expect_file![PLACEHOLDER_HTML].assert_eq(&html);
+    expect_file![PLACEHOLDER_CSS].assert_eq(&style);
+    expect_file![README_SVG].assert_eq(&election_svg());
 }
