@@ -1,5 +1,7 @@
 //! A small seeded RNG for election timeouts (§5.2) and read IDs. The application supplies the seed,
 //! so runs are reproducible.
+//!
+//! The simulator has its own copy, because sharing this one would make it part of the public API.
 
 /// The `SplitMix64` generator (Steele, Lea and Flood, 2014). Its nth output depends only on the
 /// seed and n.

@@ -68,6 +68,7 @@ pub use node::host::Host;
 pub use node::kv_store::Store;
 pub use node::state::{FollowerProgress, LogView, SimNode, SnapshotProgress};
 pub use replay::digest::Digest;
+pub use rng::splitmix::SplitMix64;
 pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
 };

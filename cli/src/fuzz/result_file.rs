@@ -191,10 +191,7 @@ pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
 
 /// Hashes a seed together with its digest.
 fn hash_seed_and_digest(seed: u64, digest: u64) -> u64 {
-    let mut hash = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ digest;
-    hash = (hash ^ (hash >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-    hash = (hash ^ (hash >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-    hash ^ (hash >> 31)
+    raftworks_sim::replay::digest::avalanche(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ digest)
 }
 
 fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {

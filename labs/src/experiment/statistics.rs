@@ -5,6 +5,7 @@
 //! bootstrap). Samples that are compared come from the same seeds and are resampled together (a
 //! paired bootstrap), which detects differences much smaller than the variation between runs.
 
+use raftworks_sim::SplitMix64;
 use raftworks_sim::world::settings::{DelayDistribution, DistributionShape};
 
 /// Number of seconds in an average year of 365.25 days.
@@ -225,7 +226,7 @@ fn bootstrap_interval(
     let estimates = Sample::new((0..RESAMPLES).map(|resample| {
         weights.fill(0);
         for draw in 0..run_count as u64 {
-            weights[splitmix64(resample << 32 | draw) as usize % run_count] += 1;
+            weights[SplitMix64::output_at(resample << 32 | draw) as usize % run_count] += 1;
         }
         estimate(&weights)
     }));
@@ -233,14 +234,6 @@ fn bootstrap_interval(
     // constant gives 95% coverage at `MIN_RUNS`.
     let tail = 0.025 * (-16.5 / measured as f64).exp();
     (estimates.quantile(tail), estimates.quantile(1.0 - tail))
-}
-
-/// Returns the output of the `SplitMix64` generator at `index`, so that intervals are reproducible.
-fn splitmix64(index: u64) -> u64 {
-    let mut z = index.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-    z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-    z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-    z ^ (z >> 31)
 }
 
 /// Returns the median of a delay distribution, in microseconds.
@@ -297,7 +290,8 @@ mod tests {
     #[test]
     fn intervals_contain_the_true_value_as_often_as_stated() {
         // The median and the mean of the uniform distribution are both 0.5.
-        let uniform = |index: u64| (splitmix64(1 << 60 | index) >> 11) as f64 / 2_f64.powi(53);
+        let uniform =
+            |index: u64| (SplitMix64::output_at(1 << 60 | index) >> 11) as f64 / 2_f64.powi(53);
         for statistic in [Statistic::MEDIAN, Statistic::Mean] {
             let hits = (0..300).filter(|trial| {
                 let sample = Sample::new((0..10).map(|run| uniform(trial * 10 + run)));

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use raftworks_sim::Scenario;
+use raftworks_sim::{Scenario, SplitMix64};
 
 /// Returns the seeds of the clusters to check: `LAB_CLUSTERS` if it is set, or else `0..default`.
 pub(crate) fn cluster_seeds(default: u64) -> Range<u64> {
@@ -24,7 +24,7 @@ pub(crate) fn random_cluster(seed: u64) -> Scenario {
 
 /// Returns the source of [`random_cluster`], for failure messages.
 pub(crate) fn random_cluster_text(seed: u64) -> String {
-    let rng = &mut Rng(seed);
+    let rng = &mut Rng::new(seed);
     let servers = rng.pick(&[1, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 9]);
     let timeout_us = 1_000 * rng.pick(&[10, 50, 150, 150, 150, 150, 300, 1_000, 1_000, 5_000]);
     let mut lines = vec![
@@ -57,16 +57,17 @@ fn delays(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
     ])
 }
 
-/// A `SplitMix64` generator.
-pub(crate) struct Rng(pub(crate) u64);
+/// A source of random choices.
+pub(crate) struct Rng(SplitMix64);
 
 impl Rng {
+    pub(crate) fn new(seed: u64) -> Rng {
+        Rng(SplitMix64::new(seed))
+    }
+
     /// Returns a number in `min..=max`.
     pub(crate) fn between(&mut self, min: u64, max: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut bits = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        min + (bits ^ bits >> 31) % (max - min + 1)
+        self.0.between(min, max)
     }
 
     /// Returns `true` with the given probability.

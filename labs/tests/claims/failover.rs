@@ -42,7 +42,7 @@ impl Oracle<'_> {
                 .node()
                 .config()
                 .heartbeat_interval_us;
-            let delay_us = longest_timeout_us(&world) + Rng(seed).between(0, heartbeat_us);
+            let delay_us = longest_timeout_us(&world) + Rng::new(seed).between(0, heartbeat_us);
             let crash = world.now().after_us(delay_us);
             while world.next_event_by(crash).is_some() {}
             let term = world.host(world.leader()?)?.node().term().0;

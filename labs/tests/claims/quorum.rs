@@ -204,7 +204,7 @@ impl Tally {
 fn for_random_moments(kinds: &[&str], check: impl Fn(&mut Tally, &Fork, &mut Rng)) {
     let mut tally = Tally::default();
     for seed in cluster_seeds(16) {
-        let (scenario, rng) = (Arc::new(random_cluster(seed)), &mut Rng(!seed));
+        let (scenario, rng) = (Arc::new(random_cluster(seed)), &mut Rng::new(!seed));
         let mut fork = Fork {
             world: World::new(Arc::clone(&scenario), scenario.seed),
             history: random_cluster_text(seed),

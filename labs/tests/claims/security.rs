@@ -160,7 +160,7 @@ fn attack_outcomes_are_backed_by_evidence() {
     let mut failures = Vec::new();
     let (mut total, mut undecided) = (0, 0);
     for seed in cluster_seeds(4) {
-        let mut rng = Rng(seed);
+        let mut rng = Rng::new(seed);
         for &threat in THREATS {
             for protection in [Protection::Off, rng.pick(&PROTECTIONS[1..])] {
                 let result = run_attack(&threat.scenario(protection).unwrap(), seed);

@@ -15,7 +15,7 @@ pub(crate) fn mix(hash: u64, word: u64) -> u64 {
 /// Applies the `SplitMix64` finalizer, so that every output bit depends on every input bit. Used
 /// for random number generation.
 #[inline]
-pub(crate) fn avalanche(mut hash: u64) -> u64 {
+pub fn avalanche(mut hash: u64) -> u64 {
     hash = (hash ^ (hash >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
     hash = (hash ^ (hash >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
     hash ^ (hash >> 31)

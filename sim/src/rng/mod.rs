@@ -10,6 +10,7 @@
 //! [`lognormal`] samples latencies in fixed-point arithmetic.
 
 pub(crate) mod lognormal;
+pub(crate) mod splitmix;
 
 use crate::replay::digest::{avalanche, mix};
 use crate::rng::lognormal::LogNormalCache;

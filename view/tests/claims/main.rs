@@ -78,7 +78,7 @@ fn generate(seed: u64, rng: &mut runs::Rng) -> (Scenario, Time) {
 fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)) -> Tally {
     let mut tally = Tally::default();
     for seed in seeds {
-        let rng = &mut runs::Rng(seed);
+        let rng = &mut runs::Rng::new(seed);
         let (scenario, until) = generate(seed, rng);
         let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
         let mut news = news::Reports::default();
@@ -100,8 +100,8 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)
             status::check(world, &status, &commits, &mut tally);
             reports::check(world, &commits, &mut tally);
             health_check::check(world, &runs::action(rng, world), &mut tally);
-            news.check(&run, &mut runs::Rng(time), &mut tally);
-            why::check(&run, &mut runs::Rng(time), &mut tally);
+            news.check(&run, &mut runs::Rng::new(time), &mut tally);
+            why::check(&run, &mut runs::Rng::new(time), &mut tally);
             violations::check(&run, &mut tally);
             for failure in &mut tally.failures[known..] {
                 let at = world.now().0;
@@ -132,7 +132,10 @@ fn every_statement_about_a_random_run_is_true() {
         tally.checked
     );
     if seeds.end - seeds.start == 1 {
-        println!("{}", generate(seeds.start, &mut runs::Rng(seeds.start)).0);
+        println!(
+            "{}",
+            generate(seeds.start, &mut runs::Rng::new(seeds.start)).0
+        );
         return assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
     }
     assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));

@@ -6,17 +6,18 @@
 
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 use raftworks_sim::scenario::{ScenarioStep, parse_action};
-use raftworks_sim::{Action, Rule, Scenario, Time, World};
+use raftworks_sim::{Action, Rule, Scenario, SplitMix64, Time, World};
 
-/// A `SplitMix64` generator.
-pub(crate) struct Rng(pub(crate) u64);
+/// A source of random choices.
+pub(crate) struct Rng(SplitMix64);
 
 impl Rng {
+    pub(crate) fn new(seed: u64) -> Rng {
+        Rng(SplitMix64::new(seed))
+    }
+
     pub(crate) fn between(&mut self, min: u64, max: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut bits = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        min + (bits ^ bits >> 31) % (max - min + 1)
+        self.0.between(min, max)
     }
 
     /// Returns one of the `;`-separated `choices`.

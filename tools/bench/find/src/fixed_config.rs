@@ -8,22 +8,18 @@
 use raftworks_core::{ServerId, Time};
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, ClientSettings, ClusterSettings, LinkSettings};
-use raftworks_sim::{DelayDistribution, Scenario, Selector};
+use raftworks_sim::{DelayDistribution, Scenario, Selector, SplitMix64};
 
 const SERVERS: u64 = 5;
 /// Duration of fault injection, the same as in a swarm run.
 const FAULT_PHASE_US: u64 = 10_000_000;
 
-/// SplitMix64 generator for the fault schedule.
-struct FaultRng(u64);
+/// Generator of the fault schedule.
+struct FaultRng(SplitMix64);
 
 impl FaultRng {
     fn between(&mut self, low: u64, high: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut bits = self.0;
-        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        low + (bits ^ (bits >> 31)) % (high - low + 1)
+        self.0.between(low, high)
     }
 
     fn server(&mut self) -> Selector {
@@ -53,7 +49,7 @@ impl FaultRng {
 
 /// Generates the scenario for `seed`.
 pub fn scenario(seed: u64) -> Scenario {
-    let mut rng = FaultRng(seed);
+    let mut rng = FaultRng(SplitMix64::new(seed));
     let mut steps = vec![(FAULT_PHASE_US, Action::Settle)];
     let mut time_us = rng.between(250_000, 750_000);
     while time_us < FAULT_PHASE_US {
