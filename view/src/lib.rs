@@ -20,7 +20,6 @@
 //! - `describe`: names and sentences for the simulator's values.
 //! - `i18n`: the message catalogs and number formatting.
 //! - `markup`: escaping, SVG and number formatting.
-//! - `sort`: sorting of short lists.
 
 #![cfg_attr(
     not(test),
@@ -40,7 +39,6 @@ pub mod recording;
 pub mod scenarios;
 pub mod selection;
 pub mod sequence;
-mod sort;
 pub mod timeline;
 
 #[cfg(test)]

@@ -1,4 +1,6 @@
 //! CSV output for the playground and the CLI.
+//!
+//! The `csv` crate would only add the commas: it does not defuse formulas, as [`escape::csv`] does.
 
 use raftworks_view::markup::escape;
 use raftworks_view::markup::number::Fixed;

@@ -7,7 +7,6 @@ use raftworks_sim::{ServerId, World};
 
 use super::{ClusterLayout, DrawOptions, SvgPart};
 use crate::markup::svg::{Drawing, Point, curve_to, polyline};
-use crate::sort::sort_short;
 
 /// CSS classes of the tints. They are neutral, because hues identify terms.
 const TINTS: [&str; 2] = ["side", "side shaded"];
@@ -60,7 +59,7 @@ pub(super) fn draw_sides(layout: &ClusterLayout, sides: &[usize]) -> Option<SvgP
     let size = |side: usize| sides.iter().filter(|other| **other == side).count();
     // Draw the largest side first, so that the bridges of smaller sides cross over it.
     let mut order: Vec<usize> = (0..sides.len()).filter(|side| size(*side) > 0).collect();
-    sort_short(&mut order, |side| sides.len() - size(*side));
+    order.sort_unstable_by_key(|&side| (std::cmp::Reverse(size(side)), side));
     let mut drawing = Drawing::default();
     for (rank, side) in order.into_iter().enumerate() {
         let own: Vec<&Vec<usize>> = runs.iter().filter(|run| sides[run[0]] == side).collect();

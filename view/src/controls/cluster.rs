@@ -6,7 +6,6 @@ use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, To
 use super::{
     Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link, server, setup,
 };
-use crate::sort::sort_short;
 
 pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
     let world = run.world();
@@ -60,7 +59,7 @@ fn timers(world: &World) -> Vec<Control> {
         .iter()
         .filter_map(|host| remaining_us(world, host))
         .collect();
-    sort_short(&mut waiting, |&(id, remaining_us)| (remaining_us, id));
+    waiting.sort_unstable_by_key(|&(id, remaining_us)| (remaining_us, id));
     let (Some(&(_, first_us)), Some(&(_, last_us))) = (waiting.first(), waiting.last()) else {
         return Vec::new();
     };

@@ -15,7 +15,6 @@ use crate::explain::news;
 use crate::explain::status::{Repair, cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
-use crate::sort::sort_short;
 use crate::timeline::Playhead;
 use crate::timeline::caption_pacing::split_first_sentence;
 use crate::{describe, t};
@@ -190,7 +189,8 @@ fn icon_offsets(world: &World, marked: &str, rest_of_caption: &str) -> Vec<(usiz
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
         .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)))
         .collect();
-    sort_short(&mut found, |(offset, _)| *offset);
+    // Words for different icons never end at the same offset.
+    found.sort_unstable_by_key(|&(offset, _)| offset);
     found
 }
 

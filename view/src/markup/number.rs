@@ -1,8 +1,5 @@
 //! Formats numbers, such as pixel coordinates, with a limited number of decimal places. For
 //! example, `tenths(12.34)` is displayed as `12.3`.
-//!
-//! The standard library's exact float formatting adds about 20 kB to the wasm module. Drawings need
-//! only one decimal place, so this module formats through integers instead.
 
 use std::fmt;
 
@@ -12,22 +9,10 @@ pub struct Fixed(pub f64, pub u32);
 
 impl fmt::Display for Fixed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let scale = 10_u64.pow(self.1);
-        let scaled = (self.0.abs() * scale as f64).round() as u64;
-        let (whole, mut fraction) = (scaled / scale, scaled % scale);
-        if self.0 < 0.0 && scaled > 0 {
-            f.write_str("-")?;
-        }
-        write!(f, "{whole}")?;
-        if fraction == 0 {
-            return Ok(());
-        }
-        let mut digits = self.1 as usize;
-        while fraction.is_multiple_of(10) {
-            fraction /= 10;
-            digits -= 1;
-        }
-        write!(f, ".{fraction:0digits$}")
+        let scale = 10_u64.pow(self.1) as f64;
+        // The cast turns -0 and NaN into 0, which is valid in any SVG attribute.
+        let scaled = (self.0 * scale).round() as i64;
+        write!(f, "{}", scaled as f64 / scale)
     }
 }
 
@@ -46,6 +31,7 @@ mod tests {
             (Fixed(1.0, 1), "1"),
             (Fixed(-0.96, 1), "-1"),
             (Fixed(-0.04, 1), "0"),
+            (Fixed(f64::NAN, 1), "0"),
             (Fixed(12.34, 1), "12.3"),
             (Fixed(0.05, 3), "0.05"),
             (Fixed(0.001, 4), "0.001"),

@@ -2,7 +2,6 @@
 //! tick for each commit. The marker for the current playback position is drawn separately.
 
 use crate::markup::svg::{Anchor, Drawing, Point};
-use crate::sort::sort_short;
 use crate::t;
 use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
 
@@ -177,8 +176,8 @@ fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> 
             placed.push((milestone, from, to));
         }
     }
-    // Non-negative floats sort in the same order as their bit patterns.
-    sort_short(&mut placed, |(_, x, _)| x.to_bits());
+    // The labels do not overlap, so no two start at the same position.
+    placed.sort_unstable_by(|(_, left, _), (_, right, _)| left.total_cmp(right));
     placed
         .into_iter()
         .map(|(milestone, x, _)| (milestone, x))

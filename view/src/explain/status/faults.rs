@@ -7,7 +7,6 @@ use raftworks_sim::{ServerId, World};
 
 use super::Claim;
 use crate::describe::{number_word, servers_or_count};
-use crate::sort::sort_short;
 use crate::{about_servers, t};
 
 type DirectedLink = (ServerId, ServerId);
@@ -64,7 +63,7 @@ fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
     if !is_partition || members.len() <= 2 {
         return None;
     }
-    sort_short(&mut groups, Vec::len);
+    groups.sort_unstable_by_key(|group| (group.len(), group[0]));
     let singles = groups.iter().take_while(|group| group.len() == 1).count();
     Some(if singles + 1 >= groups.len() {
         Claim::Isolated(groups[..singles].concat())
