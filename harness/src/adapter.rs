@@ -128,7 +128,8 @@ impl<N: RaftNode> RunningNode<N> {
 
     /// Updates the copy of the log, and returns the part that differs.
     fn log_change(&mut self, status: &Status) -> Result<Option<LogChange>, NodeError> {
-        let (base, last) = (status.snapshot_index, status.last_index);
+        let base = status.snapshot_index;
+        let last = status.last_index;
         let old = &self.status;
         let moved = (base, status.snapshot_term) != (old.snapshot_index, old.snapshot_term);
         if moved {
@@ -140,6 +141,7 @@ impl<N: RaftNode> RunningNode<N> {
         let recheck_after = old
             .commit_index
             .max(common.saturating_sub(RECHECKED_ENTRIES));
+        // Compare backwards, and stop at the first unchanged entry that needs no recheck.
         let mut kept = common;
         for index in (base.saturating_add(1)..=common).rev() {
             if self.entry(index, status)? != self.entries[(index - base - 1) as usize] {

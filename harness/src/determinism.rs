@@ -14,35 +14,40 @@ const USUAL_CAUSES: &str = "The usual causes are iteration over a hash map or se
 
 /// Explains how two runs of the same scenario and seed differ, if they do.
 pub(crate) fn difference(first: &Trial, second: &Trial) -> Option<String> {
-    let steps = || {
-        let key = |life: &Life| (life.setup.id, life.setup.incarnation);
-        first.lives.iter().filter_map(move |ours| {
-            Some((
-                ours,
-                second.lives.iter().find(|life| key(life) == key(ours))?,
-            ))
-        })
-    };
-    // The text of a message may vary without any effect, so it only locates a known difference.
-    let behaves_alike = |(ours, theirs): (&Life, &Life)| {
-        let mut pairs = ours.steps.iter().zip(&theirs.steps);
-        pairs.all(|(ours, theirs)| match (&ours.result, &theirs.result) {
-            (Ok(ours), Ok(theirs)) => ours.is_like(theirs),
-            (ours, theirs) => {
-                ours.as_ref().err().map(|error| error.kind)
-                    == theirs.as_ref().err().map(|error| error.kind)
-            }
-        })
-    };
-    if first.result.digest == second.result.digest && steps().all(behaves_alike) {
+    let key = |life: &Life| (life.setup.id, life.setup.incarnation);
+    let mut pairs = Vec::new();
+    for ours in &first.lives {
+        if let Some(theirs) = second.lives.iter().find(|life| key(life) == key(ours)) {
+            pairs.push((ours, theirs));
+        }
+    }
+    if first.result.digest == second.result.digest
+        && pairs
+            .iter()
+            .all(|(ours, theirs)| behave_alike(ours, theirs))
+    {
         return None;
     }
-    let differences = steps().filter_map(|(ours, theirs)| first_difference(ours, theirs));
+    // Later differences are usually consequences of the earliest one.
+    let differences = pairs
+        .iter()
+        .filter_map(|(ours, theirs)| first_difference(ours, theirs));
     let earliest = differences.min_by_key(|(time_us, _)| *time_us);
     let place = earliest.map_or(String::new(), |(_, text)| text);
     Some(format!(
         "Two runs with the same seed differ.{place}\n{USUAL_CAUSES}"
     ))
+}
+
+/// Returns whether each step has the same effect in both lives. The text of a message or an error
+/// may vary without any effect, so it only serves to locate a known difference.
+fn behave_alike(ours: &Life, theirs: &Life) -> bool {
+    let mut steps = ours.steps.iter().zip(&theirs.steps);
+    steps.all(|(ours, theirs)| match (&ours.result, &theirs.result) {
+        (Ok(ours), Ok(theirs)) => ours.is_like(theirs),
+        (Err(ours), Err(theirs)) => ours.kind == theirs.kind,
+        _ => false,
+    })
 }
 
 /// Returns the time and a description of the first step that differs, unless its input differs too,

@@ -88,10 +88,11 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
              `Io::apply` with the number that was proposed.",
         ));
     }
-    let messages = declared
-        .reports_messages
-        .then(|| messages(trials))
-        .flatten();
+    if declared.reports_messages
+        && let Some(mistake) = messages(trials)
+    {
+        return Some(mistake);
+    }
     let has_status = |is_right: fn(&Status) -> bool| lives(trials).flat_map(statuses).any(is_right);
     let results = lives(trials)
         .flat_map(|life| &life.steps)
@@ -99,7 +100,7 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
     let mut entries = results
         .filter_map(|result| result.log.as_ref())
         .flat_map(|change| &change.entries);
-    messages.or(first([
+    first([
         (
             declared.reports_status
                 && !has_status(|status| status.role == NodeRole::Leader && status.term > 0),
@@ -133,7 +134,7 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
             "no server ever synced its records",
             "Call `Io::sync` or `Io::flush`. A crash loses all other records.",
         ),
-    ]))
+    ])
 }
 
 /// Checks that the messages that every election and write needs are described.

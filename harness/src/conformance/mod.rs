@@ -57,46 +57,25 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
 }
 
 /// Returns a declared capability and the one that it lacks to have any effect.
-fn missing_prerequisite(capabilities: &Capabilities) -> Option<(&'static str, &'static str)> {
-    let changes_members = capabilities.membership != MembershipModel::Fixed;
-    let rules = [
-        (
-            capabilities.reports_log,
-            "reports_log",
-            capabilities.reports_status,
-            "reports_status",
-        ),
-        (
-            capabilities.reports_progress,
-            "reports_progress",
-            capabilities.reports_log,
-            "reports_log",
-        ),
-        (
-            capabilities.transfers,
-            "transfers",
-            capabilities.reports_status,
-            "reports_status",
-        ),
-        (
-            changes_members,
-            "membership",
-            capabilities.reports_status,
-            "reports_status",
-        ),
-        (
-            capabilities.joint_changes,
-            "joint_changes",
-            changes_members,
-            "membership",
-        ),
-    ];
-    let mut broken = rules
-        .into_iter()
-        .filter(|&(declares, _, has, _)| declares && !has);
-    broken
-        .next()
-        .map(|(_, declared, _, needed)| (declared, needed))
+fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'static str)> {
+    let changes_members = declared.membership != MembershipModel::Fixed;
+    if declared.reports_log && !declared.reports_status {
+        return Some(("reports_log", "reports_status"));
+    }
+    if declared.reports_progress && !declared.reports_log {
+        return Some(("reports_progress", "reports_log"));
+    }
+    // The fuzzer needs the status to find the leader that it asks for a transfer or a change.
+    if declared.transfers && !declared.reports_status {
+        return Some(("transfers", "reports_status"));
+    }
+    if changes_members && !declared.reports_status {
+        return Some(("membership", "reports_status"));
+    }
+    if declared.joint_changes && !changes_members {
+        return Some(("joint_changes", "membership"));
+    }
+    None
 }
 
 /// Runs one check, adds it to `report`, and returns its verdict.
@@ -176,8 +155,10 @@ fn find_mistake(
     if let Some(mistake) = (check.inspect)(trials, &harness.implementation.capabilities()) {
         return Some((NodeErrorKind::Adapter, mistake));
     }
-    let differs = check.repeats && harness.nondeterminism(&trials[0]).is_some();
-    differs.then_some((NodeErrorKind::Nondeterminism, NONDETERMINISM))
+    if check.repeats && harness.nondeterminism(&trials[0]).is_some() {
+        return Some((NodeErrorKind::Nondeterminism, NONDETERMINISM));
+    }
+    None
 }
 
 /// Returns the advice for a failure whose cause is unknown.

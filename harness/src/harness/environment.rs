@@ -41,7 +41,10 @@ fn parse_seeds(text: &str) -> Option<Range<u64>> {
         let seed: u64 = text.parse().ok()?;
         seed..seed.checked_add(1)?
     };
-    (!seeds.is_empty()).then_some(seeds)
+    if seeds.is_empty() {
+        return None;
+    }
+    Some(seeds)
 }
 
 fn parse_patterns(text: &str) -> Vec<String> {

@@ -9,10 +9,10 @@ use std::sync::{Arc, Mutex};
 use raftworks_sim::Scenario;
 use raftworks_sim::external::{NodeErrorKind, Recording};
 use raftworks_sim::fuzz::external::{self, FailureKind};
-use raftworks_sim::fuzz::shrink::Shrinker;
+use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
 
 use super::{Harness, environment};
-use crate::report::{Failure, Report};
+use crate::report::{Failure, Report, shorten};
 use crate::sync::lock;
 use crate::trial::Trial;
 use crate::{Hang, determinism, watchdog};
@@ -93,18 +93,19 @@ impl Harness {
         let Some(first) = &trial.result.failure else {
             return;
         };
-        // A hang has been repeated already, and a broken process would only time out again.
-        let is_repeatable = !matches!(
-            first.kind,
+        let nondeterminism = match first.kind {
+            // A hang has been repeated already, a broken process would only time out again, and an
+            // unsupported scenario has not run.
             FailureKind::Hang
-                | FailureKind::Unsupported
-                | FailureKind::Error(NodeErrorKind::Process)
-        );
-        let nondeterminism = is_repeatable.then(|| self.nondeterminism(trial)).flatten();
-        let shrunk = nondeterminism
-            .is_none()
-            .then(|| self.shortest(trial, &first.kind, report));
-        let shrunk = shrunk.flatten();
+            | FailureKind::Error(NodeErrorKind::Process)
+            | FailureKind::Unsupported => None,
+            _ => self.nondeterminism(trial),
+        };
+        // Shrinking relies on each candidate failing the same way whenever it runs.
+        let shrunk = match nondeterminism {
+            None => self.shortest(trial, &first.kind, report),
+            Some(_) => None,
+        };
         let shown = shrunk.as_ref().map_or(trial, |shrunk| &shrunk.trial);
         let found = shown.result.failure.as_ref().unwrap_or(first);
         let mut failure = Failure {
@@ -130,10 +131,11 @@ impl Harness {
             servers: shown.servers.clone(),
             advice: None,
         };
-        if failure.kind != FailureKind::Unsupported {
-            report
-                .notes
-                .extend(self.save(&mut failure, shown.recording.as_ref()).err());
+        // The finding matters more than its files, so a failed write is only a note.
+        if failure.kind != FailureKind::Unsupported
+            && let Err(note) = self.save(&mut failure, shown.recording.as_ref())
+        {
+            report.notes.push(note);
         }
         report.run_command.clone_from(&self.run_command);
         report.failure = Some(failure);
@@ -142,22 +144,26 @@ impl Harness {
     /// Shrinks `trial`. Greedy shrinking can get stuck on a long scenario, so a search then tries
     /// the next failures of the same kind too.
     fn shortest(&self, trial: &Trial, kind: &FailureKind, report: &mut Report) -> Option<Shrunk> {
-        let (seed, mut best) = (trial.result.seed, self.shrunk(trial, kind)?);
+        let seed = trial.result.seed;
+        let mut best = self.shrunk(trial, kind)?;
         let mut seeds = seed.saturating_add(1)..seed.saturating_add(EXTRA_SEEDS);
+        // A scenario that the user gave must not be replaced by a random one.
         let is_search = report.first_seed.is_some();
         for _ in 0..EXTRA_FAILURES {
-            let is_stuck = is_search && best.is_minimal && best.steps() > SHORT_SCENARIO_STEPS;
-            let Some(next) = is_stuck
-                .then(|| self.next_failure(seeds.clone(), kind))
-                .flatten()
-            else {
+            // If shrinking ran out of time, it would do so for the next failure too.
+            let is_stuck = best.is_minimal && best.steps() > SHORT_SCENARIO_STEPS;
+            if !is_search || !is_stuck {
+                break;
+            }
+            let Some(next) = self.next_failure(seeds.clone(), kind) else {
                 break;
             };
             seeds.start = next.result.seed + 1;
-            let shorter = self
-                .shrunk(&next, kind)
-                .filter(|shrunk| shrunk.steps() < best.steps());
-            best = shorter.unwrap_or(best);
+            if let Some(shrunk) = self.shrunk(&next, kind)
+                && shrunk.steps() < best.steps()
+            {
+                best = shrunk;
+            }
         }
         if best.original_seed != seed {
             report.notes.push(format!(
@@ -175,15 +181,16 @@ impl Harness {
 
     /// Returns the run of the lowest of `seeds` that fails with `kind`.
     fn next_failure(&self, seeds: Range<u64>, kind: &FailureKind) -> Option<Trial> {
-        let (harness, kind, mut found) = (self.clone(), kind.clone(), None);
+        let harness = self.clone();
+        let kind = kind.clone();
         let run = move |seed| {
             let outcome = harness.generate(seed);
-            let is_wanted = outcome
-                .failure
-                .as_ref()
-                .is_some_and(|failure| failure.kind == kind);
-            is_wanted.then(|| Trial::new(&outcome))
+            if outcome.failure.as_ref()?.kind != kind {
+                return None;
+            }
+            Some(Trial::new(&outcome))
         };
+        let mut found = None;
         // A hang only ends this extra search.
         _ = self.pool.run(seeds, run, |_, trial| {
             found = trial;
@@ -197,37 +204,50 @@ impl Harness {
 
     /// Shrinks `trial`, if its `kind` of failure can be shrunk.
     fn shrunk(&self, trial: &Trial, kind: &FailureKind) -> Option<Shrunk> {
-        let target = kind.shrink_target().filter(|_| self.shrink_runs > 0)?;
-        // The smallest scenario so far and whether it is final. It outlives a candidate that hangs.
+        if self.shrink_runs == 0 {
+            return None;
+        }
+        let (smallest, is_minimal) = self.minimize(&trial.scenario, kind.shrink_target()?)?;
+        // The shrinker keeps only the scenario, and a report needs its whole run.
+        let shrunk = self.trial(&smallest).ok()?;
+        if shrunk.result.failure.as_ref()?.kind != *kind {
+            return None;
+        }
+        Some(Shrunk {
+            trial: shrunk,
+            original_seed: trial.result.seed,
+            original_steps: trial.scenario.steps.len(),
+            is_minimal,
+        })
+    }
+
+    /// Returns the smallest scenario found that reproduces `target`, and whether shrinking finished.
+    fn minimize(
+        &self,
+        scenario: &Arc<Scenario>,
+        target: ShrinkTarget,
+    ) -> Option<(Arc<Scenario>, bool)> {
+        // The worker publishes its progress, so that a candidate that hangs loses nothing.
         let progress = Arc::new(Mutex::new(None));
-        let (harness, scenario, best) = (
-            self.clone(),
-            Arc::clone(&trial.scenario),
-            Arc::clone(&progress),
-        );
+        let published = Arc::clone(&progress);
+        let harness = self.clone();
+        let scenario = Arc::clone(scenario);
         _ = self.pool.run_one(move || {
             let filter = harness.filter.clone();
-            let mut shrinker = Shrinker::with_filter(&scenario, scenario.seed, target, filter)?;
+            let Some(mut shrinker) =
+                Shrinker::with_filter(&scenario, scenario.seed, target, filter)
+            else {
+                return;
+            };
             while !shrinker.is_done()
                 && shrinker.runs() < harness.shrink_runs
                 && !harness.is_stopped()
             {
                 let is_done = shrinker.step(1);
-                *best.lock().ok()? = Some((Arc::clone(shrinker.best()), is_done));
+                *lock(&published) = Some((Arc::clone(shrinker.best()), is_done));
             }
-            Some(())
         });
-        let (best, is_done) = lock(&progress).take()?;
-        let shrunk = self.trial(&best).ok()?;
-        let failure = shrunk.result.failure.as_ref();
-        failure
-            .is_some_and(|failure| failure.kind == *kind)
-            .then_some(Shrunk {
-                trial: shrunk,
-                original_seed: trial.result.seed,
-                original_steps: trial.scenario.steps.len(),
-                is_minimal: is_done,
-            })
+        lock(&progress).take()
     }
 
     /// Writes the scenario and the recording of `failure`, and stores their paths in it.
@@ -243,11 +263,7 @@ impl Harness {
         let summary = failure.detail.lines().next().unwrap_or_default();
         let comment =
             format!("{name}: {}: {summary}", failure.kind.name()).replace(char::is_control, " ");
-        let text = format!(
-            "# {}\n{}",
-            crate::report::shorten(&comment),
-            failure.scenario
-        );
+        let text = format!("# {}\n{}", shorten(&comment), failure.scenario);
         let path = write_scenario(&directory, &stem, &text)
             .map_err(|error| write_error(&directory.join(format!("{stem}.raft")), &error))?;
         let recording_path = path.with_extension(Recording::EXTENSION);
@@ -255,14 +271,24 @@ impl Harness {
         let Some(recording) = recording else {
             return Ok(());
         };
-        let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
-        let json = json.filter(|json| json.len() <= Recording::MAX_BYTES);
-        let json = json.ok_or("The run is too long to be recorded.")?;
+        let json = playable_json(recording).ok_or("The run is too long to be recorded.")?;
         std::fs::write(&recording_path, json)
             .map_err(|error| write_error(&recording_path, &error))?;
         failure.recording_path = Some(recording_path);
         Ok(())
     }
+}
+
+/// Returns `recording` as JSON, unless the playground would refuse to load it.
+fn playable_json(recording: &Recording) -> Option<String> {
+    if recording.events() > Recording::MAX_EVENTS {
+        return None;
+    }
+    let json = recording.to_json();
+    if json.len() > Recording::MAX_BYTES {
+        return None;
+    }
+    Some(json)
 }
 
 /// Returns the words of `title` in lowercase, joined by hyphens. A program chooses its own name, so
@@ -282,7 +308,8 @@ fn file_stem(title: &str) -> String {
 fn write_scenario(directory: &Path, stem: &str, text: &str) -> io::Result<PathBuf> {
     std::fs::create_dir_all(directory)?;
     let is_same = |old: String| old.lines().skip(1).eq(text.lines().skip(1));
-    let (mut path, mut number) = (directory.join(format!("{stem}.raft")), 1_u64);
+    let mut path = directory.join(format!("{stem}.raft"));
+    let mut number = 1_u64;
     loop {
         match File::create_new(&path) {
             Ok(mut file) => return file.write_all(text.as_bytes()).map(|()| path),

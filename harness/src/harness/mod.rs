@@ -215,15 +215,18 @@ impl Harness {
         if seeds.is_empty() {
             return Err(format!("the seed range {seeds:?} is empty"));
         }
-        let (harness, start, mut failed) = (self.clone(), Instant::now(), None);
+        let harness = self.clone();
         let run = move |seed| {
             let outcome = harness.generate(seed);
-            let is_wanted = stops_at_failure && outcome.failure.is_some();
-            (
-                SeedResult::new(&outcome),
-                is_wanted.then(|| Trial::new(&outcome)),
-            )
+            // Copying a whole run is expensive, so keep it only if it will be investigated.
+            let trial = match outcome.failure {
+                Some(_) if stops_at_failure => Some(Trial::new(&outcome)),
+                _ => None,
+            };
+            (SeedResult::new(&outcome), trial)
         };
+        let start = Instant::now();
+        let mut failed = None;
         report.first_seed = Some(seeds.start);
         let searched = self.pool.run(seeds, run, |_, (result, trial)| {
             report.add(&result);
@@ -234,6 +237,7 @@ impl Harness {
             }
             ControlFlow::Continue(())
         });
+        // The hung thread still holds its run, so the report needs a second one.
         if let Err(hang) = searched {
             let harness = self.clone();
             let seed = hang.job;
@@ -241,7 +245,9 @@ impl Harness {
             report.add(&trial.result);
             failed = Some(trial);
         }
-        failed.inspect(|trial| self.investigate(trial, report));
+        if let Some(trial) = failed {
+            self.investigate(&trial, report);
+        }
         Ok(())
     }
 

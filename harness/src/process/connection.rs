@@ -85,7 +85,8 @@ impl Connection {
         let stdin = tree.child.stdin.take().expect("it is piped");
         let stdout = tree.child.stdout.take().expect("it is piped");
         let stderr = tree.child.stderr.take().expect("it is piped");
-        let ((inputs, to_write), (read, replies)) = (mpsc::channel(), mpsc::channel());
+        let (inputs, to_write) = mpsc::channel();
+        let (read, replies) = mpsc::channel();
         thread::Builder::new().spawn(move || relay(stdin, stdout, &to_write, &read))?;
         Ok(Connection {
             command: command.clone(),

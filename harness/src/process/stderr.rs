@@ -37,7 +37,8 @@ struct Shared {
 impl StderrTail {
     /// Starts reading `stream`, and passes each line to `print`.
     pub(super) fn follow(stream: ChildStderr, print: Option<fn(&str)>) -> io::Result<StderrTail> {
-        let (shared, (sender, ended)) = (Arc::<Shared>::default(), mpsc::channel());
+        let shared = Arc::<Shared>::default();
+        let (sender, ended) = mpsc::channel();
         let writer = Arc::clone(&shared);
         thread::Builder::new().spawn(move || {
             writer.read_all(stream, print);
@@ -65,7 +66,8 @@ impl StderrTail {
 
 impl Shared {
     fn read_all(&self, stream: ChildStderr, print: Option<fn(&str)>) {
-        let (mut stream, mut bytes) = (BufReader::new(stream), Vec::new());
+        let mut stream = BufReader::new(stream);
+        let mut bytes = Vec::new();
         while let Ok(1..) = (&mut stream)
             .take(MAX_LINE_BYTES)
             .read_until(b'\n', &mut bytes)

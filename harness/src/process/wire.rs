@@ -122,8 +122,11 @@ impl<'a> Request<'a> {
             Input::TransferLeadership(target) => Body::TransferLeadership { target },
             Input::Compact => Body::Compact,
         };
-        let (node, now_us) = (Some(node), Some(now_us));
-        Request { body, node, now_us }
+        Request {
+            body,
+            node: Some(node),
+            now_us: Some(now_us),
+        }
     }
 
     pub(super) fn drop(node: u64) -> Request<'a> {
@@ -260,7 +263,8 @@ fn without_position(error: &serde_json::Error) -> String {
 pub(super) fn reply(line: &[u8], seq: u64) -> Result<Object<'_>, String> {
     const HINT: &str = "debugging output belongs on standard error";
     let fields = serde_json::from_slice(line.trim_ascii_end()).map_err(|error| {
-        let (reason, column) = (without_position(&error), error.column().max(1));
+        let reason = without_position(&error);
+        let column = error.column().max(1);
         format!("wrote a line that is not a JSON object ({reason} at column {column}); {HINT}")
     })?;
     let path = Path::Reply;

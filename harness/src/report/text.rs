@@ -125,7 +125,8 @@ impl Report {
     }
 
     fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (mut violated, mut checked) = (Vec::new(), Vec::new());
+        let mut violated = Vec::new();
+        let mut checked = Vec::new();
         let mut unchecked: BTreeMap<String, Vec<&str>> = BTreeMap::new();
         let all = PROPERTIES.map(Some).into_iter().chain([None]);
         for property in all {
@@ -153,31 +154,32 @@ impl Report {
 
     /// Returns whether any run violated `property`, or liveness if it is `None`.
     fn is_violated(&self, property: Option<Property>) -> bool {
-        let mut kinds = self
-            .counts
-            .iter()
-            .chain(&self.ignored)
-            .map(|count| &count.kind);
-        kinds.any(|kind| match property {
-            Some(_) => kind.property() == property,
-            None => *kind == FailureKind::Liveness,
-        }) || property.is_some_and(|property| self.violated.contains(&property))
+        let counts = self.counts.iter().chain(&self.ignored);
+        let mut kinds = counts.map(|count| &count.kind);
+        let Some(property) = property else {
+            return kinds.any(|kind| *kind == FailureKind::Liveness);
+        };
+        // A violation that the scenario expects is no failure, and a hang is no violation.
+        self.violated.contains(&property) || kinds.any(|kind| kind.property() == Some(property))
     }
 
     fn reason_not_checked(&self, property: Option<Property>) -> Option<String> {
-        let (missing, is_exercised) = if let Some(property) = property {
-            (
-                self.capabilities.missing_for(property),
-                self.evaluations(property) > 0,
-            )
-        } else {
-            let missing = (!self.capabilities.reports_status).then_some(Requirement::Status);
-            (missing, self.checked_liveness)
+        let missing = match property {
+            Some(property) => self.capabilities.missing_for(property),
+            None if self.capabilities.reports_status => None,
+            None => Some(Requirement::Status),
         };
-        let unexercised = (!is_exercised).then(|| NEVER_EXERCISED.to_owned());
-        missing
-            .map(|requirement| requirement.to_string())
-            .or(unexercised)
+        if let Some(requirement) = missing {
+            return Some(requirement.to_string());
+        }
+        let is_exercised = match property {
+            Some(property) => self.evaluations(property) > 0,
+            None => self.checked_liveness,
+        };
+        if !is_exercised {
+            return Some(NEVER_EXERCISED.to_owned());
+        }
+        None
     }
 
     fn write_remarks(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -207,15 +209,12 @@ impl Report {
         if let Some(cause) = &failure.cause {
             write_wrapped(f, "  ", cause)?;
         }
-        let earlier = (!failure.earlier.is_empty()).then(|| {
+        if !failure.earlier.is_empty() {
             let names = failure.earlier.join("; ");
-            format!("Ignored earlier in the run: {names}.")
-        });
-        for text in earlier
-            .iter()
-            .chain(&failure.advice)
-            .chain(&failure.nondeterminism)
-        {
+            writeln!(f)?;
+            write_wrapped(f, "", &format!("Ignored earlier in the run: {names}."))?;
+        }
+        for text in failure.advice.iter().chain(&failure.nondeterminism) {
             writeln!(f)?;
             for line in text.lines() {
                 if line.starts_with(' ') {
@@ -234,7 +233,8 @@ impl Report {
         )?;
         write_indented(f, &failure.servers.join("\n"))?;
         write_scenario(f, failure)?;
-        let (found, shrunk) = (failure.seed, failure.scenario.seed);
+        let found = failure.seed;
+        let shrunk = failure.scenario.seed;
         if found != shrunk {
             writeln!(
                 f,
@@ -290,10 +290,8 @@ impl Report {
 }
 
 fn headline(failure: &Failure) -> String {
-    let (seed, time) = (
-        failure.scenario.seed,
-        format!("{:.3} s", failure.time_us as f64 / 1e6),
-    );
+    let seed = failure.scenario.seed;
+    let time = format!("{:.3} s", failure.time_us as f64 / 1e6);
     let what = match &failure.kind {
         FailureKind::Violation(property) => {
             format!("{} ({}) is violated", property.name(), property.number())
@@ -324,10 +322,8 @@ fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         }
         _ => writeln!(f, "\nScenario:")?,
     }
-    let (text, defaults) = (
-        failure.scenario.to_string(),
-        Scenario::default().to_string(),
-    );
+    let text = failure.scenario.to_string();
+    let defaults = Scenario::default().to_string();
     let is_default = |line: &str| {
         !line.starts_with("servers") && defaults.lines().any(|default| default == line)
     };

@@ -27,9 +27,12 @@ pub(super) fn describe(world: &World, lives: &[Life]) -> Vec<String> {
 }
 
 fn state(world: &World, host: &Host) -> String {
-    let (node, capabilities) = (host.node(), world.capabilities().unwrap_or_default());
+    let node = host.node();
+    let capabilities = world.capabilities().unwrap_or_default();
     let mut parts = Vec::new();
-    parts.extend(host.is_paused().then(|| "paused".to_owned()));
+    if host.is_paused() {
+        parts.push("paused".to_owned());
+    }
     if capabilities.reports_status {
         parts.push(format!("{} in term {}", node.role(), node.term()));
         if capabilities.reports_log {

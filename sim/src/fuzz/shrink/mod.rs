@@ -77,7 +77,8 @@ impl Shrinker {
 
     /// Tries up to `candidates` candidates, and returns whether shrinking has finished.
     pub fn step(&mut self, candidates: u32) -> bool {
-        let (target, filter) = (self.target, &self.filter);
+        let target = self.target;
+        let filter = &self.filter;
         for _ in 0..candidates {
             if self.search.is_done() {
                 break;
@@ -215,6 +216,7 @@ impl Search {
             return false;
         };
         let is_external = candidate.implementation.is_some();
+        // Give the candidate time to fail later. Its end is moved back to the failure below.
         if is_external {
             candidate.until = candidate.until.after_us(DELAY_SLACK_US);
         }
@@ -228,10 +230,13 @@ impl Search {
         let max_events =
             self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
         let mut candidate = Arc::new(candidate);
-        let failure = oracle(&candidate, max_events);
-        let Some(failure) = failure.filter(|failure| failure.has_same_cause(&self.failure)) else {
+        let Some(failure) = oracle(&candidate, max_events) else {
             return false;
         };
+        // A smaller scenario that fails for another reason would hide the original bug.
+        if !failure.has_same_cause(&self.failure) {
+            return false;
+        }
         if is_external {
             let deadlines = candidate
                 .expectations

@@ -19,7 +19,8 @@ const SEEDS_PER_REMOVAL: usize = 4;
 /// Proposes removing each server, starting with the last, which needs no renumbering.
 pub(super) fn remove_server(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let servers = best.cluster.servers;
-    let (server, seed) = (cursor / SEEDS_PER_REMOVAL, cursor % SEEDS_PER_REMOVAL);
+    let server = cursor / SEEDS_PER_REMOVAL;
+    let seed = cursor % SEEDS_PER_REMOVAL;
     if server as u64 >= servers || servers < 2 {
         return PassResult::Exhausted;
     }

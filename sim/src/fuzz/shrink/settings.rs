@@ -26,7 +26,8 @@ pub(super) fn reset_setting(best: &Scenario, _: &FailurePoint, cursor: usize) ->
     let resets: [&dyn Fn(&mut ClusterSettings); 12] = [
         // First try resetting everything at once.
         &|cluster| {
-            let (servers, clients) = (cluster.servers, cluster.clients.clone());
+            let servers = cluster.servers;
+            let clients = cluster.clients.clone();
             let logs = cluster.logs.clone();
             *cluster = ClusterSettings {
                 servers,

@@ -74,13 +74,20 @@ impl ShrinkTarget {
 
     /// Returns the failure of a fuzzing run, if any.
     pub fn from_swarm_result(result: &SwarmResult) -> Option<ShrinkTarget> {
-        let violated = result.violations.first();
-        let aborted = result.abort_reason.as_ref();
-        let late = result.liveness.as_ref().filter(|verdict| !verdict.holds());
-        violated
-            .map(|violation| ShrinkTarget::Violates(violation.property))
-            .or(aborted.map(ShrinkTarget::from_abort_reason))
-            .or(late.map(|_| ShrinkTarget::DoesNotRecover))
+        if let Some(violation) = result.violations.first() {
+            return Some(ShrinkTarget::Violates(violation.property));
+        }
+        if let Some(abort_reason) = &result.abort_reason {
+            return Some(ShrinkTarget::from_abort_reason(abort_reason));
+        }
+        if result
+            .liveness
+            .as_ref()
+            .is_some_and(|liveness| !liveness.holds())
+        {
+            return Some(ShrinkTarget::DoesNotRecover);
+        }
+        None
     }
 
     /// Looks up a target by its [`name`](Self::name).
@@ -165,17 +172,19 @@ impl ShrinkTarget {
             }
         });
         let failure = outcome.failure?;
-        let missed = outcome
-            .liveness
-            .as_ref()
-            .and_then(|liveness| liveness.missed());
-        (failure.kind.shrink_target() == Some(self)).then(|| FailurePoint {
+        if failure.kind.shrink_target() != Some(self) {
+            return None;
+        }
+        // An ignored liveness failure may come first, but it is no part of another failure's cause.
+        let missed = match &outcome.liveness {
+            Some(liveness) if is_liveness => liveness.missed(),
+            _ => None,
+        };
+        Some(FailurePoint {
             event: failure.event,
             time: failure.time,
             detail: failure.to_string(),
-            missed: missed
-                .filter(|_| is_liveness)
-                .map(|result| result.requirement),
+            missed: missed.map(|result| result.requirement),
             forced_unsafely: false,
             kind: Some(failure.kind),
         })

@@ -37,10 +37,8 @@ pub(super) fn truncate_at_failure(
 /// Proposes running a step and all later ones earlier, which shortens the recording of an external
 /// implementation.
 pub(super) fn shorten_gap(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
-    let (index, shift_us) = (
-        cursor / SHIFTS_US.len(),
-        SHIFTS_US[cursor % SHIFTS_US.len()],
-    );
+    let index = cursor / SHIFTS_US.len();
+    let shift_us = SHIFTS_US[cursor % SHIFTS_US.len()];
     if best.implementation.is_none() || index >= best.steps.len() {
         return PassResult::Exhausted;
     }

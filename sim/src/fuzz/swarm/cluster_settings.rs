@@ -132,7 +132,8 @@ fn favor_snapshot_transfers(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     options.trailing = 0;
     options.chunk_bytes = rng.log_uniform(2, 64);
     options.poll_delay_us = rng.choose([0, 5_000, 20_000, 60_000]);
-    let (chunks, slots) = (rng.choose([1, 2, 4, 16, 128]), rng.choose([1, 1, 2]));
+    let chunks = rng.choose([1, 2, 4, 16, 128]);
+    let slots = rng.choose([1, 1, 2]);
     // One window of such chunks can fill a follower's queue of snapshot writes.
     if chunks > 64 && rng.percent(50) {
         options.chunk_bytes = 1;
@@ -157,7 +158,8 @@ pub(super) fn temporary_setting(
     }
     let server = ServerId(rng.between(1, cluster.servers));
     let config = cluster.server_config(server);
-    let (command_bytes, slack) = (rng.log_uniform(4, 64), rng.between(0, 1));
+    let command_bytes = rng.log_uniform(4, 64);
+    let slack = rng.between(0, 1);
     let limit = |resource: ResourceLimit, max| {
         [max, resource.value_in(&config)].map(|max| Setting::Limit(resource, max))
     };
@@ -202,7 +204,8 @@ pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: boo
 fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     let server = ServerId(rng.between(1, servers));
     let on = rng.percent(50);
-    let (few, bytes) = (rng.log_uniform(1, 8), rng.log_uniform(8, 400));
+    let few = rng.log_uniform(1, 8);
+    let bytes = rng.log_uniform(8, 400);
     let timeout = DelayDistribution::between(150_000, rng.choose([250_000, 900_000]));
     let backoff = rng.choose([
         Backoff::Redraw,
@@ -224,7 +227,8 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
         ServerOverride::Stickiness(on),
         ServerOverride::Apply(few * 1_000),
     ]);
-    let (chunk_bytes, load_us) = (rng.log_uniform(1, 64), rng.log_uniform(1_000, 500_000));
+    let chunk_bytes = rng.log_uniform(1, 64);
+    let load_us = rng.log_uniform(1_000, 500_000);
     let min_timeout_us = rng.choose([150_000, 150_000, 200_000, 300_000]);
     rng.choose([
         Setting::ElectionTimeout(DelayDistribution::between(

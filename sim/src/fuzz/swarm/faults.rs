@@ -131,8 +131,14 @@ impl<'a> FaultGenerator<'a> {
                     1 => Topology::Ring,
                     _ => Topology::Chain,
                 };
-                let shape = Injection::new(Action::Fault(Fault::Shape(shape)), [Action::Heal]);
-                (self.servers.len() > 2).then_some(shape)
+                // Two servers have only one link, so every shape leaves them connected.
+                if self.servers.len() <= 2 {
+                    return None;
+                }
+                Some(Injection::new(
+                    Action::Fault(Fault::Shape(shape)),
+                    [Action::Heal],
+                ))
             }
             FaultKind::Hold => self.hold(),
             FaultKind::Message => self.message_fault().map(once),
@@ -255,7 +261,10 @@ impl<'a> FaultGenerator<'a> {
         } else {
             (NodeInput::TimeOut, Action::TimeOut(host.id.into()))
         };
-        self.accepts(host, input).then_some(action)
+        if !self.accepts(host, input) {
+            return None;
+        }
+        Some(action)
     }
 
     /// Picks the links from or to one server: all of them, or a single one.
@@ -415,7 +424,11 @@ impl<'a> FaultGenerator<'a> {
             // Solves (1000 + skew) / (1000 - skew) = 1 + drift.
             let skew = drift_ppm / (2_000 + drift_ppm.div_ceil(1_000));
             let rate = ClockFault::Rate(self.rng.choose([1_000 - skew, 1_000 + skew]));
-            return (skew > 0).then(|| Injection::new(clock(rate), []));
+            // A bound this tight leaves no room for a fault.
+            if skew == 0 {
+                return None;
+            }
+            return Some(Injection::new(clock(rate), []));
         }
         let us = self.rng.log_uniform(1_000, 2_000_000);
         let rate = self.rng.log_uniform(200, 4_000) as u32;
@@ -449,9 +462,10 @@ impl<'a> FaultGenerator<'a> {
             Some(id) if self.rng.percent(70) => id,
             _ => self.host(|host| host.id != leader.id)?.id,
         };
-        let accepted = self.accepts(leader, NodeInput::TransferLeadership(to));
-        let to = to.into();
-        accepted.then_some(Action::Transfer { to, by })
+        if !self.accepts(leader, NodeInput::TransferLeadership(to)) {
+            return None;
+        }
+        Some(Action::Transfer { to: to.into(), by })
     }
 
     fn membership_change(&mut self) -> Option<Action> {

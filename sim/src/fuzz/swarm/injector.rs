@@ -190,7 +190,10 @@ impl FaultInjector {
         }
         let next_event = world.next_time().unwrap_or(until);
         loop {
-            let &(planned, _) = self.agenda.last().filter(|(time, _)| *time <= next_event)?;
+            let &(planned, _) = self.agenda.last()?;
+            if planned > next_event {
+                return None;
+            }
             // Steps precede all other events of their instant.
             let kind = world.last_event().map(|event| &event.kind);
             let follows_action = matches!(kind, Some(EventKind::Acted { .. }));
@@ -309,8 +312,14 @@ impl FaultInjector {
 
     /// Returns `kind` with a probability of `percent`%, and otherwise any enabled kind.
     fn usually(&mut self, kind: FaultKind, percent: u64) -> FaultKind {
-        let other = self.rng.pick(&self.kinds);
-        other.filter(|_| !self.rng.percent(percent)).unwrap_or(kind)
+        let Some(other) = self.rng.pick(&self.kinds) else {
+            return kind;
+        };
+        if self.rng.percent(percent) {
+            kind
+        } else {
+            other
+        }
     }
 
     /// Returns no delay, or one within which a write and a round trip could still be pending.
@@ -439,10 +448,12 @@ impl FaultInjector {
 
     /// Restarts all servers, so that `newest` selects the most up-to-date log on any disk.
     fn outage(&mut self, now: Time) {
-        let (target, fault) = (Selector::All, DiskFault::Healthy);
         self.ready.extend([
             Action::Crash(Selector::All),
-            Action::Fault(Fault::Disk { target, fault }),
+            Action::Fault(Fault::Disk {
+                target: Selector::All,
+                fault: DiskFault::Healthy,
+            }),
             Action::Restart(Selector::All),
         ]);
         self.agenda.push((now, Task::Force));

@@ -62,7 +62,10 @@ pub(super) fn change(
         let target = change.target().map(|target| world.resolve(target));
         let request = to_core_change(&change, &target.unwrap_or_default()).ok()?;
         let reply = node.step(now, NodeInput::ChangeMembership(request));
-        (!matches!(reply, NodeReply::Refused(_))).then_some(change)
+        match reply {
+            NodeReply::Refused(_) => None,
+            _ => Some(change),
+        }
     })
 }
 
@@ -87,7 +90,10 @@ pub(super) fn external_change(
             change: change.clone(),
             by: None,
         };
-        (has_effect && capabilities.supports(&action)).then_some(change)
+        if !has_effect || !capabilities.supports(&action) {
+            return None;
+        }
+        Some(change)
     })
 }
 

@@ -24,11 +24,12 @@ pub(super) fn steps(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u6
     // A follower can receive new snapshots faster than it loads them. That is an overload, not a
     // bug.
     let may_starve = options.snapshot_every.is_some() && options.apply_latency.load_us > 0;
-    let speed_up = may_starve.then_some((start_us, Action::Switch(Setting::Load(0))));
-    speed_up
-        .into_iter()
-        .chain(heal(rng, world, start_us))
-        .collect()
+    let mut steps = Vec::new();
+    if may_starve {
+        steps.push((start_us, Action::Switch(Setting::Load(0))));
+    }
+    steps.extend(heal(rng, world, start_us));
+    steps
 }
 
 fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> {
@@ -72,7 +73,9 @@ fn heal_quorum(world: &World, start_us: u64) -> Vec<(u64, Action)> {
     let mut passive = world.resolve(&Selector::All);
     passive.retain(|&id| !world.settings().server_config(id).campaigns);
     // A membership change can leave too few voters that may campaign.
-    passive.retain(|_| world.choose_healed_quorum().is_err());
+    if world.choose_healed_quorum().is_ok() {
+        passive.clear();
+    }
     let enable = |id| Action::Switch(Setting::Override(id, ServerOverride::Campaign(true)));
     let actions = passive.into_iter().map(enable).chain([Action::Settle]);
     actions.map(|action| (start_us, action)).collect()
@@ -128,9 +131,11 @@ impl Generator<'_> {
 
     /// Returns `fault`, sometimes followed by a leadership transfer to its victim.
     fn with_transfer(&mut self, to: Selector, fault: Action) -> Vec<Action> {
-        let transfers = to != Selector::Leader && self.between(0, 1) == 0;
-        let transfer = transfers.then_some(Action::Transfer { to, by: None });
-        std::iter::once(fault).chain(transfer).collect()
+        // The leader cannot transfer leadership to itself.
+        if to != Selector::Leader && self.between(0, 1) == 0 {
+            return vec![fault, Action::Transfer { to, by: None }];
+        }
+        vec![fault]
     }
 
     /// Picks the leader, where a fault has the most effect, or a random voter.
