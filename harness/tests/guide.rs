@@ -41,7 +41,7 @@ fn the_guide_names_every_input_call_field_and_capability() {
             .flat_map(|start| names(item(start), "    "))
             .collect(),
         names(item("pub struct Setup "), "    pub ").collect(),
-        names(include_str!("../src/io.rs"), "    pub fn ").collect(),
+        names(include_str!("../src/node/io.rs"), "    pub fn ").collect(),
     ];
     for group in groups {
         assert!(group.len() > 10, "{group:?}");
