@@ -290,10 +290,17 @@ impl Durability {
 
     /// Returns the write after which the snapshot that this server took at `last` is durable.
     pub(crate) fn snapshot_barrier(&self, last: Index) -> WriteId {
-        if self.snapshots.iter().any(|it| it.takes() == Some(last)) {
+        if self
+            .snapshots
+            .iter()
+            .any(|snapshot| snapshot.takes() == Some(last))
+        {
             return self.barrier();
         }
-        let position = self.pending.iter().position(|it| it.takes == Some(last));
+        let position = self
+            .pending
+            .iter()
+            .position(|write| write.takes == Some(last));
         let writes = position.map_or(0, |position| (position as u64).saturating_add(1));
         WriteId(self.durable.0.saturating_add(writes))
     }

@@ -129,11 +129,11 @@ fn honors(server: &crate::common::TestServer, message: &TestMessage) -> bool {
             ..
         } => {
             let partial = server.incoming_snapshot();
-            let has = partial.is_some_and(|(it, bytes)| it.last == *last && bytes >= *received);
+            let has = partial.is_some_and(|(meta, bytes)| meta.last == *last && bytes >= *received);
             *received == 0
                 || has
                 || snapshot >= last.index
-                || partial.is_some_and(|(it, _)| it.last > *last)
+                || partial.is_some_and(|(meta, _)| meta.last > *last)
         }
         // Having the entries that the snapshot covers is as good as having the snapshot.
         Body::InstallSnapshotReply { last, .. } => {

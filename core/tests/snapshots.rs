@@ -148,7 +148,11 @@ fn snapshot_must_be_newer_than_the_previous_one() {
         } else {
             Ok(Index(index))
         };
-        assert_eq!(taken.map(|it| it.last.index), expected, "entry {index}");
+        assert_eq!(
+            taken.map(|snapshot| snapshot.last.index),
+            expected,
+            "entry {index}"
+        );
         host.flush();
     }
 }

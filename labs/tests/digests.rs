@@ -42,7 +42,7 @@ fn digests() -> String {
     for app in crdt::APP_ORDER {
         let run = Run::new(app.scenario().expect("a scenario"), 1);
         let outcome = crdt::comparison(&run).expect("a short run");
-        let [raft, crdt] = outcome.reports.map(|it| it.digest);
+        let [raft, crdt] = outcome.reports.map(|report| report.digest);
         writeln!(lines, "crdt {} {raft} {crdt}", app.name()).expect("text");
     }
     lines

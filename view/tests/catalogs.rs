@@ -23,7 +23,7 @@ fn read_all(path: &Path, extension: &str) -> String {
         let entries = fs::read_dir(path).unwrap();
         let texts = entries.map(|entry| read_all(&entry.unwrap().path(), extension));
         texts.collect()
-    } else if path.extension().is_some_and(|it| it == extension) {
+    } else if path.extension().is_some_and(|actual| actual == extension) {
         fs::read_to_string(path).unwrap()
     } else {
         String::new()
@@ -40,7 +40,7 @@ fn every_message_is_used() {
         let catalog = read_all(&folder(owner).join("locales/en"), "ftl");
         let messages = catalog
             .lines()
-            .filter(|it| it.starts_with(char::is_alphabetic));
+            .filter(|line| line.starts_with(char::is_alphabetic));
         let ids = messages.filter_map(|line| line.split([' ', '=']).next());
         let unused: Vec<&str> = ids.filter(|id| !literals.contains(id)).collect();
         assert!(unused.is_empty(), "unused messages in {owner}: {unused:?}");

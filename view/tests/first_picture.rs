@@ -54,7 +54,11 @@ fn first_chapter() -> Run {
     let scenario = Scenario::parse(chapter_file(1).unwrap().text()).unwrap();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed);
-    while run.world().caption().is_none_or(|it| it.bet.is_none()) {
+    while run
+        .world()
+        .caption()
+        .is_none_or(|caption| caption.bet.is_none())
+    {
         let (next, _) = until_next_caption(&run).unwrap();
         run.seek(next + 1);
     }

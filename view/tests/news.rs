@@ -76,10 +76,10 @@ fn dropped_entry_is_reported_with_its_retry() {
     let id = loop {
         run.step_forward();
         let mut messages = run.world().in_flight_messages();
-        let found = messages.find(|it| {
-            matches!(&it.packet, Packet::Raft(message)
+        let found = messages.find(|in_flight| {
+            matches!(&in_flight.packet, Packet::Raft(message)
                 if matches!(&message.body, Body::AppendEntries { entries, .. } if !entries.is_empty()))
-                && it.id.to == Address::Server(ServerId(3))
+                && in_flight.id.to == Address::Server(ServerId(3))
         });
         if let Some(message) = found {
             break message.id;

@@ -28,7 +28,7 @@ use raftworks_view::timeline::{Playhead, TimelineBuilder, track_svg};
 
 fn example_texts() -> Vec<String> {
     let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
-    let texts = EXAMPLES.map(|it| std::fs::read_to_string(book.join(it.path())).unwrap());
+    let texts = EXAMPLES.map(|example| std::fs::read_to_string(book.join(example.path())).unwrap());
     texts.to_vec()
 }
 
@@ -57,7 +57,12 @@ fn opening_caption(recorded: &RecordedRun) -> RecordingCaption {
 }
 
 fn verdict(recorded: &RecordedRun, check: Check) -> &Verdict {
-    &recorded.checks.iter().find(|it| it.0 == check).unwrap().1
+    &recorded
+        .checks
+        .iter()
+        .find(|entry| entry.0 == check)
+        .unwrap()
+        .1
 }
 
 fn svg(recorded: &RecordedRun, subject: ImageSubject) -> String {
@@ -77,7 +82,7 @@ fn drawing(world: &World) -> String {
     let parts = draw_cluster(world, &layout, &DrawOptions::default());
     let texts = parts
         .iter()
-        .flat_map(|it| [&*it.markup, &*it.accessible_name]);
+        .flat_map(|part| [&*part.markup, &*part.accessible_name]);
     texts.collect()
 }
 
@@ -259,7 +264,7 @@ fn a_reported_failure_is_shown_as_the_claim_of_a_test() {
         };
         assert_eq!(opening_caption(&recorded), expected);
         let last_step = recorded.counterexample().unwrap().steps.last();
-        assert_eq!(last_step.map_or(0, |it| it.event + 1), moment);
+        assert_eq!(last_step.map_or(0, |step| step.event + 1), moment);
         let view = recorded.properties();
         assert_eq!(view.violated, []);
         assert_eq!(view.reported.unwrap().moment, moment);
@@ -314,18 +319,23 @@ fn a_property_that_was_not_evaluated_never_counts_as_checked() {
     let examples = example_texts().into_iter().map(|text| play(&text).unwrap());
     for recorded in examples.chain([idle]) {
         let (view, world) = (recorded.properties(), recorded.run.world());
-        let unchecked: usize = view.unchecked.iter().map(|it| it.names.len()).sum();
+        let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
         assert_eq!(
             view.violated.len() + view.checked.len() + unchecked,
             PROPERTIES.len() + 1
         );
         for property in PROPERTIES
             .into_iter()
-            .filter(|it| view.checked.contains(&it.name()))
+            .filter(|property| view.checked.contains(&property.name()))
         {
             assert!(world.evaluations(property) > 0, "{property:?}");
             assert_eq!(world.capabilities().unwrap().missing_for(property), None);
-            assert!(world.violations().iter().all(|it| it.property != property));
+            assert!(
+                world
+                    .violations()
+                    .iter()
+                    .all(|violation| violation.property != property)
+            );
         }
     }
 }
@@ -339,7 +349,7 @@ fn state_that_is_not_reported_is_not_shown() {
         };
         fields
             .into_iter()
-            .map(|it| it.name.into_owned())
+            .map(|field| field.name.into_owned())
             .collect::<Vec<_>>()
     };
     let world = |capabilities| {
@@ -416,13 +426,13 @@ fn sentences_state_only_what_was_observed() {
         while run.step_forward().is_some() {
             let (world, sentence) = (run.world(), last_event_text(run.world()));
             assert!(
-                reasons.iter().all(|it| !sentence.contains(it)),
+                reasons.iter().all(|reason| !sentence.contains(reason)),
                 "{sentence}"
             );
-            if let Some(change) = changes.iter().position(|it| sentence.contains(it)) {
+            if let Some(change) = changes.iter().position(|change| sentence.contains(change)) {
                 let hosts = before.hosts().iter().zip(world.hosts());
                 let mut truths = hosts.flat_map(|(before, after)| true_sentences(before, after));
-                assert!(truths.any(|it| it == sentence), "{sentence}");
+                assert!(truths.any(|truth| truth == sentence), "{sentence}");
                 seen[change] = true;
             }
             let has_leader = world.hosts().iter().any(Host::is_leader);
@@ -462,19 +472,19 @@ fn no_command_changes_a_recording() {
     let server = Selection::Server(run.world().hosts()[0].id());
     assert_eq!(context_commands(run.world(), server), []);
     let commands = all_commands(&run, server, Vec::new);
-    let has = |test: fn(&UiCommand) -> bool| commands.iter().any(|it| test(&it.command));
-    assert!(!has(|it| matches!(
-        it,
+    let has = |test: fn(&UiCommand) -> bool| commands.iter().any(|item| test(&item.command));
+    assert!(!has(|command| matches!(
+        command,
         UiCommand::Act(_) | UiCommand::Restart { .. }
     )));
-    assert!(has(|it| *it == UiCommand::CloseRecording));
+    assert!(has(|command| *command == UiCommand::CloseRecording));
 }
 
 #[test]
 fn snapshots_count_toward_the_cost_of_a_recording() {
     let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
     let parse = |statuses: &[String]| {
-        let step = |it| format!("{{\"at\":0,\"in\":\"timer\",\"status\":{{{it}}}}},");
+        let step = |status| format!("{{\"at\":0,\"in\":\"timer\",\"status\":{{{status}}}}},");
         let steps: String = statuses.iter().map(step).collect();
         let text = text.replacen("\"steps\":[", &format!("\"steps\":[{steps}"), 1);
         Recording::parse(&text).err()
@@ -598,9 +608,12 @@ fn corrupt(text: &str, position: prop::sample::Index, replacement: u64, kind: u8
         0 => text
             .match_indices("true")
             .chain(text.match_indices("false"))
-            .map(|it| it.0)
+            .map(|found| found.0)
             .collect(),
-        1 | 2 => text.match_indices("\n{\"at\"").map(|it| it.0).collect(),
+        1 | 2 => text
+            .match_indices("\n{\"at\"")
+            .map(|found| found.0)
+            .collect(),
         _ => (1..text.len())
             .filter(|&at| is_digit(at) && !is_digit(at - 1))
             .collect(),

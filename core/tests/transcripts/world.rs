@@ -344,6 +344,7 @@ pub(crate) fn ids(text: &str) -> Vec<ServerId> {
 
 fn configuration(text: &str) -> Configuration {
     let (voters, learners) = text.split_once('+').unwrap_or((text, ""));
-    let members = Members::new(ids(voters)).and_then(|it| it.with_learners(ids(learners)));
+    let members =
+        Members::new(ids(voters)).and_then(|members| members.with_learners(ids(learners)));
     members.expect("members").into()
 }

@@ -45,7 +45,10 @@ struct CachedSeries {
 impl TrialCache {
     /// Queues the missing trials of a series, and returns the results that are known.
     pub fn request(&mut self, series: &Series) -> SeriesResults {
-        let cached = self.entries.iter().position(|it| it.series == *series);
+        let cached = self
+            .entries
+            .iter()
+            .position(|entry| entry.series == *series);
         let index = cached.unwrap_or_else(|| self.insert(series));
         if !self.requested.contains(&index) {
             self.requested.push(index);
@@ -83,7 +86,7 @@ impl TrialCache {
     pub fn record(&mut self, batch: BatchResults) -> bool {
         let found = self
             .entries
-            .binary_search_by_key(&batch.series_id, |it| it.id);
+            .binary_search_by_key(&batch.series_id, |entry| entry.id);
         let Ok(index) = found else {
             return false;
         };

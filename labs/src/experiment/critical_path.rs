@@ -195,7 +195,8 @@ impl LatencyBreakdown {
         };
         let total: f64 = delays.iter().sum();
         // Disks write in parallel. Unless the leader's dominates, all of them have to get faster.
-        let [leader, all] = [DelaySource::LeaderDisk, DelaySource::Disks].map(|it| it as usize);
+        let [leader, all] =
+            [DelaySource::LeaderDisk, DelaySource::Disks].map(|source| source as usize);
         let disks = delays[leader] + delays[all];
         let leader_dominates = delays[leader] > LEADER_DISK_SHARE * disks;
         delays[leader] = if leader_dominates { disks } else { 0.0 };
@@ -297,7 +298,7 @@ impl CausalGraph {
                 let input = self
                     .unpolled
                     .get_mut(&server)
-                    .and_then(|it| it.cause.take());
+                    .and_then(|unpolled| unpolled.cause.take());
                 cause = input.map(|(_, event)| event);
                 [(DelaySource::Polling, now); 3]
             }
@@ -386,7 +387,7 @@ impl CausalGraph {
     /// Returns the event in which a server learned that its last applied entry is committed.
     fn commit_of_last_applied(&self, world: &World, server: ServerId) -> Option<u64> {
         let applied = world.host(server)?.node().last_applied();
-        let host_index = world.hosts().iter().position(|it| it.id() == server)?;
+        let host_index = world.hosts().iter().position(|host| host.id() == server)?;
         let commits = self.commits.get(host_index)?;
         let first = commits.partition_point(|(index, _)| *index < applied);
         commits.get(first).map(|(_, event)| *event)

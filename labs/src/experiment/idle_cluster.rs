@@ -101,8 +101,8 @@ impl IdleRun {
     /// Returns the leader's heartbeat interval, or the cluster's if there is no leader.
     fn heartbeat_us(&self) -> u64 {
         let leader = self.world.leader().and_then(|id| self.world.host(id));
-        leader.map_or(self.world.settings().heartbeat_us, |it| {
-            it.node().config().heartbeat_interval_us
+        leader.map_or(self.world.settings().heartbeat_us, |host| {
+            host.node().config().heartbeat_interval_us
         })
     }
 

@@ -131,8 +131,8 @@ pub(super) fn success_share(scenario: &Scenario, seed: u64) -> Option<f64> {
     successes_ms.retain(|ms| ms.is_finite());
     let fastest_ms = successes_ms.iter().copied().reduce(f64::min)?;
     let end = end_of(&world);
-    let due = world.history().records().filter(|it| {
-        it.ended().is_some() || to_ms(end.0.saturating_sub(it.invoked.time.0)) > fastest_ms
+    let due = world.history().records().filter(|record| {
+        record.ended().is_some() || to_ms(end.0.saturating_sub(record.invoked.time.0)) > fastest_ms
     });
     Some(successes_ms.len() as f64 / due.count() as f64)
 }
@@ -141,7 +141,7 @@ fn requests_completed(world: &World) -> Option<usize> {
     let effects = world.last_event()?.effects.iter();
     Some(
         effects
-            .filter(|it| matches!(it, Effect::Completed { .. }))
+            .filter(|effect| matches!(effect, Effect::Completed { .. }))
             .count(),
     )
 }
@@ -150,7 +150,7 @@ fn elections_started(world: &World) -> Option<usize> {
     let notes = world.last_event()?.notes.iter();
     Some(
         notes
-            .filter(|(_, it)| matches!(it, Note::ElectionStarted { .. }))
+            .filter(|(_, note)| matches!(note, Note::ElectionStarted { .. }))
             .count(),
     )
 }

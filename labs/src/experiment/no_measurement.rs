@@ -147,7 +147,9 @@ pub(super) fn milestones(scenario: &Scenario, seed: u64) -> Vec<f64> {
         .and_then(|id| world.host(id))
         .is_some_and(Host::is_running);
     let reached = [elected, committed, injected, requested, has_leader];
-    reached.map(|it| f64::from(u8::from(it))).into()
+    reached
+        .map(|is_reached| f64::from(u8::from(is_reached)))
+        .into()
 }
 
 /// Runs a scenario, and returns the value of [`Probe::Progress`].

@@ -53,7 +53,9 @@ pub(super) fn first_election(
 pub(super) fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
     let world = run_to_end(scenario, seed, |_| {});
     let outages = world.downtime().into_iter().flat_map(Downtime::outages);
-    let lengths = outages.skip(1).map(|it| Some(it.end?.0 - it.start.0));
+    let lengths = outages
+        .skip(1)
+        .map(|outage| Some(outage.end?.0 - outage.start.0));
     lengths.collect()
 }
 
@@ -70,7 +72,7 @@ pub(super) fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
     let mut scenario = scenario.clone();
     let configs =
         (1..=scenario.cluster.servers).map(|id| scenario.cluster.server_config(ServerId(id)));
-    let heartbeat_us = configs.map(|it| it.heartbeat_interval_us).max();
+    let heartbeat_us = configs.map(|config| config.heartbeat_interval_us).max();
     let extra_us = (heartbeat_phase(seed) * heartbeat_us.unwrap_or(0) as f64) as u64;
     for step in scenario.steps.iter_mut().filter(|step| step.delay_us > 0) {
         step.delay_us += extra_us;
@@ -96,7 +98,7 @@ pub(crate) fn run_to_end(
 /// Returns whether a leader is completing writes. `world` must record its downtime.
 pub(crate) fn can_commit(world: &World) -> bool {
     let downtime = world.downtime();
-    downtime.is_some_and(|it| it.unavailable_since().is_none())
+    downtime.is_some_and(|downtime| downtime.unavailable_since().is_none())
 }
 
 fn new_world(scenario: &Arc<Scenario>, seed: u64) -> World {

@@ -11,7 +11,7 @@ pub fn distribution(metric: Metric, sample: &Sample) -> Option<String> {
     values.first()?;
     let quantiles = [0.5, 0.99].map(|fraction| sample.quantile(fraction));
     let [p50, p99] = quantiles.map(|value| AxisUnit::of(metric).format(value));
-    let percent = 100 * values.iter().filter(|it| it.is_finite()).count() / values.len();
+    let percent = 100 * values.iter().filter(|value| value.is_finite()).count() / values.len();
     Some(match metric {
         Metric::Failover if quantiles[1].is_infinite() => {
             t!("reading-failovers-incomplete", percent)

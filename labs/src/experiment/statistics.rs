@@ -81,7 +81,7 @@ impl Sample {
         for run in &self.runs {
             has_value[*run as usize] = true;
         }
-        has_value.into_iter().filter(|it| *it).count()
+        has_value.into_iter().filter(|has_value| *has_value).count()
     }
 
     /// Returns the nearest-rank quantile for a fraction from 0 to 1, or NaN if the sample is empty.
@@ -134,7 +134,7 @@ impl Sample {
         let count = self.values.len() as f64;
         let Statistic::Quantile(fraction) = statistic else {
             let mean = self.mean();
-            let squares: f64 = self.values.iter().map(|it| (it - mean).powi(2)).sum();
+            let squares: f64 = self.values.iter().map(|value| (value - mean).powi(2)).sum();
             let margin = z * (squares / (count - 1.0) / count).sqrt();
             return (mean - margin, mean + margin);
         };
@@ -160,7 +160,8 @@ impl Sample {
         Ratio {
             value: divide(self.get(statistic), baseline.get(statistic)),
             interval: bootstrap_interval(run_count, measured, |weights| {
-                let [ours, theirs] = [self, baseline].map(|it| it.weighted(statistic, weights));
+                let [ours, theirs] =
+                    [self, baseline].map(|sample| sample.weighted(statistic, weights));
                 divide(ours, theirs)
             }),
         }

@@ -54,7 +54,9 @@ fn parse_with_overrides(text: &str, overrides: &str) -> Result<Scenario, ParseEr
         let combined = [&lines.join("\n"), "\n", overrides].concat();
         let mut errors = Scenario::check(&combined).into_iter();
         let overridden = errors.find_map(|error| match error.expected {
-            Expected::Once(keyword) => lines.iter().position(|it| first_word(it) == Some(keyword)),
+            Expected::Once(keyword) => lines
+                .iter()
+                .position(|line| first_word(line) == Some(keyword)),
             _ => None,
         });
         match overridden {

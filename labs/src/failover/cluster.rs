@@ -52,8 +52,9 @@ impl Cluster {
         settings.members = current_members(world).or(settings.members);
         let is_member = |host: &&Host| {
             let members = settings.members.as_ref();
-            members
-                .is_none_or(|it| it.voters.contains(&host.id()) || it.learners.contains(&host.id()))
+            members.is_none_or(|members| {
+                members.voters.contains(&host.id()) || members.learners.contains(&host.id())
+            })
         };
         let members = || world.hosts().iter().filter(is_member);
         let pairs = members().flat_map(|from| members().map(|to| (from.id(), to.id())));
@@ -90,7 +91,11 @@ impl Cluster {
     }
 
     pub(super) fn largest_quorum(&self) -> usize {
-        let quorums = self.settings.members.as_ref().and_then(|it| it.quorums);
+        let quorums = self
+            .settings
+            .members
+            .as_ref()
+            .and_then(|members| members.quorums);
         let quorums = quorums.unwrap_or(Quorums::majority(self.voters().len()));
         quorums.election.max(quorums.commit)
     }
@@ -129,21 +134,23 @@ impl Cluster {
     pub fn longest_heartbeat_us(&self) -> u64 {
         let configs =
             (1..=self.settings.servers).map(|id| self.settings.server_config(ServerId(id)));
-        configs.fold(self.heartbeat_us(), |us, it| {
-            us.max(it.heartbeat_interval_us)
+        configs.fold(self.heartbeat_us(), |us, config| {
+            us.max(config.heartbeat_interval_us)
         })
     }
 
     /// Returns the per-server election timeouts and heartbeat intervals.
     pub fn timer_overrides(&self) -> Vec<Setting> {
         let overrides = self.settings.options.overrides.iter();
-        let timers = overrides.filter(|(_, it)| {
+        let timers = overrides.filter(|(_, setting)| {
             matches!(
-                it,
+                setting,
                 ServerOverride::ElectionTimeout(_) | ServerOverride::Heartbeat(_)
             )
         });
-        timers.map(|&(id, it)| Setting::Override(id, it)).collect()
+        timers
+            .map(|&(id, setting)| Setting::Override(id, setting))
+            .collect()
     }
 
     /// Returns the median round-trip time between the two most distant members.
@@ -193,7 +200,7 @@ impl Cluster {
     pub fn set_heartbeat(&mut self, heartbeat_us: u64) {
         self.settings.heartbeat_us = heartbeat_us;
         let overrides = &mut self.settings.options.overrides;
-        overrides.retain(|(_, it)| !matches!(it, ServerOverride::Heartbeat(_)));
+        overrides.retain(|(_, setting)| !matches!(setting, ServerOverride::Heartbeat(_)));
     }
 
     /// Gives all servers this election timeout. A server keeps its own heartbeat interval if that
@@ -202,7 +209,7 @@ impl Cluster {
     pub fn with_election_timeout(mut self, (min_us, max_us): TimeoutRange) -> Cluster {
         self.settings.election_timeout = DelayDistribution::between(min_us, max_us);
         let overrides = &mut self.settings.options.overrides;
-        overrides.retain(|(_, it)| match it {
+        overrides.retain(|(_, setting)| match setting {
             ServerOverride::ElectionTimeout(_) => false,
             ServerOverride::Heartbeat(us) => *us < min_us,
             _ => true,
@@ -294,7 +301,7 @@ impl Cluster {
         let round_trips_us = self.links.iter().filter_map(|&(from, to, there)| {
             let back = self
                 .links
-                .binary_search_by_key(&(to, from), |it| (it.0, it.1));
+                .binary_search_by_key(&(to, from), |link| (link.0, link.1));
             Some(one_way_us(there) + one_way_us(self.links[back.ok()?].2))
         });
         let longest_us = round_trips_us.max();
@@ -306,8 +313,15 @@ impl Cluster {
     /// Returns one `link` line for each sender and each of its non-default settings.
     fn initial_links(&self) -> Vec<InitialLink> {
         let mut groups: Vec<(ServerId, LinkSettings, Vec<Selector>)> = Vec::new();
-        for &(from, to, link) in self.links.iter().filter(|it| it.2 != self.settings.link) {
-            match groups.iter_mut().find(|it| (it.0, it.1) == (from, link)) {
+        for &(from, to, link) in self
+            .links
+            .iter()
+            .filter(|link| link.2 != self.settings.link)
+        {
+            match groups
+                .iter_mut()
+                .find(|group| (group.0, group.1) == (from, link))
+            {
                 Some((_, _, receivers)) => receivers.push(Selector::Server(to)),
                 None => groups.push((from, link, vec![Selector::Server(to)])),
             }

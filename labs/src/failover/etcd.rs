@@ -36,7 +36,7 @@ impl EtcdTimers {
     /// Returns the flags that give exactly these timers, if there are any.
     pub fn matching(heartbeat_us: u64, range: TimeoutRange) -> Option<EtcdTimers> {
         EtcdTimers::new(heartbeat_us / 1_000, range.0 / 1_000)
-            .filter(|it| heartbeat_us.is_multiple_of(1_000) && it.range() == range)
+            .filter(|timing| heartbeat_us.is_multiple_of(1_000) && timing.range() == range)
     }
 
     /// Returns the value of `--heartbeat-interval`.

@@ -119,8 +119,8 @@ impl FailoverCase {
     pub fn published_ms(&self, statistic: Statistic) -> Option<f64> {
         let mut published = self.published.iter();
         published
-            .find(|it| it.statistic == statistic)
-            .map(|it| it.ms)
+            .find(|value| value.statistic == statistic)
+            .map(|value| value.ms)
     }
 }
 
@@ -187,12 +187,12 @@ impl FailoverResults {
 
     /// Compares the results with the published ones.
     pub fn agreement(&self) -> Agreement {
-        let matches = |it: &PublishedValue| {
-            (self.times_ms.get(it.statistic) / it.ms - 1.0).abs() <= it.tolerance
+        let matches = |value: &PublishedValue| {
+            (self.times_ms.get(value.statistic) / value.ms - 1.0).abs() <= value.tolerance
         };
-        let may_match = |it: &PublishedValue| {
-            let (low, high) = self.times_ms.normal_interval(it.statistic, Z_DIFFERS);
-            low <= it.ms * (1.0 + it.tolerance) && high >= it.ms * (1.0 - it.tolerance)
+        let may_match = |value: &PublishedValue| {
+            let (low, high) = self.times_ms.normal_interval(value.statistic, Z_DIFFERS);
+            low <= value.ms * (1.0 + value.tolerance) && high >= value.ms * (1.0 - value.tolerance)
         };
         if self.case.published.is_empty() {
             Agreement::NotPublished
@@ -213,8 +213,8 @@ impl FailoverResults {
             .case
             .published
             .iter()
-            .filter_map(|it| match it.statistic {
-                Statistic::Quantile(fraction) => Some((it.ms, fraction)),
+            .filter_map(|value| match value.statistic {
+                Statistic::Quantile(fraction) => Some((value.ms, fraction)),
                 Statistic::Mean => None,
             });
         CdfCurve {

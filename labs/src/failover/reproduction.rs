@@ -91,8 +91,10 @@ impl MeasuringLab for ReproductionLab {
     }
 
     fn summary(&self, report: Option<&ReproductionReport>) -> LabSummary {
-        let complete = report.filter(|it| it.results.iter().all(|it| it.is_complete));
-        let counts = complete.map(|it| (it.count(Agreement::Matches), it.results.len()));
+        let complete =
+            report.filter(|report| report.results.iter().all(|results| results.is_complete));
+        let counts =
+            complete.map(|report| (report.count(Agreement::Matches), report.results.len()));
         LabSummary {
             headline: match counts {
                 None => t!("reproduction-title").to_owned(),
@@ -124,7 +126,7 @@ impl ReproductionReport {
     pub fn count(&self, agreement: Agreement) -> usize {
         self.results
             .iter()
-            .filter(|it| it.agreement() == agreement)
+            .filter(|results| results.agreement() == agreement)
             .count()
     }
 
@@ -141,7 +143,7 @@ impl ReproductionReport {
     }
 
     fn complete_results(&self) -> impl Iterator<Item = &FailoverResults> {
-        self.results.iter().filter(|it| it.is_complete)
+        self.results.iter().filter(|results| results.is_complete)
     }
 }
 
@@ -150,12 +152,17 @@ impl ExperimentReport for ReproductionReport {
         // Figure 16 has one case twice.
         let mut distinct: Vec<&FailoverResults> = Vec::new();
         for results in self.complete_results() {
-            if distinct.iter().all(|it| it.case.text != results.case.text) {
+            if distinct
+                .iter()
+                .all(|other| other.case.text != results.case.text)
+            {
                 distinct.push(results);
             }
         }
-        let curves: Vec<CdfCurve<'_>> =
-            distinct.iter().map(|it| it.curve(short_name(it))).collect();
+        let curves: Vec<CdfCurve<'_>> = distinct
+            .iter()
+            .map(|results| results.curve(short_name(results)))
+            .collect();
         let values = curves.iter().flat_map(|curve| curve.sample.values());
         let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
         let legend = match self.preset {
@@ -172,7 +179,7 @@ impl ExperimentReport for ReproductionReport {
     fn reading(&self) -> Option<String> {
         let named = self
             .complete_results()
-            .map(|it| (short_name(it), &it.times_ms));
+            .map(|results| (short_name(results), &results.times_ms));
         reading::extremes(Metric::Failover, named)
     }
 

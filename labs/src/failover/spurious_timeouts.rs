@@ -93,7 +93,9 @@ impl LeaderLink {
         };
         // A round trip is late only if one direction takes more than half of the time.
         let misses = self.heartbeat_times_us(window_us as f64).map(|age_us| {
-            let one_way = all.iter().map(|it| miss_probability(it.link, age_us / 2.0));
+            let one_way = all
+                .iter()
+                .map(|peer| miss_probability(peer.link, age_us / 2.0));
             (2.0 * one_way.fold(0.0, f64::max)).min(1.0)
         });
         misses.product()

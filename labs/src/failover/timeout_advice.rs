@@ -185,7 +185,12 @@ impl TimeoutSearch {
             return None;
         };
         // The bound misses causes other than the network, such as a limit on the message rate.
-        let total = |index: usize| watched.trials().map(|(_, it)| it[index]).sum::<f64>();
+        let total = |index: usize| {
+            watched
+                .trials()
+                .map(|(_, values)| values[index])
+                .sum::<f64>()
+        };
         let simulated_per_year = total(0) / total(1).max(1e-6) * SECONDS_PER_YEAR;
         Some(TimeoutAssessment {
             failover_ms: crashes
@@ -223,7 +228,8 @@ impl Experiment for TimeoutSearch {
                 report.best = Some(best);
             }
         }
-        let is_fine = |it: &TimeoutAssessment| it.is_stable() && it.fails_over();
+        let is_fine =
+            |assessment: &TimeoutAssessment| assessment.is_stable() && assessment.fails_over();
         if report.best.is_none() && report.current.as_ref().is_some_and(is_fine) {
             report.advice = TimeoutAdvice::Keep;
         }
@@ -276,7 +282,9 @@ impl TimeoutReport {
     /// Returns the actions that give `running` the recommended timers, if there are any.
     pub fn actions(&self, running: &Cluster) -> Vec<Action> {
         let recommended = self.recommended();
-        recommended.map_or(Vec::new(), |it| running.switch_timers_to(&it.cluster))
+        recommended.map_or(Vec::new(), |assessment| {
+            running.switch_timers_to(&assessment.cluster)
+        })
     }
 
     /// Returns the per-server timers of `running` that must be removed to follow the advice.
@@ -285,14 +293,14 @@ impl TimeoutReport {
             return Vec::new();
         };
         let (mut overrides, kept) = (running.timer_overrides(), chosen.cluster.timer_overrides());
-        overrides.retain(|it| !kept.contains(it));
+        overrides.retain(|setting| !kept.contains(setting));
         overrides
     }
 
     /// Says what the advice means for the per-server timers of `running`.
     pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
         let (obsolete, mut kept) = (self.obsolete_overrides(running), running.timer_overrides());
-        kept.retain(|it| !obsolete.contains(it));
+        kept.retain(|setting| !obsolete.contains(setting));
         let list = |settings: Vec<Setting>| {
             let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
             (!lines.is_empty()).then(|| lines.join("; "))
@@ -304,11 +312,14 @@ impl TimeoutReport {
 
     /// Draws how often each timeout expires spuriously, with the assessed ranges as bands.
     fn spurious_chart(&self, chosen: &TimeoutAssessment, size: ChartSize) -> Chart {
-        let bands = self.assessments().into_iter().map(|(label, it)| Band {
-            label: t!("timeouts-band", label, count = it.spurious_text()),
-            range: it.range_ms(),
-            rate: it.spurious_per_year,
-        });
+        let bands = self
+            .assessments()
+            .into_iter()
+            .map(|(label, assessment)| Band {
+                label: t!("timeouts-band", label, count = assessment.spurious_text()),
+                range: assessment.range_ms(),
+                rate: assessment.spurious_per_year,
+            });
         let bands: Vec<Band> = bands.collect();
         let ends: Vec<f64> = bands.iter().map(|band| band.range.1).collect();
         let scale = AxisScale::from_zero(&ends, AxisUnit::Milliseconds);
@@ -323,13 +334,20 @@ impl TimeoutReport {
 
     /// Returns the assessed ranges with their labels, starting with the one to use.
     pub fn assessments(&self) -> Vec<(&'static str, &TimeoutAssessment)> {
-        let current = self.current.iter().map(|it| (t!("timeouts-current"), it));
+        let current = self
+            .current
+            .iter()
+            .map(|assessment| (t!("timeouts-current"), assessment));
         match self.recommended() {
             Some(best) => std::iter::once((t!("timeouts-recommended"), best))
                 .chain(current)
                 .collect(),
             None => current
-                .chain(self.best.iter().map(|it| (t!("timeouts-alternative"), it)))
+                .chain(
+                    self.best
+                        .iter()
+                        .map(|assessment| (t!("timeouts-alternative"), assessment)),
+                )
                 .collect(),
         }
     }
@@ -340,10 +358,10 @@ impl ExperimentReport for TimeoutReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
         let assessments = self.assessments();
         let (_, chosen) = assessments.first()?;
-        let bars = assessments.iter().map(|(label, it)| Bar {
+        let bars = assessments.iter().map(|(label, assessment)| Bar {
             label: (*label).to_owned(),
-            value: it.failover_ms.quantile(0.5),
-            text: it.median_failover_text(),
+            value: assessment.failover_ms.quantile(0.5),
+            text: assessment.median_failover_text(),
         });
         let bars: Vec<Bar> = bars.collect();
         let spurious = |size| self.spurious_chart(chosen, size);
@@ -356,7 +374,12 @@ impl ExperimentReport for TimeoutReport {
     }
 
     fn reading(&self) -> Option<String> {
-        let numbers = |it: &TimeoutAssessment| (it.spurious_text(), it.median_failover_text());
+        let numbers = |assessment: &TimeoutAssessment| {
+            (
+                assessment.spurious_text(),
+                assessment.median_failover_text(),
+            )
+        };
         Some(match (self.recommended(), &self.current) {
             (Some(best), Some(current)) => {
                 let ((count, median), (old_count, old_median)) = (numbers(best), numbers(current));

@@ -111,7 +111,9 @@ impl TimeoutParameters {
     fn parse(text: &str) -> Result<TimeoutParameters, InvalidValue<'_>> {
         let (mut parameters, mut words) = (TimeoutParameters::default(), text.split_whitespace());
         while let Some(name) = words.next() {
-            let index = ConditionField::ALL.iter().position(|it| it.name() == name);
+            let index = ConditionField::ALL
+                .iter()
+                .position(|field| field.name() == name);
             let names = ExpectedValue::OneOf("round-trip, round-trip-p99, disk, heartbeat");
             let value = words.next().unwrap_or_default();
             value.clone_into(&mut parameters.0[index.ok_or((name, names))?]);
@@ -126,7 +128,7 @@ impl LabParameters for TimeoutParameters {
     fn to_query(&self) -> Vec<(&'static str, String)> {
         let words: Vec<&str> = self
             .filled_fields()
-            .flat_map(|(it, text)| [it.name(), text])
+            .flat_map(|(field, text)| [field.name(), text])
             .collect();
         vec![(CONDITIONS_PARAM, words.join(" "))]
     }
@@ -239,8 +241,8 @@ impl MeasuringLab for TimeoutLab {
                 };
             }
         };
-        let [p50, p99] =
-            [0.5, 0.99].map(|it| AxisUnit::Milliseconds.format(chosen.failover_ms.quantile(it)));
+        let [p50, p99] = [0.5, 0.99]
+            .map(|fraction| AxisUnit::Milliseconds.format(chosen.failover_ms.quantile(fraction)));
         let mut sentences = vec![report.advice.reason().to_owned()];
         sentences.push(t!(
             "timeouts-failover",
@@ -328,7 +330,8 @@ mod tests {
                 "{text} in {drawing}"
             );
         }
-        let [best, current] = [&advice.best, &advice.current].map(|it| it.as_ref().unwrap());
+        let [best, current] =
+            [&advice.best, &advice.current].map(|assessment| assessment.as_ref().unwrap());
         let reading = advice.reading().unwrap();
         let rates = [best.spurious_text(), current.spurious_text()];
         let claim = format!(
@@ -370,12 +373,15 @@ mod tests {
         }
         let best = report.recommended().unwrap().cluster.election_timeout();
         for (host, heartbeat_us) in world.hosts().iter().zip([60_000, 50_000, 50_000]) {
-            let it = host.node().config();
+            let config = host.node().config();
             assert_eq!(
-                (it.election_timeout_min_us, it.election_timeout_max_us),
+                (
+                    config.election_timeout_min_us,
+                    config.election_timeout_max_us
+                ),
                 best
             );
-            assert_eq!(it.heartbeat_interval_us, heartbeat_us);
+            assert_eq!(config.heartbeat_interval_us, heartbeat_us);
         }
     }
 

@@ -103,14 +103,14 @@ impl Benchmark {
         };
         let analyzed = self.variants[skipped..].iter();
         let series: Vec<Series> = analyzed
-            .map(|it| Bottleneck::series(&it.scenario, &self.seeds))
+            .map(|variant| Bottleneck::series(&variant.scenario, &self.seeds))
             .collect();
         let mut bottlenecks = vec![None; skipped];
         bottlenecks.extend(
             trials
                 .results(&series)
                 .iter()
-                .map(|it| Bottleneck::find(it, self.metric)),
+                .map(|results| Bottleneck::find(results, self.metric)),
         );
         bottlenecks
     }

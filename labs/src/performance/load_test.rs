@@ -236,7 +236,7 @@ impl LoadReport {
         let runs = self
             .levels
             .first()
-            .map_or(0, |it| it.latency_ms.run_count());
+            .map_or(0, |level| level.latency_ms.run_count());
         let mut caveats = Vec::new();
         if self.omitted_clients > 0 {
             caveats.push(t!("performance-omits-clients").to_owned());
@@ -299,7 +299,8 @@ impl ExperimentReport for LoadReport {
 
     fn reading(&self) -> Option<String> {
         let levels = self.levels.iter();
-        let named = levels.map(|it| (t!("performance-rate", rate = it.rate), &it.latency_ms));
+        let named =
+            levels.map(|level| (t!("performance-rate", rate = level.rate), &level.latency_ms));
         experiment::reading::extremes(Metric::Latency, named)
     }
 

@@ -92,8 +92,10 @@ impl Experiment for PerformanceLab {
 
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<PerformanceReport> {
         match self.plan.as_ref().ok()? {
-            PerformancePlan::Benchmark(it) => it.evaluate(trials).map(PerformanceReport::Benchmark),
-            PerformancePlan::Load(it) => it.evaluate(trials).map(PerformanceReport::Load),
+            PerformancePlan::Benchmark(plan) => {
+                plan.evaluate(trials).map(PerformanceReport::Benchmark)
+            }
+            PerformancePlan::Load(plan) => plan.evaluate(trials).map(PerformanceReport::Load),
         }
     }
 }
@@ -228,8 +230,13 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
 
 /// Chooses and validates the experiment that the parameters describe.
 fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePlan, String> {
-    let describe =
-        |it: OverrideError| format!("{}: {}", it.overrides, describe::parse_problem(&it.error));
+    let describe = |error: OverrideError| {
+        format!(
+            "{}: {}",
+            error.overrides,
+            describe::parse_problem(&error.error)
+        )
+    };
     let variant = |overrides: &str| ScenarioVariant::new(text, overrides).map_err(describe);
     let PerformanceGoal::Metric(metric) = parameters.goal else {
         return Ok(PerformancePlan::Load(LoadTest {

@@ -32,7 +32,7 @@ pub(super) fn demonstration(
             }
             let sides = [first, second, others]
                 .into_iter()
-                .filter(|it| !it.is_empty());
+                .filter(|side| !side.is_empty());
             let sides = join(sides.map(|side| ids(&side)), " | ");
             let steps =
                 format!("\nat 0s partition {sides}\nat 10ms timeout {a}\nat 10ms timeout {b}");
@@ -69,7 +69,8 @@ mod tests {
         let mut played = 0;
         for count in 2..=7 {
             let voters = ids(2..=count as u64 + 1);
-            for (election, commit) in (0..count * count).map(|it| (it / count + 1, it % count + 1))
+            for (election, commit) in
+                (0..count * count).map(|pair| (pair / count + 1, pair % count + 1))
             {
                 let Some(disjoint) = disjoint_for_sizes(&voters, Quorums { election, commit })
                 else {
@@ -91,7 +92,9 @@ mod tests {
                 };
                 let violations = run.world().violations();
                 assert!(
-                    violations.iter().any(|it| is_announced(&it.detail)),
+                    violations
+                        .iter()
+                        .any(|violation| is_announced(&violation.detail)),
                     "{text}{violations:?}"
                 );
                 played += 1;

@@ -318,7 +318,9 @@ mod tests {
             let change = step
                 .change
                 .map_or("-".to_owned(), |change| change.to_string());
-            let warning = step.warning.map_or(String::new(), |it| format!(" {it:?}"));
+            let warning = step
+                .warning
+                .map_or(String::new(), |warning| format!(" {warning:?}"));
             format!("{change}: {}{warning}", step.fault_tolerance)
         };
         steps.into_iter().map(format_step).collect()

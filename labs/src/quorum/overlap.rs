@@ -96,7 +96,7 @@ mod tests {
         let sides = |reachable: u64, all: u64| {
             let disjoint =
                 disjoint_excluding_unreachable(&ids(1..=reachable), &ids(reachable + 1..=all));
-            disjoint.map(|it| it.quorums)
+            disjoint.map(|disjoint| disjoint.quorums)
         };
         assert_eq!(sides(2, 5), Some([ids([1, 2]), ids([3, 4])]));
         assert_eq!(sides(1, 3), Some([ids([1]), ids([2, 3])]));

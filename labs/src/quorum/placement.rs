@@ -65,7 +65,9 @@ fn is_vote_always_late(world: &World, candidate: &Host, voter: ServerId) -> bool
     };
     let one_way_us = |from, to| {
         let link = world.link(from, to).map(|link| link.settings);
-        link.map_or(0, |it| shortest_us(it.latency).saturating_sub(it.jitter_us))
+        link.map_or(0, |link| {
+            shortest_us(link.latency).saturating_sub(link.jitter_us)
+        })
     };
     voter != id
         && config.backoff == Backoff::Redraw

@@ -43,7 +43,9 @@ impl QuorumQuestion {
             QuorumQuestion::Leader { extra_delays_ms } => {
                 (("delays", join(extra_delays_ms, " ")), None)
             }
-            QuorumQuestion::Sizes(it) => (("quorums", join([it.election, it.commit], " ")), None),
+            QuorumQuestion::Sizes(sizes) => {
+                (("quorums", join([sizes.election, sizes.commit], " ")), None)
+            }
         };
         let flag = flag.map(|(name, value)| (name, value.to_owned()));
         std::iter::once(main).chain(flag).collect()
@@ -62,7 +64,12 @@ impl QuorumQuestion {
                 let exclude_down = has_flag(query, EXCLUDE_DOWN)?;
                 let what_if =
                     parse_parameter(query, "toggle", |text| parse_toggles(text, servers))?;
-                Ok(what_if.map(|it| QuorumQuestion::Failures(WhatIf { exclude_down, ..it })))
+                Ok(what_if.map(|what_if| {
+                    QuorumQuestion::Failures(WhatIf {
+                        exclude_down,
+                        ..what_if
+                    })
+                }))
             }
             QuorumQuestion::Members { .. } => {
                 let strategy = if has_flag(query, JOINT)? {
@@ -100,7 +107,10 @@ fn has_flag(query: &Pairs, (name, value): (&str, &'static str)) -> Result<bool, 
 }
 
 fn number(text: &str, min: u64, max: u64) -> Result<u64, InvalidValue<'_>> {
-    let number = text.parse().ok().filter(|it| (min..=max).contains(it));
+    let number = text
+        .parse()
+        .ok()
+        .filter(|number| (min..=max).contains(number));
     number.ok_or((text, ExpectedValue::NumberBetween(min, max)))
 }
 

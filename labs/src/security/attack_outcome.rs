@@ -218,7 +218,7 @@ impl Observations {
                     LossReason::TooOld,
                     LossReason::RateLimited,
                 ];
-                let slot = reasons.iter().position(|it| it == reason);
+                let slot = reasons.iter().position(|other| other == reason);
                 if let (true, Some(slot)) = (self.tampered.remove(message), slot) {
                     self.rejected[slot] += 1;
                 }
@@ -275,7 +275,7 @@ impl Observations {
             let has_paused = self.waited_until.after_us(LEADERLESS_LIMIT_US / 2) < now;
             let wait = self
                 .wait
-                .filter(|it| it.0 == client.completed() && !has_paused);
+                .filter(|wait| wait.0 == client.completed() && !has_paused);
             waiting_since = wait.map_or(now, |(_, since)| since);
             (self.wait, self.waited_until) = (Some((client.completed(), waiting_since)), now);
         }

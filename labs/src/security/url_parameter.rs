@@ -24,14 +24,16 @@ impl LabParameters for AttackCase {
 
     fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
         let threat = parse_parameter(query, ATTACK_PARAM, |name| {
-            let threat = THREATS.iter().copied().find(|it| it.name() == name);
+            let threat = THREATS.iter().copied().find(|threat| threat.name() == name);
             threat.ok_or((
                 name,
                 ExpectedValue::OneOf("replay-heartbeat, forge-votes, \u{2026}"),
             ))
         })?;
         let protection = parse_parameter(query, PROTECTION_PARAM, |name| {
-            let level = PROTECTIONS.into_iter().find(|it| it.name() == name);
+            let level = PROTECTIONS
+                .into_iter()
+                .find(|protection| protection.name() == name);
             level.ok_or((name, ExpectedValue::OneOf("off, mac, signatures, \u{2026}")))
         })?;
         let default = AttackCase::default();

@@ -69,11 +69,12 @@ pub fn view(
     results: &[AttackResult],
 ) -> Option<ThreatView> {
     let scenario = threat.scenario(protection).ok()?;
-    let index = PROTECTIONS.iter().position(|it| *it == protection)?;
+    let index = PROTECTIONS.iter().position(|level| *level == protection)?;
     let result = results.get(index)?;
     let stronger = PROTECTIONS.into_iter().zip(results).skip(index + 1);
     let own_rank = rank(result.outcome);
-    let mut stronger = stronger.filter(|(_, it)| own_rank.is_some() && rank(it.outcome) > own_rank);
+    let mut stronger =
+        stronger.filter(|(_, other)| own_rank.is_some() && rank(other.outcome) > own_rank);
     let stronger = stronger.next().map(|(protection, _)| {
         let case = AttackCase { threat, protection };
         (case, labels::protection_button(protection))

@@ -51,35 +51,50 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
     let case = format!("{case}, {app:?}:\n{scenario}");
 
     // The comparison continues for a while after the scenario has ended.
-    let executed = requests.iter().filter_map(|it| it.execution.as_ref());
-    let times = requests.iter().filter_map(|it| it.responded_at);
-    let end = times.chain(executed.map(|it| it.at)).fold(until, Time::max);
+    let executed = requests
+        .iter()
+        .filter_map(|request| request.execution.as_ref());
+    let times = requests.iter().filter_map(|request| request.responded_at);
+    let end = times
+        .chain(executed.map(|execution| execution.at))
+        .fold(until, Time::max);
     let mut world = World::new(scenario, seed);
     while world.next_event_by(end).is_some() {}
-    let is_write = |record: &&OperationRecord| matches!(&record.invocation, Invocation::Command(it) if *it.kind() != CommandKind::Get);
+    let is_write = |record: &&OperationRecord| matches!(&record.invocation, Invocation::Command(command) if *command.kind() != CommandKind::Get);
     let writes = world.history().records().filter(is_write);
-    let writes: Vec<_> = writes.filter(|it| it.invoked.time <= until).collect();
+    let writes: Vec<_> = writes
+        .filter(|record| record.invoked.time <= until)
+        .collect();
 
     assert_eq!(requests.len(), writes.len(), "{case}");
     for (request, write) in requests.iter().zip(&writes) {
-        let index = request.execution.as_ref().map(|it| it.order);
+        let index = request.execution.as_ref().map(|execution| execution.order);
         assert_eq!(
             (request.input.client, request.sent_at, request.responded_at),
             (write.client, write.invoked.time, completed_at(write)),
             "{case}"
         );
-        assert_eq!(index, write.effect.as_ref().map(|it| it.index.0), "{case}");
+        assert_eq!(
+            index,
+            write.effect.as_ref().map(|effect| effect.index.0),
+            "{case}"
+        );
     }
     let mut log = writes.clone();
-    log.retain(|it| it.effect.is_some());
-    log.sort_by_key(|it| it.effect.as_ref().map(|effect| effect.index));
+    log.retain(|record| record.effect.is_some());
+    log.sort_by_key(|record| record.effect.as_ref().map(|effect| effect.index));
     if let Some((accepted, final_value)) = model(app, &log) {
-        let executions = requests.iter().filter_map(|it| it.execution.as_ref());
+        let executions = requests
+            .iter()
+            .filter_map(|request| request.execution.as_ref());
         let mut responses: Vec<_> = executions
-            .map(|it| (it.order, it.response.accepted))
+            .map(|execution| (execution.order, execution.response.accepted))
             .collect();
         responses.sort_unstable();
-        assert!(responses.iter().map(|it| it.1).eq(accepted), "{case}");
+        assert!(
+            responses.iter().map(|response| response.1).eq(accepted),
+            "{case}"
+        );
         assert_eq!(report.final_value, final_value, "{case}");
     }
     assert!(
@@ -87,7 +102,8 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
         "{case}"
     );
     assert_ne!(report.is_linearizable, Some(false), "{case}");
-    let latency_us = |it: &&OperationRecord| Some(completed_at(it)?.0 - it.invoked.time.0);
+    let latency_us =
+        |record: &&OperationRecord| Some(completed_at(record)?.0 - record.invoked.time.0);
     assert_eq!(
         report.max_latency_us,
         writes.iter().filter_map(latency_us).max(),
@@ -104,14 +120,16 @@ fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: 
     };
     let during = partition.from..partition.until.unwrap_or(Time(u64::MAX));
     for (side, [raft, _]) in comparison.counts() {
-        let is_counted =
-            |it: &RequestRecord| side.contains(&it.server) && during.contains(&it.sent_at);
+        let is_counted = |request: &RequestRecord| {
+            side.contains(&request.server) && during.contains(&request.sent_at)
+        };
         let sent = comparison.histories[0].requests.iter().zip(writes);
         let (answered, pending): (Vec<_>, Vec<_>) = sent
             .filter(|(request, _)| is_counted(request))
             .partition(|(_, write)| completed_at(write).is_some_and(|at| at <= during.end));
         // The book says that the last 100 ms of a partition do not count towards this.
-        let is_late = |it: &OperationRecord| it.invoked.time.after_us(100_000) <= during.end;
+        let is_late =
+            |record: &OperationRecord| record.invoked.time.after_us(100_000) <= during.end;
         let pending = pending.iter().filter(|(_, write)| is_late(write)).count();
         let reported = (raft.accepted + raft.rejected, raft.pending);
         assert_eq!(reported, (answered.len(), pending), "{case}");
@@ -121,8 +139,13 @@ fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: 
 /// Servers that have applied every write of the comparison must be reported as equal.
 fn check_convergence(comparison: &CrdtComparison, world: &World, case: &str) {
     let (requests, report) = (&comparison.histories[0].requests, &comparison.reports[0]);
-    let executions = requests.iter().filter_map(|it| it.execution.as_ref());
-    let last = executions.map(|it| it.order).max().unwrap_or(0);
+    let executions = requests
+        .iter()
+        .filter_map(|request| request.execution.as_ref());
+    let last = executions
+        .map(|execution| execution.order)
+        .max()
+        .unwrap_or(0);
     let mut hosts = report.servers.iter().filter_map(|id| world.host(*id));
     let have_all = hosts.all(|host| host.node().last_applied().0 >= last);
     assert!(report.converged || !have_all, "{case}");

@@ -125,7 +125,10 @@ fn all_follow_leader(world: &World) -> bool {
 
 fn longest_timeout_us(world: &World) -> u64 {
     let configs = world.hosts().iter().map(|host| host.node().config());
-    configs.map(|it| it.election_timeout_max_us).max().unwrap()
+    configs
+        .map(|config| config.election_timeout_max_us)
+        .max()
+        .unwrap()
 }
 
 /// Runs until the leader of a term after `term` has applied its whole log.
@@ -166,11 +169,11 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
     let before = report
         .current
         .as_ref()
-        .map(|it| unchanged.check(it))
+        .map(|assessment| unchanged.check(assessment))
         .transpose()?;
     let after = report
         .recommended()
-        .map(|it| oracle(report.actions(&cluster)).check(it));
+        .map(|assessment| oracle(report.actions(&cluster)).check(assessment));
     let after = after.transpose()?;
     if let Some(best) = report.recommended().filter(|_| for_etcd) {
         let ((min_us, max_us), tick_us) = (best.cluster.election_timeout(), cluster.heartbeat_us());
@@ -179,8 +182,9 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
             return Err(format!("etcd cannot use {min_us}us..{max_us}us"));
         }
     }
-    let changes_heartbeats =
-        |it: &TimeoutAssessment| it.cluster.heartbeat_range_us() != cluster.heartbeat_range_us();
+    let changes_heartbeats = |assessment: &TimeoutAssessment| {
+        assessment.cluster.heartbeat_range_us() != cluster.heartbeat_range_us()
+    };
     if !for_etcd && report.recommended().is_some_and(changes_heartbeats) {
         return Err("the advice assumes other heartbeat intervals".to_owned());
     }
@@ -192,7 +196,10 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
         (TimeoutAdvice::Keep, Some(old), None) => is_quiet(old),
         (TimeoutAdvice::NoQuorumAfterCrash, _, None) => unchanged.failovers_ms()[0].is_infinite(),
         (TimeoutAdvice::Unreliable | TimeoutAdvice::NoFailover, Some(old), None) => {
-            let estimate = report.current.as_ref().map(|it| it.spurious_per_year);
+            let estimate = report
+                .current
+                .as_ref()
+                .map(|assessment| assessment.spurious_per_year);
             !is_quiet(old) || estimate > Some(1.0)
         }
         _ => false,

@@ -123,7 +123,7 @@ impl Fork {
     /// Returns whether the cluster has a leader and is not expected to lose it.
     fn is_steady(&self) -> bool {
         let mut fork = self.clone();
-        let terms = |world: &World| world.hosts().iter().map(|it| it.node().term()).max();
+        let terms = |world: &World| world.hosts().iter().map(|host| host.node().term()).max();
         let (leader, term) = (self.world.leader(), terms(&self.world));
         leader.is_some()
             && !depends_on_chance(&self.world)
@@ -443,7 +443,8 @@ fn advice_is_possible_and_improves_availability() {
                 text.split([' ', '%'])
                     .filter_map(|word| word.parse::<f64>().ok())
             };
-            let is_quoted = |it: f64| numbers().any(|percent| (percent - 100.0 * it).abs() < 1e-4);
+            let is_quoted =
+                |fraction: f64| numbers().any(|percent| (percent - 100.0 * fraction).abs() < 1e-4);
             new > old && is_quoted(old) && is_quoted(new) && after.confirms(&[], true)
         });
         tally.record("advice", holds, fork, &text);

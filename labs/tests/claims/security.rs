@@ -41,8 +41,9 @@ impl Evidence {
             Body::AppendEntries { entries, .. } => {
                 let commands = entries
                     .iter()
-                    .filter_map(|it| Some((it.index, it.command()?)));
-                statements.extend(commands.map(|(index, it)| (index.0, format!("{it:?}"))));
+                    .filter_map(|entry| Some((entry.index, entry.command()?)));
+                statements
+                    .extend(commands.map(|(index, command)| (index.0, format!("{command:?}"))));
                 self.commands_on_tapped_links += u64::from(is_tapped && !statements.is_empty());
             }
             _ => {}
@@ -76,8 +77,10 @@ fn collect_evidence(scenario: &Arc<Scenario>, seed: u64) -> Evidence {
                 Attack::Alter { .. } => is_altering = true,
                 Attack::ForgeChange(_) => evidence.rejected += u64::from(skipped.is_some()),
                 Attack::Hold(_) => {
-                    let held = world.in_flight_messages().filter(|it| it.held_at.is_some());
-                    hostile.extend(held.map(|it| it.id));
+                    let held = world
+                        .in_flight_messages()
+                        .filter(|message| message.held_at.is_some());
+                    hostile.extend(held.map(|message| message.id));
                 }
                 _ => hostile.extend(&event.sent),
             },
@@ -105,7 +108,7 @@ fn collect_evidence(scenario: &Arc<Scenario>, seed: u64) -> Evidence {
         let sent = event.sent.into_iter().filter(|_| is_altering);
         hostile.extend(sent.filter(|id| {
             let message = world.in_flight_message(*id);
-            message.is_some_and(|it| it.tampering.is_some())
+            message.is_some_and(|message| message.tampering.is_some())
         }));
     }
     evidence.is_violated = !world.violations().is_empty();

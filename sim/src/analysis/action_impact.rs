@@ -63,12 +63,14 @@ impl ImpactReport {
         let mut report = ImpactReport {
             at: action.time,
             until,
-            downtime_us: downtime.map_or(0, |it| it.between(action.time, until)),
+            downtime_us: downtime.map_or(0, |downtime| downtime.between(action.time, until)),
             earlier_downtime_us: action.time.0 - action.unavailable_since.unwrap_or(action.time).0,
-            is_unavailable: downtime.is_some_and(|it| it.unavailable_since().is_some()),
+            is_unavailable: downtime.is_some_and(|downtime| downtime.unavailable_since().is_some()),
             caught_up_us: caught_up_at.map(|at| at.0.saturating_sub(action.time.0)),
             replicas: ReplicaComparison::new(world),
-            violations: violations.filter(|it| it.event >= action.event).count(),
+            violations: violations
+                .filter(|violation| violation.event >= action.event)
+                .count(),
             answered: 0,
             max_latency_us: 0,
             pending: 0,

@@ -42,7 +42,8 @@ pub fn locate_request(world: &World, client: &Client) -> Option<RequestLocation>
             let log = host.node().log();
             let command = log.get(index).and_then(Entry::command);
             index > log.base().index
-                && command.is_none_or(|it| (it.client(), it.sequence()) != (id, sequence))
+                && command
+                    .is_none_or(|command| (command.client(), command.sequence()) != (id, sequence))
         };
         let found = host.pending_commands.iter().find(|(index, pending)| {
             pending.client == id && pending.sequence == sequence && !is_overwritten(**index)

@@ -108,7 +108,7 @@ fn longest_delay_us(times: impl Iterator<Item = i64>) -> i64 {
 /// constant offset.
 fn correction(all: &[ImportedObservation], times: &[i64]) -> Option<ClockCorrection> {
     let shifts = all.iter().zip(times);
-    let shifts = shifts.filter_map(|(it, time)| Some((it, time - stamp(it)?)));
+    let shifts = shifts.filter_map(|(located, time)| Some((located, time - stamp(located)?)));
     let shifts: Vec<_> = shifts.collect();
     let changes = shifts.windows(2);
     let mut changes = changes.map(|pair| (pair[1].0, pair[1].1 - pair[0].1));
@@ -182,7 +182,7 @@ fn best_fit(all: &[ImportedObservation], local: &[i64], causes: &[Option<usize>]
             let mut segments = best.segments.clone();
             let index = segments
                 .iter()
-                .position(|it| it.start < at && at < it.end)?;
+                .position(|segment| segment.start < at && at < segment.end)?;
             let end = std::mem::replace(&mut segments[index].end, at);
             segments.insert(index + 1, at..end);
             let fit = Fit::new(all, segments, local, causes);
@@ -227,7 +227,7 @@ fn order_files(all: &[ImportedObservation]) -> Vec<ImportedObservation> {
             files.partition(|file| term_range(file).is_some());
         files.sort_by_cached_key(|file| (term_range(file), middle(file)));
         for file in without_term {
-            let preceding = files.iter().rposition(|it| middle(it) < middle(file));
+            let preceding = files.iter().rposition(|other| middle(other) < middle(file));
             files.insert(preceding.map_or(0, |index| index + 1), file);
         }
         for (index, file) in files.into_iter().enumerate() {
@@ -265,7 +265,7 @@ struct Extent {
 impl Extent {
     fn of(file: &[ImportedObservation]) -> Extent {
         let times = || file.iter().filter_map(stamp);
-        let terms = || file.iter().filter_map(|it| it.observation.term);
+        let terms = || file.iter().filter_map(|located| located.observation.term);
         Extent {
             times: times().next().zip(times().next_back()),
             terms: terms().next().zip(terms().next_back()),
@@ -300,7 +300,7 @@ fn remove_overlaps(all: &mut Vec<ImportedObservation>) {
             lines.clear();
         }
         let line = imported.timestamp.clone().zip(Some(imported.text.clone()));
-        let is_repeated = line.as_ref().is_some_and(|it| lines.contains(it));
+        let is_repeated = line.as_ref().is_some_and(|line| lines.contains(line));
         imported.follows_gap |= is_overlap;
         is_overlap = imported.follows_gap && (is_repeated || (term.is_some() && term < reached));
         if !is_overlap {
@@ -373,7 +373,7 @@ fn causes(all: &[ImportedObservation]) -> Vec<Option<usize>> {
     let cause = |(imported, &term): (&ImportedObservation, &Option<u64>)| {
         let observation = &imported.observation;
         let candidate = observation.voted_for.iter().flatten();
-        let candidate = candidate.filter(|it| **it != observation.server);
+        let candidate = candidate.filter(|server| **server != observation.server);
         let voter = observation.vote_from.iter().chain(candidate).next();
         let vote = voter.and_then(|voter| votes.get(&(voter, term))?.as_ref());
         let leader = observation.leader.as_ref();
@@ -426,7 +426,10 @@ fn bounds(
 ) -> BTreeMap<(usize, usize), Bound> {
     let terms = terms(all);
     let mut term_ends = vec![None; all.len()];
-    for index in segments.iter().flat_map(|it| (it.start + 1..it.end).rev()) {
+    for index in segments
+        .iter()
+        .flat_map(|segment| (segment.start + 1..segment.end).rev())
+    {
         let ends = all[index].observation.started || terms[index] != terms[index - 1];
         term_ends[index - 1] = ends.then_some(times[index]).or(term_ends[index]);
     }
@@ -455,8 +458,8 @@ fn offsets(count: usize, bounds: &BTreeMap<(usize, usize), Bound>) -> Vec<i64> {
         degrees[effect] += 1;
     }
     let unplaced = |placed: &[Option<i64>], links: &[usize]| {
-        let unplaced = (0..count).rev().filter(|&it| placed[it].is_none());
-        unplaced.max_by_key(|&it| (links[it], degrees[it]))
+        let unplaced = (0..count).rev().filter(|&node| placed[node].is_none());
+        unplaced.max_by_key(|&node| (links[node], degrees[node]))
     };
     while let Some(next) = unplaced(&placed, &links) {
         placed[next] = Some(offset(next, &placed, bounds));
@@ -490,7 +493,9 @@ fn offset(segment: usize, placed: &[Option<i64>], bounds: &BTreeMap<(usize, usiz
     let (mut least, mut most) = (Vec::new(), Vec::new());
     let mut is_skewed = false;
     let contradicts = |bound: &Bound, offset: i64| {
-        let is_late = bound.plausible.is_some_and(|it| offset > it + TOLERANCE_US);
+        let is_late = bound
+            .plausible
+            .is_some_and(|plausible| offset > plausible + TOLERANCE_US);
         is_late || offset < bound.least - TOLERANCE_US
     };
     for (other, &offset) in placed.iter().enumerate() {

@@ -97,7 +97,9 @@ pub(super) fn into_segments(all: Vec<ImportedObservation>, files: &TraceFiles) -
     }
     let mut segments: Vec<Segment> = segments.into_values().collect();
     segments.sort_by_cached_key(|segment| {
-        let mut terms = segment.iter().filter_map(|it| it.observation.term);
+        let mut terms = segment
+            .iter()
+            .filter_map(|located| located.observation.term);
         let (first, start) = (terms.next(), &segment[0].observation);
         let last = terms.next_back().or(first);
         (Arc::clone(&start.server), first, last, start.time_us)

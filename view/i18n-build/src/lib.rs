@@ -61,7 +61,8 @@ impl Messages {
             let id = message.id.name;
             let value = message.value.map(|value| (id.clone(), value));
             let attributes = message.attributes.into_iter();
-            let attributes = attributes.map(|it| (format!("{id}.{}", it.id.name), it.value));
+            let attributes = attributes
+                .map(|attribute| (format!("{id}.{}", attribute.id.name), attribute.value));
             for (key, pattern) in value.into_iter().chain(attributes) {
                 let mut used = BTreeSet::new();
                 collect_pattern(&pattern, &mut used).map_err(|error| format!("{key}: {error}"))?;
@@ -176,7 +177,8 @@ pub const SIGNATURES: &[Signature] = &[
 }
 
 fn sorted_entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
-    let paths = fs::read_dir(folder).and_then(|entries| entries.map(|it| Ok(it?.path())).collect());
+    let paths =
+        fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
     let mut paths: Vec<PathBuf> =
         paths.map_err(|error| format!("{}: {error}", folder.display()))?;
     paths.sort();

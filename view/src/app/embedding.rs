@@ -101,7 +101,7 @@ pub(crate) async fn seek_caption_with_pauses(
         let world = run.world();
         if world
             .caption()
-            .is_some_and(|it| emphasis::plain(&it.text).starts_with(&prefix))
+            .is_some_and(|caption| emphasis::plain(&caption.text).starts_with(&prefix))
         {
             return Some(world.now());
         }

@@ -112,7 +112,7 @@ mod tests {
             ("add server", "Add server"),
             ("settle", "Stop all faults on a quorum of servers"),
         ] {
-            let actions = actions.split("; ").map(|it| parse_action(it).unwrap());
+            let actions = actions.split("; ").map(|text| parse_action(text).unwrap());
             assert_eq!(HistoryStep::Actions(actions.collect()).label(), label);
         }
     }

@@ -74,7 +74,8 @@ pub fn without_script(run: &Run) -> SavedRun {
 fn without_names(action: &Action, world: &World) -> Action {
     let is_name = |word: &str| {
         let mut directives = world.scenario().steps.iter().map(|step| &step.directive);
-        directives.any(|it| matches!(it, Directive::Name { name, .. } if name == word))
+        directives
+            .any(|directive| matches!(directive, Directive::Name { name, .. } if name == word))
     };
     let resolve = |word: &str| {
         if !is_name(word) {
@@ -118,7 +119,10 @@ mod tests {
     fn state(run: &Run) -> String {
         let world = run.world();
         let servers: Vec<_> = world.hosts().iter().map(ServerReport::from).collect();
-        let messages: Vec<_> = world.in_flight_messages().map(|it| it.id).collect();
+        let messages: Vec<_> = world
+            .in_flight_messages()
+            .map(|message| message.id)
+            .collect();
         format!("{servers:?} {messages:?} {}", world.violations().len())
     }
 
@@ -145,7 +149,7 @@ mod tests {
     fn copy_leaves_adding_a_server_to_the_operator() {
         let run = crate::run_of("servers 3\nat 1s add server\n", 3_000_000);
         let copy = without_script(&run).run;
-        let actions: Vec<_> = copy.actions().iter().map(|it| &it.action).collect();
+        let actions: Vec<_> = copy.actions().iter().map(|action| &action.action).collect();
         assert_eq!(actions, [&Action::AddServer]);
         assert_eq!(copy.world().resolve(&Selector::Voters).len(), 4);
         assert_eq!(state(&copy), state(&run));

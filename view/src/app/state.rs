@@ -286,14 +286,15 @@ impl AppState {
     /// Returns whether the user moves through the captions with Back and Next. In presentation mode
     /// and in embeds that play by themselves, captions are timed instead.
     pub fn is_self_paced(&self) -> bool {
-        let is_watched = |it: &Embedding| it.autoplay || it.controls == EmbedControls::None;
+        let is_watched =
+            |embedding: &Embedding| embedding.autoplay || embedding.controls == EmbedControls::None;
         !self.is_presenting && !self.embedding.as_ref().is_some_and(is_watched)
     }
 
     /// Returns whether the selection's context menu should be shown.
     pub fn shows_context_menu(&self) -> bool {
         let embedding = self.embedding.as_ref();
-        let may_act = embedding.is_none_or(|it| it.controls == EmbedControls::Full);
+        let may_act = embedding.is_none_or(|embedding| embedding.controls == EmbedControls::Full);
         may_act && !self.is_presenting && !self.is_menu_dismissed
     }
 

@@ -108,7 +108,7 @@ fn has_only_set_up(world: &World, client: &Client) -> bool {
     client.current().is_none()
         && client.completed() + client.abandoned() <= steps.len() as u64
         && !world.has_script()
-        && directives.all(|it| matches!(it, Directive::Act(Action::Write { .. })))
+        && directives.all(|directive| matches!(directive, Directive::Act(Action::Write { .. })))
 }
 
 /// Describes the client's pending request, or otherwise its last result.

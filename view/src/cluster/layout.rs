@@ -665,7 +665,9 @@ mod tests {
     #[test]
     fn the_client_stays_above_all_labels_in_a_narrow_viewport() {
         let layouts = layouts().flat_map(|layout| [layout.clone(), layout.with_commands()]);
-        for layout in layouts.filter(|it| it.narrow && it.has_labels && !it.clients().is_empty()) {
+        for layout in layouts
+            .filter(|layout| layout.narrow && layout.has_labels && !layout.clients().is_empty())
+        {
             let bottom = layout.client(0).y + layout.client_half_size();
             let baseline = layout.label(ServerId(1)).text.y;
             assert!(bottom + 12.0 <= baseline, "{layout:?}");

@@ -242,7 +242,9 @@ fn logs(layout: &ClusterLayout) -> Vec<LegendEntry> {
         if has_index {
             style.draw_indexes(&mut drawing, origin.offset(0.0, style.height + 12.0), 7, 1);
         }
-        let extra_columns = log.snapshot.map_or(0.0, |it| it.columns as f64 - 1.0);
+        let extra_columns = log
+            .snapshot
+            .map_or(0.0, |snapshot| snapshot.columns as f64 - 1.0);
         let height = style.height + if has_index { 13.0 } else { 0.0 };
         let centre = origin.offset(
             f64::midpoint(extra_columns * style.pitch, style.width),

@@ -119,7 +119,7 @@ pub fn message_position(
     let (mut ahead, mut behind, mut is_older) = (Vec::new(), 0.0, true);
     for other in world
         .in_flight_messages()
-        .filter(|it| (it.id.from, it.id.to) == endpoints)
+        .filter(|message| (message.id.from, message.id.to) == endpoints)
     {
         let fraction = progress(other, frame);
         if std::ptr::eq(other, message) {

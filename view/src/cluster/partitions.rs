@@ -41,7 +41,10 @@ pub(super) fn partition(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Option<SvgPart> {
-    if options.what_if.is_some_and(|it| !it.quorums.is_empty()) {
+    if options
+        .what_if
+        .is_some_and(|what_if| !what_if.quorums.is_empty())
+    {
         return None;
     }
     if options.partition_side.is_empty() {

@@ -253,7 +253,9 @@ impl ServerDrawer<'_> {
             term: node.reports_status().then(|| node.term()),
             role: self.is_up().then_some(self.role()),
             membership: effective_configuration(self.world)
-                .map_or(MemberRole::Voter, |it| member_role(it, id)),
+                .map_or(MemberRole::Voter, |configuration| {
+                    member_role(configuration, id)
+                }),
             is_paused: self.host.is_paused(),
             is_violator: self.violation_label().is_some(),
             ring_width: has_ring.then_some(if is_about_timers { 6.0 } else { 3.0 }),
@@ -283,12 +285,18 @@ impl ServerDrawer<'_> {
     /// Returns whether the server is up, taking the what-if overlay into account.
     fn is_up(&self) -> bool {
         let overlay = self.options.what_if;
-        overlay.map_or(self.host.is_up(), |it| !it.down.contains(&self.host.id()))
+        overlay.map_or(self.host.is_up(), |overlay| {
+            !overlay.down.contains(&self.host.id())
+        })
     }
 
     /// Returns the server's role, taking the what-if overlay into account.
     fn role(&self) -> Role {
-        match self.options.what_if.and_then(|it| it.leaders.as_ref()) {
+        match self
+            .options
+            .what_if
+            .and_then(|overlay| overlay.leaders.as_ref())
+        {
             Some(leaders) if leaders.contains(&self.host.id()) => Role::Leader,
             Some(_) => Role::Follower,
             None => self.host.node().role(),
@@ -327,7 +335,9 @@ impl ServerDrawer<'_> {
             return t!("drawing-forgot").to_owned();
         }
         let membership = effective_configuration(self.world)
-            .map_or(MemberRole::Voter, |it| member_role(it, host.id()));
+            .map_or(MemberRole::Voter, |configuration| {
+                member_role(configuration, host.id())
+            });
         match (node.role(), node.voted_for(), membership) {
             (Role::Leader, ..) if node.transfer_target().is_some() => {
                 t!("drawing-transferring").to_owned()
@@ -366,7 +376,7 @@ impl ServerDrawer<'_> {
         let size = (14.5 * layout.scale).max(13.0);
         let is_beside = matches!(side, LabelSide::Left | LabelSide::Right);
         let overlay = self.options.what_if;
-        if overlay.is_none_or(|it| it.shows_logs) && self.host.node().reports_log() {
+        if overlay.is_none_or(|overlay| overlay.shows_logs) && self.host.node().reports_log() {
             self.draw_log(drawing, label.log);
         } else {
             label.text.y = match side {

@@ -32,7 +32,9 @@ fn initial_writes_are_not_attributed_to_the_user() {
     let mentions_write = |world: &raftworks_sim::World| {
         let layout = ClusterLayout::new(viewport(816.0, 656.0), 3, visible_clients(world, true));
         let parts = draw_cluster(world, &layout, &DrawOptions::default());
-        parts.iter().any(|it| it.accessible_name.contains("wrote"))
+        parts
+            .iter()
+            .any(|part| part.accessible_name.contains("wrote"))
     };
     assert!(!mentions_write(run.world()));
     let write = raftworks_sim::scenario::parse_action("write x=2").unwrap();
@@ -56,8 +58,8 @@ fn cached_parts_match_a_fresh_drawing() {
         let layout = ClusterLayout::new(viewport(width, 656.0), 9, visible_clients(world, true));
         let first = world.in_flight_messages().next().filter(|_| step % 3 == 0);
         let options = DrawOptions {
-            selection: first.map_or(selection::Selection::Nothing, |it| {
-                selection::Selection::Message(it.id)
+            selection: first.map_or(selection::Selection::Nothing, |message| {
+                selection::Selection::Message(message.id)
             }),
             ..DrawOptions::default()
         };
@@ -89,7 +91,10 @@ fn large_cluster_draws_only_active_cut_or_selected_links() {
             ..DrawOptions::default()
         };
         let parts = draw_scenario(text, 900_000, &options);
-        parts.iter().filter(|it| it.key.starts_with("link")).count()
+        parts
+            .iter()
+            .filter(|part| part.key.starts_with("link"))
+            .count()
     };
     let many = "servers 25\nat 10ms campaign 1\n";
     assert_eq!(links("servers 9\n", selection::Selection::Nothing), 36);
@@ -217,7 +222,12 @@ fn caption_about_progress_shows_next_and_match_index_of_each_follower() {
         ..DrawOptions::default()
     };
     let parts = draw_scenario(WRITES, 400_000, &options);
-    let count = |text| parts.iter().filter(|it| it.markup.contains(text)).count();
+    let count = |text| {
+        parts
+            .iter()
+            .filter(|part| part.markup.contains(text))
+            .count()
+    };
     assert_eq!([count(">nextIndex 4<"), count(">matchIndex 3<")], [2, 2]);
     assert_eq!(count(">leader<"), 1);
 }
@@ -231,8 +241,8 @@ fn long_violation_label_stays_inside_a_narrow_view() {
         ..DrawOptions::default()
     };
     let parts = draw_cluster(run.world(), &layout, &options);
-    let mut texts = parts.iter().flat_map(|it| it.markup.split("<text"));
-    let text = texts.find(|it| it.contains("role is-wrong")).unwrap();
+    let mut texts = parts.iter().flat_map(|part| part.markup.split("<text"));
+    let text = texts.find(|text| text.contains("role is-wrong")).unwrap();
     let x = text.split(" x=\"").nth(1).unwrap().split('"').next();
     let x: f64 = x.unwrap().parse().unwrap();
     let half_width = crate::markup::svg::text_width(label, 13.0) / 2.0;
@@ -314,9 +324,9 @@ fn messages_on_one_link_do_not_cover_each_other() {
         let ends = [1, 2].map(|id| raftworks_sim::Address::Server(ServerId(id)));
         let messages = world
             .in_flight_messages()
-            .filter(|it| [it.id.from, it.id.to] == ends);
+            .filter(|message| [message.id.from, message.id.to] == ends);
         let points: Vec<Point> = messages
-            .map(|it| message_position(world, &layout, it, frame))
+            .map(|message| message_position(world, &layout, message, frame))
             .collect();
         for (index, at) in points.iter().enumerate() {
             assert!(

@@ -254,7 +254,10 @@ impl Control {
             ControlInput::Button(effect) | ControlInput::Checkbox { toggle: effect, .. } => {
                 is_supported(effect)
             }
-            _ => self.choices().iter().all(|it| is_supported(&it.effect)),
+            _ => self
+                .choices()
+                .iter()
+                .all(|choice| is_supported(&choice.effect)),
         }
     }
 

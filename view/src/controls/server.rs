@@ -64,8 +64,9 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
     let button = |id, action: fn(Selector) -> Action| Control::button(id, action(target.clone()));
     let change = |id, change| Control::button(id, Action::Change { change, by: None });
     let id = host.id();
-    let role =
-        effective_configuration(world).map_or(MemberRole::NonMember, |it| member_role(it, id));
+    let role = effective_configuration(world).map_or(MemberRole::NonMember, |configuration| {
+        member_role(configuration, id)
+    });
     let voter = || {
         change(ControlId::AddVoter, MemberChange::AddVoter(id.into()))
             .enabled_if(can_promote(world, id))
@@ -85,8 +86,9 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
     if is_regressed(world, id) {
         controls.push(button(ControlId::Readmit, Action::Readmit));
     }
-    controls
-        .extend(force_members(world, host).map(|it| Control::button(ControlId::ForceMembers, it)));
+    controls.extend(
+        force_members(world, host).map(|effect| Control::button(ControlId::ForceMembers, effect)),
+    );
     controls
 }
 

@@ -207,7 +207,7 @@ fn control_shows_the_chosen_value() {
         let mut run = run_after("");
         let before = control(&run, selection, scope, id);
         assert_ne!(shown_value(&before), value, "{id:?}");
-        let choice = before.choices().iter().find(|it| it.value == value);
+        let choice = before.choices().iter().find(|choice| choice.value == value);
         let choice = choice.unwrap_or_else(|| panic!("{id:?}: {:?}", before.input));
         perform(&mut run, choice.effect.clone());
         assert_eq!(
@@ -355,7 +355,8 @@ fn promotion_is_offered_exactly_when_the_leader_accepts_it() {
     while run.next_event_by(raftworks_sim::Time(1_200_000)).is_some() {
         let groups = controls(&run, Selection::Server(ServerId(4)), LinkScope::default());
         let mut all = groups.iter().flat_map(|group| &group.controls);
-        let is_enabled = all.any(|it| it.key == ControlId::AddVoter.key() && it.enabled);
+        let is_enabled =
+            all.any(|control| control.key == ControlId::AddVoter.key() && control.enabled);
         let promote = parse_action("add voter 4").unwrap();
         let mut world = run.world().clone();
         let kind = &world.act(run.world().now(), promote).kind;

@@ -64,7 +64,9 @@ pub(super) fn server_fault_text(fault: &Fault, servers: &dyn Display) -> String 
         Fault::Backup(_) => t!("fault-backup", servers),
         Fault::RollBack(_) => t!("fault-rollback", servers),
         Fault::Disk { fault, .. } => match *fault {
-            DiskFault::Latency(it) => t!("fault-disk-latency", servers, latency = delay(it)),
+            DiskFault::Latency(latency) => {
+                t!("fault-disk-latency", servers, latency = delay(latency))
+            }
             DiskFault::Stuck => t!("fault-disk-stuck", servers),
             DiskFault::Full => t!("fault-disk-full", servers),
             DiskFault::Failing => t!("fault-disk-failing", servers),
@@ -94,7 +96,7 @@ pub(super) fn link_change(change: &LinkChange) -> String {
     let parts = [
         change
             .latency
-            .map(|it| t!("fault-link-latency", value = delay(it))),
+            .map(|latency| t!("fault-link-latency", value = delay(latency))),
         change
             .jitter_us
             .map(|us| t!("fault-link-jitter", value = duration(us))),

@@ -25,8 +25,10 @@ type LastAction = (u64, Vec<RunAction>, Option<(Event, ReportStart)>);
 /// Returns `None` while writes are unavailable, because the cluster's status explains that.
 pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
     let (world, actions) = (run.world(), run.actions());
-    let is_intervention = |it: &RunAction| {
-        !it.action.is_request() && it.action != Action::TakeOver && it.number < run.moment()
+    let is_intervention = |action: &RunAction| {
+        !action.action.is_request()
+            && action.action != Action::TakeOver
+            && action.number < run.moment()
     };
     // The report measures outages, whose end an external leader does not report.
     let last = actions.iter().rposition(is_intervention);
@@ -65,9 +67,10 @@ fn title(event: &Event, actions: &[RunAction]) -> Option<String> {
 /// Returns the first event that was not skipped among the simultaneous actions that end `actions`.
 fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
     let last = actions.last()?;
-    let is_simultaneous = |it: &&RunAction| it.time == last.time && it.action != Action::TakeOver;
+    let is_simultaneous =
+        |action: &&RunAction| action.time == last.time && action.action != Action::TakeOver;
     let simultaneous = actions.iter().filter(is_simultaneous);
-    let mut events = simultaneous.filter_map(|it| run.event_at(it.number));
+    let mut events = simultaneous.filter_map(|action| run.event_at(action.number));
     events.find(|event| matches!(event.kind, EventKind::Acted { skipped: None, .. }))
 }
 

@@ -94,7 +94,7 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
     // After a user action, show its effect on the cluster rather than repeating the action.
     let is_user_action = last.is_some_and(|event| {
         let mut actions = run.actions().iter().rev();
-        actions.any(|it| it.number == event.number && !it.action.is_request())
+        actions.any(|action| action.number == event.number && !action.action.is_request())
     });
     // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
     let is_stepping = !playhead.playing && playhead.time_us == world.now().0;

@@ -28,7 +28,7 @@ pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
             let (headline, explanation) = describe_event(latest);
             let earlier = events
                 .next()
-                .map(|it| t!("news-earlier", event = describe_event(it).0));
+                .map(|event| t!("news-earlier", event = describe_event(event).0));
             (headline, details(explanation, &status.claims, earlier))
         }
         latest => {
@@ -37,8 +37,8 @@ pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
                 (headline, rest) = split_first_sentence(headline);
             }
             let details = join([rest, &status.details]);
-            let with_event = latest.map(|it| join([&describe_event(it).0, &details]));
-            let details = with_event.filter(|it| fits(it)).unwrap_or(details);
+            let with_event = latest.map(|event| join([&describe_event(event).0, &details]));
+            let details = with_event.filter(|text| fits(text)).unwrap_or(details);
             (headline.to_owned(), details)
         }
     }
@@ -55,12 +55,12 @@ fn details(explanation: Option<String>, claims: &[Claim], earlier: Option<String
             present = explained;
         }
     }
-    let earlier = earlier.filter(|it| fits(&join([&present, it])));
+    let earlier = earlier.filter(|text| fits(&join([&present, text])));
     let earlier = earlier.unwrap_or_default();
     let leader = claims.iter().find(|claim| claim.names_leader());
     let with_leader = leader.map(|claim| join([&present, &claim.text(), &earlier]));
     with_leader
-        .filter(|it| fits(it))
+        .filter(|text| fits(text))
         .unwrap_or_else(|| join([&present, &earlier]))
 }
 
@@ -69,7 +69,12 @@ fn fits(details: &str) -> bool {
 }
 
 fn join<const N: usize>(sentences: [&str; N]) -> String {
-    i18n::join(sentences.into_iter().filter(|it| !it.is_empty()), " ")
+    i18n::join(
+        sentences
+            .into_iter()
+            .filter(|sentence| !sentence.is_empty()),
+        " ",
+    )
 }
 
 /// Returns a sentence that reports `event`, and possibly one that explains it.

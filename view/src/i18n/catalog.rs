@@ -62,7 +62,8 @@ struct ParsedMessages {
 impl ParsedMessages {
     fn new(source: &'static str) -> ParsedMessages {
         // The build script has already rejected syntax errors.
-        let resource = fluent_syntax::parser::parse_runtime(source).unwrap_or_else(|(it, _)| it);
+        let resource =
+            fluent_syntax::parser::parse_runtime(source).unwrap_or_else(|(resource, _)| resource);
         let mut patterns = Vec::new();
         for entry in resource.body {
             if let Entry::Message(message) = entry {

@@ -117,14 +117,14 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
     let with_time = |number: u64| {
         let summary = run
             .event_index()
-            .and_then(|it| it.summaries().get(number as usize));
+            .and_then(|index| index.summaries().get(number as usize));
         (
             number,
             i18n::time(summary.map_or(0, |summary| summary.time.0)),
         )
     };
     let replicas = ids.iter().map(|&id| {
-        let position = holders.iter().position(|it| *it == id);
+        let position = holders.iter().position(|holder| *holder == id);
         EntryReplica {
             id,
             status: status(world, id, index, (term, compacted)),
@@ -200,7 +200,10 @@ mod tests {
                 }
             }
             let (committed, _) = view.committed.unwrap();
-            let before = view.replicas.iter().filter_map(|it| it.since.as_ref());
+            let before = view
+                .replicas
+                .iter()
+                .filter_map(|replica| replica.since.as_ref());
             assert!(before.filter(|(number, _)| *number <= committed).count() >= 3);
         }
         assert_eq!(entry_replication(&run, leader, 999_999), None);

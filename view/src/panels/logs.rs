@@ -196,8 +196,10 @@ pub(crate) fn shown_leader(world: &World, selection: Selection) -> Option<&Host>
 
 fn note(world: &World, leader: Option<&Host>) -> String {
     match world.capabilities() {
-        Some(it) if !it.reports_log => return t!("external-no-log").to_owned(),
-        Some(it) if !it.reports_progress => return t!("external-no-progress").to_owned(),
+        Some(capabilities) if !capabilities.reports_log => return t!("external-no-log").to_owned(),
+        Some(capabilities) if !capabilities.reports_progress => {
+            return t!("external-no-progress").to_owned();
+        }
         _ => {}
     }
     let Some(leader) = leader else {
@@ -332,8 +334,16 @@ mod tests {
         let view = table(&run_of(WRITES, 400_000), None, 5);
         let cells = &view.rows[0].log.cells;
         let entries = cells.iter().filter_map(|cell| cell.entry.as_ref());
-        assert!(entries.clone().all(|it| it.committed && it.durable));
-        assert!(entries.map(|it| &*it.command).eq(["no-op", "x=8", "ans…"]));
+        assert!(
+            entries
+                .clone()
+                .all(|entry| entry.committed && entry.durable)
+        );
+        assert!(
+            entries
+                .map(|entry| &*entry.command)
+                .eq(["no-op", "x=8", "ans…"])
+        );
         assert!(cells[2].title.contains("answer = 42"));
     }
 
@@ -376,7 +386,7 @@ mod tests {
         let window = |first, columns| LogWindow::new(&run.world().hosts()[0], first, columns);
         let block = |columns| Some(SnapshotBlock { columns, last: 3 });
         let windows = [window(1, 5), window(3, 5), window(1, 2), window(4, 5)];
-        let shapes = windows.map(|it| (it.snapshot, it.cells.len()));
+        let shapes = windows.map(|window| (window.snapshot, window.cells.len()));
         assert_eq!(
             shapes,
             [(block(3), 2), (block(1), 4), (block(2), 0), (None, 5)]

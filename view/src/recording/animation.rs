@@ -23,10 +23,10 @@ impl RecordedRun {
     pub fn animation(&self, options: &RecordOptions) -> Animation {
         let (last, mut steps) = (self.last_step(), Vec::new());
         let failure = self.counterexample();
-        let all = failure.into_iter().flat_map(|it| &it.steps);
+        let all = failure.into_iter().flat_map(|failure| &failure.steps);
         for (step, number) in all.zip(1_u32..) {
             let is_last = step.event + 1 == last.moment;
-            let is_headline = failure.is_some_and(|it| it.headline == step.sentence);
+            let is_headline = failure.is_some_and(|failure| failure.headline == step.sentence);
             let is_repeated = is_last && (is_headline || last.caption.contains(&step.sentence));
             if options.from < options.until && step.time_us >= options.from.0 && !is_repeated {
                 let objection = step.objection.as_deref().filter(|_| !is_last);
@@ -58,12 +58,12 @@ impl RecordedRun {
         };
         let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
         let observation = self.failure.as_ref().map(RecordedFailure::observation);
-        let is_self_contained =
-            self.reported.is_none() && observation.is_some_and(|it| it == caption.details);
+        let is_self_contained = self.reported.is_none()
+            && observation.is_some_and(|observation| observation == caption.details);
         let (name, short) = (&self.name, |text: &str| shorten(text, MAX_CAPTION_CHARS));
         let text = short(&[caption.headline.as_str(), &caption.details].join(" "));
         let violated = failure.filter(|_| self.failure.is_some());
-        let text = match violated.map(|it| &it.property) {
+        let text = match violated.map(|violation| &violation.property) {
             // The headline would only repeat the details, so the verdict replaces it.
             Some(verdict) if is_self_contained => {
                 format!("{name}: {verdict}. {}", short(&caption.details))
@@ -73,7 +73,7 @@ impl RecordedRun {
             }
             _ => format!("{text} ({name})"),
         };
-        let marks = failure.and_then(|it| it.highlights_at(moment));
+        let marks = failure.and_then(|failure| failure.highlights_at(moment));
         let marks = marks.cloned().unwrap_or_default();
         AnimationStep {
             moment,

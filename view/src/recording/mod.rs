@@ -69,7 +69,8 @@ impl Review {
         if self.missed_deadline.is_none() {
             let missed = self.recovery.verdict().and_then(|verdict| verdict.missed());
             let failure = missed.and_then(|missed| missed.failure.clone());
-            self.missed_deadline = failure.map(|it| RecordedFailure::Liveness(number, it));
+            self.missed_deadline =
+                failure.map(|failure| RecordedFailure::Liveness(number, failure));
         }
         true
     }
@@ -82,7 +83,7 @@ impl Review {
     /// Returns the part that has been played, in percent.
     pub fn percent(&self) -> u64 {
         let implementation = self.run.scenario().implementation.as_ref();
-        let events = implementation.and_then(|it| it.recorded_events());
+        let events = implementation.and_then(|implementation| implementation.recorded_events());
         self.run.moment() * 100 / events.unwrap_or(u64::MAX).max(1)
     }
 
@@ -97,8 +98,10 @@ impl Review {
             events.is_none_or(|events| events == failure.event() + 1)
         };
         RecordedRun {
-            unmet_expectation: expectations.find(|it| !it.holds),
-            name: implementation.map_or("", |it| it.name()).to_owned(),
+            unmet_expectation: expectations.find(|expectation| !expectation.holds),
+            name: implementation
+                .map_or("", |implementation| implementation.name())
+                .to_owned(),
             seed: self.run.seed(),
             example: None,
             checks: properties::verdicts(world, &self.recovery, missed.as_ref()),
@@ -116,7 +119,7 @@ fn valid_violations(world: &World) -> &[Violation] {
     let all = world.violations();
     match world.node_error() {
         Some(error) if error.kind != NodeErrorKind::Panic => {
-            &all[..all.partition_point(|it| it.event + 1 < world.events())]
+            &all[..all.partition_point(|violation| violation.event + 1 < world.events())]
         }
         _ => all,
     }
@@ -128,8 +131,11 @@ fn main_failure(world: &World, missed: Option<RecordedFailure>) -> Option<Record
     let is_last = |event: u64| event + 1 >= world.events();
     let all = valid_violations(world);
     let last = all.iter().filter(|violation| is_last(violation.event));
-    let earlier =
-        most_serious(all).filter(|_| missed.as_ref().is_none_or(|it| !is_last(it.event())));
+    let earlier = most_serious(all).filter(|_| {
+        missed
+            .as_ref()
+            .is_none_or(|failure| !is_last(failure.event()))
+    });
     let violation = most_serious(last).or(earlier).cloned();
     violation.map(RecordedFailure::Violation).or(missed)
 }
@@ -211,7 +217,8 @@ impl RecordedRun {
             Some(failure) if is_opening => (failure.headline.clone(), failure.details.clone()),
             None if is_opening => self.verdict_without_failure(),
             failure if is_stepping && world.events() > 0 => {
-                let step = failure.and_then(|it| it.steps.get(it.step_at(world.events())?));
+                let step =
+                    failure.and_then(|failure| failure.steps.get(failure.step_at(world.events())?));
                 let objection = step.and_then(|step| step.objection.clone());
                 let event = describe::last_event_text(world);
                 (event, objection.unwrap_or_default())

@@ -51,7 +51,9 @@ pub(super) fn verdicts(
     recovery: &RecoveryMonitor,
     missed: Option<&RecordedFailure>,
 ) -> Vec<(Check, Verdict)> {
-    let has_status = world.capabilities().is_none_or(|it| it.reports_status);
+    let has_status = world
+        .capabilities()
+        .is_none_or(|capabilities| capabilities.reports_status);
     let liveness = match (missed, recovery.verdict()) {
         (Some(failure), _) => Verdict::Violated(failure.clone()),
         _ if !has_status => Verdict::NotChecked(Reason::Missing(Requirement::Status)),
@@ -59,7 +61,8 @@ pub(super) fn verdicts(
         (None, Some(_)) => Verdict::NotChecked(Reason::NotGuaranteed),
         (None, None) => Verdict::NotChecked(Reason::NoRecovery),
     };
-    let safety = PROPERTIES.map(|it| (Check::Safety(it), safety_verdict(world, it)));
+    let safety =
+        PROPERTIES.map(|property| (Check::Safety(property), safety_verdict(world, property)));
     safety
         .into_iter()
         .chain([(Check::Liveness, liveness)])
@@ -68,8 +71,14 @@ pub(super) fn verdicts(
 
 /// Returns the verdict on `property` for the events of `world` so far.
 pub fn safety_verdict(world: &World, property: Property) -> Verdict {
-    let first = |all: &[Violation]| all.iter().find(|it| it.property == property).cloned();
-    let missing = world.capabilities().and_then(|it| it.missing_for(property));
+    let first = |all: &[Violation]| {
+        all.iter()
+            .find(|violation| violation.property == property)
+            .cloned()
+    };
+    let missing = world
+        .capabilities()
+        .and_then(|capabilities| capabilities.missing_for(property));
     match (
         first(super::valid_violations(world)),
         first(world.warnings()),
@@ -134,7 +143,9 @@ impl super::RecordedRun {
     pub fn properties(&self) -> PropertiesView {
         let (mut view, mut unchecked) = (PropertiesView::default(), Vec::new());
         let mut checks: Vec<&(Check, Verdict)> = self.checks.iter().collect();
-        checks.sort_by_key(|(check, _)| matches!(check, Check::Safety(it) if !it.is_theorem()));
+        checks.sort_by_key(
+            |(check, _)| matches!(check, Check::Safety(property) if !property.is_theorem()),
+        );
         for (check, verdict) in checks {
             match verdict {
                 Verdict::Violated(failure) => view.violated.push(self.finding(failure)),
@@ -169,7 +180,7 @@ impl super::RecordedRun {
         Finding {
             name: failure.property(),
             event,
-            time: i18n::time(summary.map_or(Time(0), |it| it.time).0),
+            time: i18n::time(summary.map_or(Time(0), |summary| summary.time).0),
             detail: failure.observation(),
         }
     }

@@ -145,7 +145,7 @@ impl HoverTarget {
     /// In general, an element highlights the elements that contain it and those that it contains.
     /// As an exception, a server does not highlight every entry in its log.
     pub fn highlights(self, other: HoverTarget) -> bool {
-        let is_single_lane = |it: HoverTarget| it.lanes.is_power_of_two();
+        let is_single_lane = |target: HoverTarget| target.lanes.is_power_of_two();
         let lanes = if self.lanes == 0 || other.lanes == 0 {
             self.entries.is_some() && other.entries.is_some()
         } else {

@@ -305,7 +305,7 @@ fn write_path(svg: &mut String, shape: &DiagramShape) {
 fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) {
     let (x, y) = (tenths(label.x), tenths(label.y));
     let anchor = if label.centred { "middle" } else { "start" };
-    if let Some([x, y, width, height]) = label.plate_rect().map(|it| it.map(tenths)) {
+    if let Some([x, y, width, height]) = label.plate_rect().map(|rect| rect.map(tenths)) {
         let opacity_percent = TextLabel::PLATE_OPACITY_PERCENT;
         let _ = writeln!(
             svg,

@@ -95,8 +95,8 @@ fn is_highlighted(
     between
         || message
         || highlight.hover == Some(number)
-        || hovered.is_some_and(|it| {
-            it.highlights(HoverTarget::from_event(
+        || hovered.is_some_and(|target| {
+            target.highlights(HoverTarget::from_event(
                 summary,
                 plot.event_index.server_lanes(),
             ))
@@ -178,7 +178,8 @@ fn label_arrows(
         _ => usize::from(is_reply(summary)),
     };
     // Replies to heartbeats, which rank last, stay unlabelled.
-    let ranked = (0..3).flat_map(|wanted| arrows.iter().filter(move |it| rank(it.0) == wanted));
+    let ranked =
+        (0..3).flat_map(|wanted| arrows.iter().filter(move |arrow| rank(arrow.0) == wanted));
     let mut labelled = Vec::new();
     for &(summary, from, to) in ranked {
         let broadcast = (summary.cause(), labels::arrow_label(summary));

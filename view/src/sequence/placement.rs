@@ -75,10 +75,10 @@ pub(super) fn along_arrow(plot: &Plot<'_>, near: (f64, f64), far: (f64, f64)) ->
     let clearance = LANE_CLEARANCE.min(row / 2.0 - STEP / 2.0);
     let is_between_lanes = |y: f64| ((y - plot.top) % row - row / 2.0).abs() >= clearance;
     let fractions = (1..(rise / STEP) as u32).map(|step| f64::from(step) * STEP / rise);
-    let points = fractions.map(|it| {
+    let points = fractions.map(|fraction| {
         (
-            near.0 + (far.0 - near.0) * it,
-            near.1 + (far.1 - near.1) * it,
+            near.0 + (far.0 - near.0) * fraction,
+            near.1 + (far.1 - near.1) * fraction,
         )
     });
     points.filter(|(_, y)| is_between_lanes(*y)).collect()

@@ -355,7 +355,8 @@ fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
         };
         render(&run, window, &filter, Highlight::default())
     };
-    let arrow_heads = |list: &DisplayList| count(list, |it| matches!(it, DiagramShape::Poly(_)));
+    let arrow_heads =
+        |list: &DisplayList| count(list, |shape| matches!(shape, DiagramShape::Poly(_)));
     let (folded, all) = (
         draw(500_000.0, DiagramFilter::default()),
         draw(500_000.0, unfolded()),

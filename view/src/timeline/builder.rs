@@ -236,7 +236,7 @@ fn outages(run: &Run) -> Vec<Outage> {
     };
     let index = run.event_index().filter(|_| capabilities.reports_status);
     let (mut leaders, mut periods) = (Vec::new(), Vec::<Outage>::new());
-    for change in index.iter().flat_map(|it| it.role_changes().iter()) {
+    for change in index.iter().flat_map(|index| index.role_changes().iter()) {
         leaders.retain(|&id| id != change.server);
         if change.role == Some(Role::Leader) && !change.paused {
             leaders.push(change.server);
@@ -338,7 +338,10 @@ mod tests {
         for clients in ["", "client pause 20ms\n"] {
             let text = format!("servers 3\nuntil 3s\n{clients}at 500ms isolate follower\n");
             let bands = timeline(&run_of(&text, 3_000_000)).bands;
-            assert!(bands.iter().any(|it| it.width > 0.8 * WIDTH), "{bands:?}");
+            assert!(
+                bands.iter().any(|band| band.width > 0.8 * WIDTH),
+                "{bands:?}"
+            );
         }
     }
 }

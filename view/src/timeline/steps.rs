@@ -51,13 +51,14 @@ impl Steps {
         }
         let end_us = clip.end_us.unwrap_or(u64::MAX);
         let (ahead, is_complete) = look_ahead(run, end_us);
-        let captions = || ahead.marks().filter(|it| it.kind == MarkKind::Caption);
+        let captions = || ahead.marks().filter(|mark| mark.kind == MarkKind::Caption);
         let holds = captions().map(|mark| Hold {
             moment: mark.number + 1,
             time_us: mark.time.0,
         });
-        let is_in_clip =
-            |it: &Hold| it.moment >= first_moment && (clip.start_us..=end_us).contains(&it.time_us);
+        let is_in_clip = |hold: &Hold| {
+            hold.moment >= first_moment && (clip.start_us..=end_us).contains(&hold.time_us)
+        };
         Steps {
             holds: holds.filter(is_in_clip).collect(),
             start_us: clip.start_us,
@@ -103,7 +104,10 @@ impl Steps {
 
     /// Returns the start of the events that led to `hold`, or `None` if no time passes before it.
     pub fn replay_start(&self, hold: Hold) -> Option<ReplayStart> {
-        let earlier = self.holds.iter().rfind(|it| it.time_us < hold.time_us);
+        let earlier = self
+            .holds
+            .iter()
+            .rfind(|other| other.time_us < hold.time_us);
         let lead_in_us = hold.time_us.saturating_sub(LEAD_IN_US).max(self.start_us);
         let lead_in = (lead_in_us < hold.time_us).then_some(ReplayStart::Time(lead_in_us));
         earlier.copied().map(ReplayStart::Hold).or(lead_in)
@@ -139,7 +143,9 @@ fn look_ahead(run: &Run, end_us: u64) -> (Run, bool) {
 /// Counts the captions in the scenario's text. In a run, some may repeat or never appear.
 fn count_written(run: &Run) -> usize {
     let steps = run.scenario().steps.iter();
-    steps.filter(|it| !it.directive.texts().is_empty()).count()
+    steps
+        .filter(|step| !step.directive.texts().is_empty())
+        .count()
 }
 
 fn caption_number(world: &World) -> u32 {

@@ -42,11 +42,11 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     }
     for band in &view.bands {
         // The label goes on the first part of the band that is not hatched.
-        let covering = view.downtime.iter().find(|it| it.contains(&band.x));
+        let covering = view.downtime.iter().find(|outage| outage.contains(&band.x));
         let from = covering.map_or(band.x, |outage| outage.end);
-        let next = view.downtime.iter().find(|it| it.start >= from);
+        let next = view.downtime.iter().find(|outage| outage.start >= from);
         let to = next
-            .map_or(f64::MAX, |it| it.start)
+            .map_or(f64::MAX, |outage| outage.start)
             .min(band.x + band.width);
         let label = t!("drawing-term", term = band.term);
         if px(to - from) > label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
@@ -93,7 +93,7 @@ impl StepLabel {
     /// Puts the numbers of `earlier` in front of these.
     fn prepend(&mut self, earlier: &StepLabel) {
         for (text, breaks_rule) in earlier.parts.iter().rev() {
-            match self.parts.first_mut().filter(|it| it.1 == *breaks_rule) {
+            match self.parts.first_mut().filter(|part| part.1 == *breaks_rule) {
                 Some((first, _)) => *first = format!("{text} {first}"),
                 None => self.parts.insert(0, (text.clone(), *breaks_rule)),
             }
@@ -119,7 +119,8 @@ fn step_labels(view: &TimelineView, width: f64, steps: &[StepMarker]) -> Vec<Ste
             x: step.time_us.saturating_sub(view.start_us) as f64 / span_us * width,
             parts: vec![(number.to_string(), step.breaks_rule)],
         };
-        while let Some(last) = labels.pop_if(|it| label.start(width) < it.start(width) + it.width())
+        while let Some(last) =
+            labels.pop_if(|previous| label.start(width) < previous.start(width) + previous.width())
         {
             label.prepend(&last);
             if last.x + label.width() <= width {

@@ -12,7 +12,10 @@ pub(crate) struct Probe {
 /// Returns the longest election timeout of any server.
 pub(crate) fn timeout_us(world: &World) -> u64 {
     let configs = world.hosts().iter().map(|host| host.node().config());
-    configs.map(|it| it.election_timeout_max_us).max().unwrap()
+    configs
+        .map(|config| config.election_timeout_max_us)
+        .max()
+        .unwrap()
 }
 
 /// Returns a copy of `world` just after `actions`.

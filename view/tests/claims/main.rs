@@ -56,7 +56,7 @@ impl Tally {
         let text = format!("{statement:?}");
         let mut words = text
             .split(|c: char| !c.is_alphabetic())
-            .filter(|it| !it.is_empty());
+            .filter(|word| !word.is_empty());
         let kind = words.next().unwrap_or_default();
         *self.checked.entry(kind.to_owned()).or_default() += 1;
         if !is_true {

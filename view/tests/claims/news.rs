@@ -33,9 +33,11 @@ impl Reports {
     pub(crate) fn observe(&mut self, world: &World) {
         if !world.significant_events().eq(&self.current) {
             let all: Vec<SignificantEvent> = world.significant_events().cloned().collect();
-            let new = all.iter().filter(|it| !self.current.contains(it));
+            let new = all
+                .iter()
+                .filter(|significant| !self.current.contains(significant));
             self.unchecked
-                .extend(new.map(|it| (world.events() - 1, it.clone())));
+                .extend(new.map(|significant| (world.events() - 1, significant.clone())));
             self.current = all;
         }
         for host in world.hosts() {
@@ -49,7 +51,7 @@ impl Reports {
             let at = (host.id(), host.node().log().last());
             if let Some(sequence) = user_request(world, at) {
                 let known = self.requests.entry(at).or_default();
-                known.extend(Some(sequence).filter(|it| known.last() != Some(it)));
+                known.extend(Some(sequence).filter(|sequence| known.last() != Some(sequence)));
             }
         }
     }
@@ -58,7 +60,10 @@ impl Reports {
     pub(crate) fn check(&mut self, run: &Run, rng: &mut Rng, tally: &mut Tally) {
         self.check_latest(run, tally);
         let world = run.world();
-        let ids: Vec<MessageId> = world.in_flight_messages().map(|it| it.id).collect();
+        let ids: Vec<MessageId> = world
+            .in_flight_messages()
+            .map(|message| message.id)
+            .collect();
         let Some(last) = ids.len().checked_sub(1) else {
             return;
         };
@@ -79,14 +84,17 @@ impl Reports {
             let mut cursor = run.cursor_at(*number);
             let before = cursor.world().clone();
             let after = cursor.step(run).unwrap();
-            let is_replayed = after.significant_events().any(|it| it == report);
+            let is_replayed = after
+                .significant_events()
+                .any(|significant| significant == report);
             tally.check(report, is_replayed && self.holds(report, &before, after));
         }
     }
 
     fn holds(&self, report: &SignificantEvent, before: &World, after: &World) -> bool {
         let (old, new) = (|id| node(before, id), |id| node(after, id));
-        let is_from = |id| delivered(after).is_some_and(|it| it.from == Address::Server(id));
+        let is_from =
+            |id| delivered(after).is_some_and(|message| message.from == Address::Server(id));
         match *report {
             SignificantEvent::Elected { leader, term } => {
                 new(leader).is_leader() && new(leader).term() == term && !old(leader).is_leader()
@@ -160,16 +168,16 @@ impl Reports {
             SignificantEvent::AppendedAgain { earlier, later } => {
                 let known = self.requests.get(&earlier).map_or(&[][..], Vec::as_slice);
                 user_request(before, later).is_none()
-                    && user_request(after, later).is_some_and(|it| known.contains(&it))
+                    && user_request(after, later).is_some_and(|request| known.contains(&request))
             }
             SignificantEvent::Redirected { from, to } => {
                 let message = delivered(after).and_then(|id| before.in_flight_message(id));
-                let names_leader = message.is_some_and(|it| {
-                    matches!(&it.packet, Packet::Response(response)
+                let names_leader = message.is_some_and(|message| {
+                    matches!(&message.packet, Packet::Response(response)
                         if matches!(response.body, ResponseBody::NotLeader { leader } if leader == Some(to)))
                 });
                 let request = after.clients()[0].current();
-                is_from(from) && names_leader && request.is_some_and(|it| it.target == to)
+                is_from(from) && names_leader && request.is_some_and(|request| request.target == to)
             }
             SignificantEvent::Joining(server, ref stage) => {
                 has_reached(server, stage, before, after)
@@ -287,7 +295,7 @@ fn first_entry(message: &InFlightMessage) -> Option<Position> {
 fn is_retry(dropped: MessageId, entry: Option<Position>, before: &World, after: &World) -> bool {
     let (Address::Server(_), Address::Server(to)) = (dropped.from, dropped.to) else {
         let mut sent = after.last_event().unwrap().sent.iter();
-        return sent.any(|it| [dropped.from, dropped.to].contains(&it.from));
+        return sent.any(|id| [dropped.from, dropped.to].contains(&id.from));
     };
     let route = |id: MessageId| (id.kind, id.from, id.to);
     let is_new = |index| {
@@ -300,19 +308,19 @@ fn is_retry(dropped: MessageId, entry: Option<Position>, before: &World, after: 
 
 fn has_reached(server: ServerId, stage: &JoinStage, before: &World, after: &World) -> bool {
     let mut leaders = after.hosts().iter().filter(|host| host.is_leader());
-    let mut any_leader = |holds: &dyn Fn(&SimNode) -> bool| leaders.any(|it| holds(it.node()));
+    let mut any_leader = |holds: &dyn Fn(&SimNode) -> bool| leaders.any(|host| holds(host.node()));
     match *stage {
         JoinStage::Started => {
             before.host(server).is_none() && node(after, server).log().last().index == Index(0)
         }
-        JoinStage::Learner => any_leader(&|it| {
-            it.configuration().contains(server) && !it.configuration().is_voter(server)
+        JoinStage::Learner => any_leader(&|node| {
+            node.configuration().contains(server) && !node.configuration().is_voter(server)
         }),
-        JoinStage::CaughtUp => any_leader(&|it| it.has_caught_up(server)),
-        JoinStage::Voter { quorum, voters } => any_leader(&|it| {
-            let members = it.configuration().members().unwrap();
-            it.configuration().is_voter(server)
-                && it.configuration_index() <= it.commit_index()
+        JoinStage::CaughtUp => any_leader(&|node| node.has_caught_up(server)),
+        JoinStage::Voter { quorum, voters } => any_leader(&|node| {
+            let members = node.configuration().members().unwrap();
+            node.configuration().is_voter(server)
+                && node.configuration_index() <= node.commit_index()
                 && (members.quorums().commit, members.voters().len()) == (quorum, voters)
         }),
         JoinStage::Refused(_) => after.joining_servers().all(|id| id != server),
@@ -334,6 +342,6 @@ fn delivered(world: &World) -> Option<MessageId> {
 fn user_request(world: &World, (server, position): (ServerId, Position)) -> Option<u64> {
     let entry = node(world, server).log().get(position.index)?;
     let command = entry.command().filter(|_| entry.term == position.term);
-    let command = command.filter(|it| it.client() == ClientId::USER);
+    let command = command.filter(|command| command.client() == ClientId::USER);
     command.map(Command::sequence)
 }

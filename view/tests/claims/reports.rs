@@ -100,7 +100,7 @@ fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut T
     });
     let is_within_outage = |&(invoked, returned): &(Time, Time)| {
         let mut outages = downtime.outages();
-        outages.any(|it| it.start < invoked && it.end.is_none_or(|end| returned < end))
+        outages.any(|outage| outage.start < invoked && outage.end.is_none_or(|end| returned < end))
     };
     // With a rule disabled, a server may acknowledge a write that it has not committed.
     let write = writes
@@ -138,7 +138,11 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     let members = reference.configuration().all();
     let members: Vec<&Host> = members.iter().map(|&id| world.host(id).unwrap()).collect();
     let known = |host: &Host| host.committed().max(host.node().log().base().index);
-    let committed = members.iter().map(|it| known(it)).max().unwrap_or_default();
+    let committed = members
+        .iter()
+        .map(|host| known(host))
+        .max()
+        .unwrap_or_default();
     let conflict = |host: &Host| {
         (1..=reference.log().last().index.0)
             .map(Index)
@@ -180,8 +184,8 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     };
     let first = members
         .iter()
-        .filter(|it| it.is_running())
-        .filter_map(|it| conflict(it))
+        .filter(|host| host.is_running())
+        .filter_map(|host| conflict(host))
         .min();
     let is_current = current_configurations(world).contains(&reference.configuration());
     let is_true = members.iter().all(is_right)
@@ -189,15 +193,15 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
         && (is_current || members.is_empty());
     tally.check(&comparison, is_true);
     if comparison.all_agree() {
-        let has_values = |it: &&&Host| it.is_running();
+        let has_values = |host: &&&Host| host.is_running();
         let stores: Vec<_> = members
             .iter()
             .filter(has_values)
-            .map(|it| it.store())
+            .map(|host| host.store())
             .collect();
         let are_equal = stores
             .windows(2)
-            .all(|it| it[0].values().eq(it[1].values()));
+            .all(|pair| pair[0].values().eq(pair[1].values()));
         // With a rule disabled, a server may apply entries that are not committed.
         let is_true = are_equal || !world.ever_disabled_rules().is_empty();
         tally.check(&format_args!("Agree {comparison:?}"), is_true);
@@ -207,13 +211,13 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
     if caught_up_at.is_some() && world.violations().is_empty() {
         let due = commits.index_at(Time(world.now().0.saturating_sub(3 * timeout_us(world))));
         // Wiping every disk restarts the log, and a forced reconfiguration forks it.
-        let is_loyal = |it: &&&Host| {
-            let mut locked_out = it.node().configuration().locked_out();
+        let is_loyal = |host: &&&Host| {
+            let mut locked_out = host.node().configuration().locked_out();
             !locked_out.any(|id| id == comparison.reference)
         };
-        let loyal = members.iter().filter(is_loyal).map(|it| known(it));
+        let loyal = members.iter().filter(is_loyal).map(|host| known(host));
         let due = due.min(loyal.max().unwrap_or_default());
-        let has_applied = |it: &&Host| !it.is_running() || it.node().last_applied() >= due;
+        let has_applied = |host: &&Host| !host.is_running() || host.node().last_applied() >= due;
         let is_true = members.iter().all(has_applied);
         tally.check(&format_args!("CaughtUp at {caught_up_at:?}"), is_true);
     }

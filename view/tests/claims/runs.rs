@@ -77,7 +77,8 @@ fn actions(rng: &mut Rng, servers: u64) -> Vec<Action> {
     let text = text
         .replace('A', &a.to_string())
         .replace('B', &b.to_string());
-    let parse = |text: &str| parse_action(text.trim()).unwrap_or_else(|it| panic!("{text}: {it}"));
+    let parse =
+        |text: &str| parse_action(text.trim()).unwrap_or_else(|error| panic!("{text}: {error}"));
     text.split('+').map(parse).collect()
 }
 

@@ -53,26 +53,26 @@ impl Oracle<'_> {
             current_configurations(world).into_iter().any(holds)
         };
         let for_servers = |holds: &dyn Fn(&[ServerId]) -> bool| {
-            for_members(&|it| {
+            for_members(&|configuration| {
                 // A server that is being removed still takes part while it leads or campaigns.
                 let leaving = world.hosts().iter().filter(|host| {
                     let node = host.node();
                     (host.is_leader() || host.is_up() && node.may_campaign())
-                        && node.configuration() == it
-                        && !it.contains(host.id())
+                        && node.configuration() == configuration
+                        && !configuration.contains(host.id())
                 });
                 let leaving: Vec<ServerId> = leaving.map(Host::id).collect();
-                let with = |ids: &[ServerId]| holds(&[&it.all()[..], ids].concat());
+                let with = |ids: &[ServerId]| holds(&[&configuration.all()[..], ids].concat());
                 with(&[]) || with(&leaving) || leaving.chunks(1).any(with)
             })
         };
         let is_cut = |from, to| world.link(from, to).unwrap().cut;
         match claim {
             Claim::Servers(fault, ids) => ids.iter().all(|&id| has_fault(world, id, *fault)),
-            Claim::Links(fault, route) => for_servers(&|it| {
+            Claim::Links(fault, route) => for_servers(&|servers| {
                 let is_faulty =
                     |from, to| link_has_fault(world, world.link(from, to).unwrap(), *fault);
-                let pairs = pairs(it);
+                let pairs = pairs(servers);
                 let matches = |expected: &dyn Fn(ServerId, ServerId) -> bool| {
                     pairs
                         .iter()
@@ -92,15 +92,18 @@ impl Oracle<'_> {
                     }
                 }
             }),
-            Claim::Isolated(ids) => for_servers(&|it| {
+            Claim::Isolated(ids) => for_servers(&|servers| {
                 let is_right = |&(a, b): &_| is_cut(a, b) == (ids.contains(&a) || ids.contains(&b));
-                ids.iter().all(|&id| it.contains(&id)) && pairs(it).iter().all(is_right)
+                ids.iter().all(|&id| servers.contains(&id)) && pairs(servers).iter().all(is_right)
             }),
-            Claim::Partitioned(groups) => for_servers(&|it| {
-                let are_together =
-                    |a, b| groups.iter().any(|it| it.contains(&a) && it.contains(&b));
-                groups.concat().len() == it.len()
-                    && pairs(it)
+            Claim::Partitioned(groups) => for_servers(&|servers| {
+                let are_together = |a, b| {
+                    groups
+                        .iter()
+                        .any(|group| group.contains(&a) && group.contains(&b))
+                };
+                groups.concat().len() == servers.len()
+                    && pairs(servers)
                         .iter()
                         .all(|&(a, b)| is_cut(a, b) != are_together(a, b))
             }),
@@ -136,7 +139,7 @@ impl Oracle<'_> {
                     !host(world, *id).is_running() || node(id).leader() == Some(*leader)
                 };
                 !host(world, *leader).is_running()
-                    && for_members(&|it| it.all().iter().all(follows))
+                    && for_members(&|configuration| configuration.all().iter().all(follows))
             }
             Claim::LockedOutLeader(leader, server) => {
                 let configuration = node(server).configuration();
@@ -277,7 +280,9 @@ fn pairs(ids: &[ServerId]) -> Vec<(ServerId, ServerId)> {
 fn connects(world: &World, from: ServerId, to: ServerId) -> bool {
     world.link(from, to).is_none_or(|link| {
         let faults = [LinkFault::Cut, LinkFault::Clogged, LinkFault::Dropping];
-        !faults.into_iter().any(|it| link_has_fault(world, link, it))
+        !faults
+            .into_iter()
+            .any(|fault| link_has_fault(world, link, fault))
             && link.flaps.is_none_or(|(cycle, _)| cycle.up_ppm > 0)
     })
 }
@@ -291,7 +296,7 @@ fn is_connected(world: &World, id: ServerId, other: ServerId) -> bool {
         DiskState::Full => host
             .disk()
             .pending()
-            .any(|it| it.log.is_some() || it.snapshot.is_some()),
+            .any(|write| write.log.is_some() || write.snapshot.is_some()),
         DiskState::Healthy | DiskState::Failing => false,
     };
     host.is_running() && !is_blocked && connects(world, id, other) && connects(world, other, id)
@@ -307,7 +312,7 @@ fn available_voters(world: &World, leader: ServerId) -> Vec<ServerId> {
             && host(world, id).node().term() <= node.term()
             && node
                 .follower(id)
-                .is_none_or(|it| it.mode != Mode::Regressed)
+                .is_none_or(|progress| progress.mode != Mode::Regressed)
     });
     voters
 }
@@ -316,7 +321,7 @@ fn is_disabled(world: &World, rule: Rule) -> bool {
     let mut overrides = world.settings().options.overrides.iter();
     world.disabled_rules().contains(&rule)
         || overrides
-            .any(|(_, it)| matches!(it, ServerOverride::Rule(it, false) if Rule::Raft(*it) == rule))
+            .any(|(_, setting)| matches!(setting, ServerOverride::Rule(other, false) if Rule::Raft(*other) == rule))
 }
 
 fn has_fault(world: &World, id: ServerId, fault: ServerFault) -> bool {
@@ -330,21 +335,21 @@ fn has_fault(world: &World, id: ServerId, fault: ServerFault) -> bool {
         ServerFault::DiskFailed => disk.is_corrupt() || disk.state() == DiskState::Failing,
         ServerFault::DiskSlow => disk
             .latency()
-            .is_some_and(|it| it.max_us > settings.disk.max_us),
+            .is_some_and(|latency| latency.max_us > settings.disk.max_us),
         ServerFault::Regressed => world.hosts().iter().any(|leader| {
             let is_member = leader.node().configuration().contains(id);
             is_member
                 && leader
                     .node()
                     .follower(id)
-                    .is_some_and(|it| it.mode == Mode::Regressed)
+                    .is_some_and(|progress| progress.mode == Mode::Regressed)
         }),
         ServerFault::Slow => host.slow_us() > 0,
         ServerFault::Clock => !host.clock().is_steady(world.now()),
         ServerFault::Removed => {
             let is_outside = current_configurations(world)
                 .iter()
-                .any(|it| !it.contains(id));
+                .any(|configuration| !configuration.contains(id));
             is_outside && host.is_up() && node.may_campaign()
         }
         ServerFault::DiskLying => disk.is_lying(),

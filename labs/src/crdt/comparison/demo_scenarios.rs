@@ -39,7 +39,9 @@ impl ExampleApp {
     /// Returns the application that `scenario` selects, if any.
     pub fn from_scenario(scenario: &Scenario) -> Option<ExampleApp> {
         let name = scenario.cluster.application?;
-        APPS.iter().find(|it| it.0 == name).map(|it| it.1)
+        APPS.iter()
+            .find(|entry| entry.0 == name)
+            .map(|entry| entry.1)
     }
 
     /// Adapts the built-in scenario to the voters of `world`, with their current links, disks,
@@ -131,13 +133,13 @@ fn link_overrides(default: LinkSettings, actual: LinkSettings) -> LinkChange {
     }
     let both = [default, actual];
     LinkChange {
-        latency: of(both, |it| it.latency),
-        loss_ppm: of(both, |it| it.loss_ppm),
-        duplicate_ppm: of(both, |it| it.duplicate_ppm),
-        corrupt_ppm: of(both, |it| it.corrupt_ppm),
-        jitter_us: of(both, |it| it.jitter_us),
-        stragglers: of(both, |it| (it.straggler_ppm, it.straggler)),
-        bandwidth: of(both, |it| it.bandwidth),
-        capacity: of(both, |it| it.capacity),
+        latency: of(both, |link| link.latency),
+        loss_ppm: of(both, |link| link.loss_ppm),
+        duplicate_ppm: of(both, |link| link.duplicate_ppm),
+        corrupt_ppm: of(both, |link| link.corrupt_ppm),
+        jitter_us: of(both, |link| link.jitter_us),
+        stragglers: of(both, |link| (link.straggler_ppm, link.straggler)),
+        bandwidth: of(both, |link| link.bandwidth),
+        capacity: of(both, |link| link.capacity),
     }
 }

@@ -98,12 +98,12 @@ impl Merge for AppData {
             whole.parts().into_iter().map(wrap).collect()
         }
         let parts = [
-            of(&self.cart, |it| &mut it.cart),
-            of(&self.likes, |it| &mut it.likes),
-            of(&self.account, |it| &mut it.account),
-            of(&self.seats, |it| &mut it.seats),
-            of(&self.names, |it| &mut it.names),
-            of(&self.configuration, |it| &mut it.configuration),
+            of(&self.cart, |data| &mut data.cart),
+            of(&self.likes, |data| &mut data.likes),
+            of(&self.account, |data| &mut data.account),
+            of(&self.seats, |data| &mut data.seats),
+            of(&self.names, |data| &mut data.names),
+            of(&self.configuration, |data| &mut data.configuration),
         ];
         parts.into_iter().flatten().collect()
     }
@@ -249,7 +249,7 @@ impl ExampleApp {
     /// the state after executing the accepted requests on a single server.
     pub(super) fn invariant_holds(self, actual: &AppData, serial: &AppData) -> bool {
         match self {
-            ExampleApp::Cart => serial.cart.keys().all(|it| actual.has_in_cart(it)),
+            ExampleApp::Cart => serial.cart.keys().all(|item| actual.has_in_cart(item)),
             ExampleApp::Likes => actual.likes.value() == serial.likes.value(),
             ExampleApp::Bank => actual.balance() >= 0,
             // A seat that was sold twice would make the two counts differ.
@@ -274,9 +274,12 @@ impl ExampleApp {
                 let owners = latest.into_iter().flat_map(|name| data.names.get(name));
                 DisplayValue::Owners(owners.copied().collect())
             }
-            ExampleApp::Configuration => {
-                DisplayValue::Owners(data.version().into_iter().map(|it| it.0).collect())
-            }
+            ExampleApp::Configuration => DisplayValue::Owners(
+                data.version()
+                    .into_iter()
+                    .map(|version| version.0)
+                    .collect(),
+            ),
         }
     }
 }

@@ -187,8 +187,9 @@ fn count_requests(
 ) -> RequestCounts {
     let until = partition.until.map_or(now, |until| until.min(now));
     let sent = history.requests.iter();
-    let sent = sent
-        .filter(|it| side.contains(&it.server) && (partition.from..until).contains(&it.sent_at));
+    let sent = sent.filter(|request| {
+        side.contains(&request.server) && (partition.from..until).contains(&request.sent_at)
+    });
     let mut counts = RequestCounts::default();
     for request in sent {
         match request.response_by(until) {
@@ -260,7 +261,7 @@ fn undone_removals(requests: &[RequestRecord], actual: &AppData, serial: &AppDat
 /// the configuration does not connect Raft's members, even if it reaches all of them.
 pub(super) fn partition_sides(world: &World) -> Vec<Vec<ServerId>> {
     let all = connected_components(world, world.hosts().iter().map(Host::id).collect());
-    let members = [Selector::Voters, Selector::Learners].map(|it| world.resolve(&it));
+    let members = [Selector::Voters, Selector::Learners].map(|selector| world.resolve(&selector));
     let members = connected_components(world, members.concat());
     if members.len() > all.len() {
         members

@@ -196,7 +196,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         (from, to): (ServerId, ServerId),
         message: P::Message,
     ) {
-        let bytes = postcard::to_allocvec(&message).map_or(0, |it| it.len() as u64);
+        let bytes = postcard::to_allocvec(&message).map_or(0, |encoded| encoded.len() as u64);
         self.traffic.messages += 1;
         self.traffic.bytes += bytes;
         if let Some(at) =

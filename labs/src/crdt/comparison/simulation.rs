@@ -69,9 +69,15 @@ fn compare_with<P: SyncProtocol<AppData, Message: Serialize>>(
     }
     let crdt_converged = lockstep.replicas.settle(lockstep.run.world());
     let converged = lockstep.raft.has_converged(lockstep.run.world());
-    let latest = lockstep.raft.servers.iter().max_by_key(|it| it.applied);
+    let latest = lockstep
+        .raft
+        .servers
+        .iter()
+        .max_by_key(|machine| machine.applied);
     let raft = FinalState {
-        data: latest.map(|it| it.data.clone()).unwrap_or_default(),
+        data: latest
+            .map(|machine| machine.data.clone())
+            .unwrap_or_default(),
         history: lockstep.raft.history,
         converged,
         digest,
@@ -96,7 +102,7 @@ fn compare_with<P: SyncProtocol<AppData, Message: Serialize>>(
 /// Returns the running servers that apply commands: voters and learners.
 fn applying_servers(world: &World) -> impl Iterator<Item = ServerId> {
     let members = [Selector::Voters, Selector::Learners]
-        .map(|it| world.resolve(&it))
+        .map(|selector| world.resolve(&selector))
         .concat();
     running_servers(world).filter(move |id| members.contains(id))
 }
@@ -220,7 +226,12 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
             }
             Some(partition) if partition.until.is_none() && sides.len() == 1 => {
                 partition.until = Some(now);
-                self.raft.catch_up_target = self.raft.servers.iter().map(|it| it.applied).max();
+                self.raft.catch_up_target = self
+                    .raft
+                    .servers
+                    .iter()
+                    .map(|machine| machine.applied)
+                    .max();
                 self.replicas.set_catch_up_target(self.run.world());
             }
             _ => {}
@@ -231,7 +242,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
         let now = self.run.world().now();
         let catch_up_target = self.raft.catch_up_target;
         let has_caught_up =
-            |id: ServerId| self.raft.machine(id).map(|it| it.applied) >= catch_up_target;
+            |id: ServerId| self.raft.machine(id).map(|machine| machine.applied) >= catch_up_target;
         if catch_up_target.is_some()
             && self.raft.history.caught_up_at.is_none()
             && applying_servers(self.run.world()).all(has_caught_up)
@@ -341,7 +352,8 @@ impl RaftSystem {
         self.incarnations.resize(servers, 0);
         self.request_at_index.retain(|_, &mut slot| {
             let request = &mut self.history.requests[slot];
-            let is_discarded = record_of(world, request).is_some_and(|it| it.effect.is_none());
+            let is_discarded =
+                record_of(world, request).is_some_and(|record| record.effect.is_none());
             if is_discarded && request.responded_at.is_none() {
                 request.execution = None;
                 self.unapplied.push(slot);

@@ -130,7 +130,7 @@ fn no_seat_is_sold_twice() {
             let executions = history
                 .requests
                 .iter()
-                .filter_map(|it| it.execution.as_ref());
+                .filter_map(|request| request.execution.as_ref());
             executions
                 .filter(|execution| execution.response.accepted)
                 .count() as u64
@@ -174,7 +174,7 @@ fn replicas_converge_despite_faults() {
             let all_responded = outcome.histories[1]
                 .requests
                 .iter()
-                .all(|it| it.responded_at.is_some());
+                .all(|request| request.responded_at.is_some());
             assert!(
                 all_responded,
                 "{app:?}, seed {seed}: everybody got an answer"
@@ -193,8 +193,8 @@ fn user_actions_apply_to_both_systems() {
         ExampleApp::Bank,
         Run::replay(run.scenario().clone(), 1, run.actions().to_vec()),
     );
-    assert!(outcome.reports.iter().all(|it| it.invariant_holds));
-    let values = outcome.reports.map(|it| it.final_value);
+    assert!(outcome.reports.iter().all(|report| report.invariant_holds));
+    let values = outcome.reports.map(|report| report.final_value);
     assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(20)]);
 }
 
@@ -206,7 +206,10 @@ fn permanent_partition_prevents_convergence() {
         Arc::new(Scenario::parse(text).unwrap()),
         1,
     );
-    assert_eq!(outcome.reports.map(|it| it.converged), [false, false]);
+    assert_eq!(
+        outcome.reports.map(|report| report.converged),
+        [false, false]
+    );
 }
 
 fn parse(text: &str) -> Arc<Scenario> {
@@ -246,7 +249,7 @@ fn every_sync_protocol_converges() {
         }
         assert!(all[1].1.traffic.bytes < all[0].1.traffic.bytes, "{name}");
     }
-    assert_eq!(APPS.map(|it| it.0), raftworks_sim::net::APPLICATIONS);
+    assert_eq!(APPS.map(|entry| entry.0), raftworks_sim::net::APPLICATIONS);
 }
 
 #[test]
@@ -266,7 +269,7 @@ fn adapted_scenario_uses_the_current_cluster_settings() {
     }
     let values = run(ExampleApp::Bank, parse(&text), 1)
         .reports
-        .map(|it| it.final_value);
+        .map(|report| report.final_value);
     assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(-60)]);
     assert_eq!(
         ExampleApp::Bank.adapt_to(&World::new(parse("servers 2"), 1)),

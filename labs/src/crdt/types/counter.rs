@@ -64,8 +64,8 @@ impl PnCounter {
 
     /// Returns the sum of the increments minus the sum of the decrements.
     pub fn value(&self) -> i64 {
-        let [up, down] =
-            [&self.up, &self.down].map(|it| i64::try_from(it.value()).unwrap_or(i64::MAX));
+        let [up, down] = [&self.up, &self.down]
+            .map(|counter| i64::try_from(counter.value()).unwrap_or(i64::MAX));
         up - down
     }
 }

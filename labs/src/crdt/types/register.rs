@@ -38,7 +38,7 @@ impl<V: Clone + PartialEq> LwwRegister<V> {
 
 impl<V: Clone + PartialEq> Merge for LwwRegister<V> {
     fn merge(&mut self, other: &Self) {
-        let stamp = |it: &Self| it.written.as_ref().map(|(stamp, _)| *stamp);
+        let stamp = |register: &Self| register.written.as_ref().map(|(stamp, _)| *stamp);
         if stamp(other) > stamp(self) {
             self.clone_from(other);
         }

@@ -101,38 +101,47 @@ fn assert_merge_laws<S: Merge + Debug>([a, b, c]: &[S; 3]) {
 proptest! {
     #[test]
     fn counters_obey_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut GCounter, replica, input| it.add(replica, input.into()));
-        check_crdt(&moves, |it: &mut PnCounter, replica, input| it.add(replica, i64::from(input) - 100));
+        check_crdt(&moves, |counter: &mut GCounter, replica, input| {
+            counter.add(replica, input.into())
+        });
+        check_crdt(&moves, |counter: &mut PnCounter, replica, input| {
+            counter.add(replica, i64::from(input) - 100)
+        });
     }
 
     #[test]
     fn bounded_counter_obeys_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut BoundedCounter, replica, input| {
+        check_crdt(&moves, |counter: &mut BoundedCounter, replica, input| {
             let count = input.into();
             let next = ServerId(replica.0 % 3 + 1);
             let changed = match input % 3 {
-                0 => Some(it.add(replica, count)),
-                1 => it.take(replica, count),
-                _ => it.rebalance(replica, next),
+                0 => Some(counter.add(replica, count)),
+                1 => counter.take(replica, count),
+                _ => counter.rebalance(replica, next),
             };
-            let all = (1..=3).map(|id| it.share(ServerId(id))).sum::<u64>();
-            assert!(it.share(replica) <= it.value() && it.value() <= all, "{it:?}");
+            let all = (1..=3).map(|id| counter.share(ServerId(id))).sum::<u64>();
+            assert!(counter.share(replica) <= counter.value(), "{counter:?}");
+            assert!(counter.value() <= all, "{counter:?}");
             changed.unwrap_or_default()
         });
     }
 
     #[test]
     fn lww_register_obeys_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut LwwRegister<u8>, replica, input| it.write(replica, Time(input.into()), input));
+        check_crdt(&moves, |register: &mut LwwRegister<u8>, replica, input| {
+            register.write(replica, Time(input.into()), input)
+        });
     }
 
     #[test]
     fn sets_and_maps_obey_the_merge_laws(moves in moves()) {
-        check_crdt(&moves, |it: &mut AddWinsSet<u8>, replica, input| match input % 2 {
-            0 => it.set(replica, input % 8, ()),
-            _ => it.remove(input % 8 - 1),
+        check_crdt(&moves, |set: &mut AddWinsSet<u8>, replica, input| match input % 2 {
+            0 => set.set(replica, input % 8, ()),
+            _ => set.remove(input % 8 - 1),
         });
-        check_crdt(&moves, |it: &mut AddWinsMap<u8, u8>, replica, input| it.set(replica, input % 4, input));
+        check_crdt(&moves, |map: &mut AddWinsMap<u8, u8>, replica, input| {
+            map.set(replica, input % 4, input)
+        });
     }
 }
 

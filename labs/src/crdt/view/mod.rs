@@ -146,7 +146,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     let mut requests = comparison.histories[0].requests.iter();
     let success = app
         .success
-        .filter(|_| requests.all(|it| it.input.sequence == 1));
+        .filter(|_| requests.all(|request| request.input.sequence == 1));
     let response_cell = |side: usize, system: usize| {
         let counts = counts.get(side).map(|(_, counts)| counts[system]);
         ComparisonCell {
@@ -225,13 +225,16 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
     let clients: Vec<u32> = comparison.histories[1]
         .requests
         .iter()
-        .map(|it| it.input.client.0)
+        .map(|request| request.input.client.0)
         .collect();
     let sides = sides_of(comparison);
     let clients_compete = app.success.is_some() && clients.starts_with(&[1, 2]);
     let is_standard_setup =
         sides.len() == 2 && (clients_compete || app.success.is_none() && !clients.is_empty());
-    let has_healed = comparison.partition.iter().any(|it| it.until.is_some());
+    let has_healed = comparison
+        .partition
+        .iter()
+        .any(|partition| partition.until.is_some());
     let matches_lesson = is_standard_setup
         && if clients_compete {
             clients.len() == 2 && !crdt.invariant_holds
@@ -278,7 +281,7 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
 fn supports_lesson(comparison: &CrdtComparison) -> bool {
     let [raft, crdt] = &comparison.reports;
     let responses = comparison.histories[0].requests.iter();
-    let accepted = responses.map(|it| Some(it.response_by(Time(u64::MAX))?.accepted));
+    let accepted = responses.map(|request| Some(request.response_by(Time(u64::MAX))?.accepted));
     let holds_for_app = match comparison.app {
         ExampleApp::Likes => {
             let mut sides = comparison.counts().into_iter();
@@ -305,7 +308,7 @@ pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
     let response_times = comparison.histories[1]
         .requests
         .iter()
-        .map(|it| it.responded_at);
+        .map(|request| request.responded_at);
     let mut times: BTreeSet<Time> = partition.chain(response_times).flatten().collect();
     times.extend([Time(0), decided_at(comparison)]);
     let (mut cues, mut before) = (Vec::new(), ("", String::new()));
@@ -327,7 +330,11 @@ pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
 /// Returns the servers on each side of the partition, or one group of all servers if there is no
 /// partition.
 fn sides_of(comparison: &CrdtComparison) -> Vec<Vec<ServerId>> {
-    let last = comparison.histories[1].values.iter().map(|it| it.1.0).max();
+    let last = comparison.histories[1]
+        .values
+        .iter()
+        .map(|sample| sample.1.0)
+        .max();
     let all = || vec![(1..=last.unwrap_or(0)).map(ServerId).collect()];
     comparison
         .partition
@@ -336,7 +343,7 @@ fn sides_of(comparison: &CrdtComparison) -> Vec<Vec<ServerId>> {
 }
 
 fn have_converged(comparison: &CrdtComparison) -> bool {
-    comparison.reports.iter().all(|it| it.converged)
+    comparison.reports.iter().all(|report| report.converged)
 }
 
 fn app_index(app: ExampleApp) -> usize {
@@ -365,7 +372,7 @@ fn decided_at(comparison: &CrdtComparison) -> Time {
     let response_times = crdt
         .requests
         .iter()
-        .filter_map(|it| it.responded_at.filter(|_| may_conflict));
+        .filter_map(|request| request.responded_at.filter(|_| may_conflict));
     response_times.fold(
         caught_up.map_or(comparison.until, |(a, b)| a.max(b)),
         Time::max,

@@ -46,7 +46,7 @@ fn bank_demo_narrates_each_stage() {
             .sides
             .iter()
             .flatten()
-            .filter(|it| it.is_violation)
+            .filter(|server| server.is_violation)
             .count()
     };
     assert_eq!(
@@ -74,7 +74,7 @@ fn each_application_ends_with_its_lesson() {
             .sides
             .iter()
             .flatten()
-            .all(|it| !it.is_violation);
+            .all(|server| !server.is_violation);
         assert_eq!(
             is_consistent,
             matches!(

@@ -16,26 +16,30 @@ const MAX_LISTED_CONFLICTS: usize = 5;
 pub(super) fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     let row = |name: &str, format_cell: fn(&SystemReport) -> String| ComparisonRow {
         name: name.to_owned(),
-        cells: comparison.reports.each_ref().map(|it| ComparisonCell {
-            text: format_cell(it),
+        cells: comparison.reports.each_ref().map(|report| ComparisonCell {
+            text: format_cell(report),
             is_violation: false,
         }),
     };
-    let mut invariant = row(labels::app_texts(comparison.app).invariant, |it| {
-        yes_or_no(Some(it.invariant_holds))
+    let mut invariant = row(labels::app_texts(comparison.app).invariant, |report| {
+        yes_or_no(Some(report.invariant_holds))
     });
     for (cell, report) in invariant.cells.iter_mut().zip(&comparison.reports) {
         cell.is_violation = !report.invariant_holds;
     }
     vec![
         invariant,
-        row(t!("crdt-linearizable"), |it| yes_or_no(it.is_linearizable)),
-        row(t!("crdt-converged"), |it| yes_or_no(Some(it.converged))),
-        row(t!("crdt-caught-up"), |it| {
-            format_optional_duration(it.catch_up_us)
+        row(t!("crdt-linearizable"), |report| {
+            yes_or_no(report.is_linearizable)
         }),
-        row(t!("crdt-slowest"), |it| {
-            format_optional_duration(it.max_latency_us)
+        row(t!("crdt-converged"), |report| {
+            yes_or_no(Some(report.converged))
+        }),
+        row(t!("crdt-caught-up"), |report| {
+            format_optional_duration(report.catch_up_us)
+        }),
+        row(t!("crdt-slowest"), |report| {
+            format_optional_duration(report.max_latency_us)
         }),
     ]
 }

@@ -132,7 +132,9 @@ impl<'a> CdfPlot<'a> {
 
     /// Draws each curve in its own style, and shrinks the plot to fit a key above it.
     fn draw_with_key(&mut self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
-        let widths = curves.iter().map(|it| text_width(&it.name, TICK_FONT));
+        let widths = curves
+            .iter()
+            .map(|curve| text_width(&curve.name, TICK_FONT));
         let entry_width = SWATCH_WIDTH + 20.0 + widths.fold(0.0, f64::max);
         let columns = (((self.right - TITLE_POSITION.x) / entry_width) as usize).max(1);
         self.top += LINE_HEIGHT * curves.len().div_ceil(columns) as f64;
@@ -245,8 +247,8 @@ impl<'a> CdfPlot<'a> {
     fn draw_labels(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
         let mut placed: Vec<CurveLabel> = Vec::new();
         let labeled = curves.iter().enumerate();
-        let labeled =
-            labeled.filter(|(_, it)| !it.name.is_empty() && !it.sample.values().is_empty());
+        let labeled = labeled
+            .filter(|(_, curve)| !curve.name.is_empty() && !curve.sample.values().is_empty());
         for (index, curve) in labeled.clone() {
             let quantiles = LABEL_QUANTILES
                 .iter()
@@ -258,7 +260,8 @@ impl<'a> CdfPlot<'a> {
                 .filter(|label| !placed.iter().any(|other| label.overlaps(other)));
             let others = labeled.clone().filter(|(other, _)| *other != index);
             let is_ideal = |label: &CurveLabel| {
-                label.text == curve.name && !others.clone().any(|(_, it)| self.crosses(it, label))
+                label.text == curve.name
+                    && !others.clone().any(|(_, other)| self.crosses(other, label))
             };
             let Some(first) = candidates.next() else {
                 continue;

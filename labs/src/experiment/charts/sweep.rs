@@ -36,7 +36,7 @@ pub fn sweep_chart(
     for (index, point) in points
         .iter()
         .enumerate()
-        .filter(|(_, it)| it.value.is_infinite())
+        .filter(|(_, point)| point.value.is_infinite())
     {
         let at = plot.point(index, point.value).offset(0.0, -6.0);
         drawing.text(
@@ -47,20 +47,20 @@ pub fn sweep_chart(
             unit.format(point.value),
         );
     }
-    let lower = plot.line(|it| it.interval.0).into_iter();
-    let upper = plot.line(|it| it.interval.1).into_iter();
+    let lower = plot.line(|point| point.interval.0).into_iter();
+    let upper = plot.line(|point| point.interval.1).into_iter();
     drawing.path("doubt", &polyline(lower.chain(upper.rev()), true), None);
     let lines = [
         (
             "curve",
             "name",
-            plot.line(|it| it.p99.unwrap_or(f64::NAN)),
+            plot.line(|point| point.p99.unwrap_or(f64::NAN)),
             t!("experiment-p99"),
         ),
         (
             "curve is-yours",
             "name is-yours",
-            plot.line(|it| it.value),
+            plot.line(|point| point.value),
             t!("experiment-p50"),
         ),
     ];

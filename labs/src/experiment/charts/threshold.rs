@@ -43,7 +43,9 @@ pub fn threshold_chart(
 ) -> Chart {
     let positions = (0..=SAMPLES).map(|step| f64::from(step) / f64::from(SAMPLES));
     let values = positions.map(|position| scale.value_at(position));
-    let points: Vec<(f64, f64)> = values.filter_map(|it| Some((it, rate(it)?))).collect();
+    let points: Vec<(f64, f64)> = values
+        .filter_map(|value| Some((value, rate(value)?)))
+        .collect();
     let plot = ThresholdPlot::new(scale, &points, size);
     let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
@@ -77,9 +79,13 @@ struct ThresholdPlot<'a> {
 
 impl<'a> ThresholdPlot<'a> {
     fn new(scale: &'a AxisScale, points: &[(f64, f64)], (width, height): ChartSize) -> Self {
-        let highest = points.iter().map(|it| it.1).fold(1e3, f64::max);
-        let below = RATE_TICKS.iter().filter(|it| it.0 < highest).count();
-        let ticks: Vec<f64> = RATE_TICKS.iter().take(below + 1).map(|it| it.0).collect();
+        let highest = points.iter().map(|point| point.1).fold(1e3, f64::max);
+        let below = RATE_TICKS.iter().filter(|tick| tick.0 < highest).count();
+        let ticks: Vec<f64> = RATE_TICKS
+            .iter()
+            .take(below + 1)
+            .map(|tick| tick.0)
+            .collect();
         ThresholdPlot {
             scale,
             rates: AxisScale::logarithmic(&ticks, AxisUnit::Count),
@@ -123,7 +129,7 @@ impl<'a> ThresholdPlot<'a> {
     /// Draws a band with a label that avoids the previous band's. Returns the label's y coordinate.
     fn draw_band(&self, drawing: &mut Drawing, band: &Band, previous_y: Option<f64>) -> f64 {
         let highlight = previous_y.map_or(" is-yours", |_| "");
-        let [start, end] = [band.range.0, band.range.1].map(|it| self.point(it, band.rate));
+        let [start, end] = [band.range.0, band.range.1].map(|value| self.point(value, band.rate));
         let width = (end.x - start.x).max(2.0);
         drawing.rectangle(
             "area",

@@ -109,10 +109,12 @@ impl Experiment for ElectionLab {
     fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<ElectionReport> {
         let own = Some(ElectionTiming::of(&self.running)).filter(|own| *own != self.timing);
         let timings = std::iter::once(self.timing).chain(self.baseline.or(own));
-        let clusters: Vec<Cluster> = timings.map(|it| it.apply_to(&self.running)).collect();
+        let clusters: Vec<Cluster> = timings
+            .map(|timing| timing.apply_to(&self.running))
+            .collect();
         let series = clusters
             .iter()
-            .map(|it| it.series(Probe::LeaderCrash, 0..CRASHES));
+            .map(|cluster| cluster.series(Probe::LeaderCrash, 0..CRASHES));
         let results = trials.results(&series.collect::<Vec<Series>>());
         let mut curves = clusters
             .into_iter()
@@ -148,7 +150,7 @@ impl MeasuringLab for ElectionLab {
     }
 
     fn summary(&self, report: Option<&ElectionReport>) -> LabSummary {
-        let details = report.and_then(|it| it.failure().or_else(|| it.comparison()));
+        let details = report.and_then(|report| report.failure().or_else(|| report.comparison()));
         LabSummary {
             headline: report.map(ElectionReport::headline).unwrap_or_default(),
             details: details.unwrap_or_else(|| t!("elections-explanation").to_owned()),
@@ -157,10 +159,10 @@ impl MeasuringLab for ElectionLab {
 
     /// Counts only the runs of the timing that the sliders show.
     fn status(&self, report: Option<&ElectionReport>, _: TrialProgress) -> LabStatus {
-        let runs = report.map_or(0, |it| it.current.seeds.len());
+        let runs = report.map_or(0, |report| report.current.seeds.len());
         LabStatus {
             text: t!("elections-runs", runs),
-            is_finished: report.is_some_and(|it| it.current.is_complete()),
+            is_finished: report.is_some_and(|report| report.current.is_complete()),
         }
     }
 
@@ -249,7 +251,7 @@ impl ElectionReport {
         let reference = self
             .reference
             .iter()
-            .map(|it| it.named(t!("elections-before")));
+            .map(|reference| reference.named(t!("elections-before")));
         let current = self.current.named(t!("elections-selected"));
         std::iter::once(current).chain(reference).collect()
     }
@@ -275,7 +277,7 @@ impl ExperimentReport for ElectionReport {
             let fraction = f64::from(percent) / 100.0;
             csv.labeled_row(
                 &percent.to_string(),
-                curves.iter().map(|it| it.sample.quantile(fraction)),
+                curves.iter().map(|curve| curve.sample.quantile(fraction)),
             );
         }
         csv.finish()

@@ -198,7 +198,7 @@ mod tests {
             ("heartbeat 5ms", "heartbeat"),
         ] {
             assert_eq!(
-                parse_timing(text).map_err(|it| it.0),
+                parse_timing(text).map_err(|error| error.0),
                 Err(invalid),
                 "{text}"
             );

@@ -71,8 +71,9 @@ impl ElectionReport {
         scenario.seed = seed;
         scenario.title =
             title.unwrap_or_else(|| t!("elections-replay-title-incomplete").to_owned());
-        let steps =
-            crash.map(|it| ScenarioStep::at(it.time, Action::Crash(Selector::Server(it.leader))));
+        let steps = crash.map(|crash| {
+            ScenarioStep::at(crash.time, Action::Crash(Selector::Server(crash.leader)))
+        });
         scenario.steps.extend(steps);
         CrashReplay {
             scenario,

@@ -55,7 +55,12 @@ fn log_fraction(seconds: f64) -> f64 {
 
 /// Returns the position and the label of each tick of the downtime axis.
 pub fn downtime_ticks() -> [(f64, String); 3] {
-    [1.0, 60.0, 3_600.0].map(|it| (log_fraction(it), experiment::labels::format_duration(it)))
+    [1.0, 60.0, 3_600.0].map(|seconds| {
+        (
+            log_fraction(seconds),
+            experiment::labels::format_duration(seconds),
+        )
+    })
 }
 
 /// Compares four servers with three and with five, in one sentence.
@@ -63,7 +68,7 @@ pub fn downtime_reading(downtimes: &[AnnualDowntime]) -> Option<String> {
     let [three, four, five] = downtimes
         .first_chunk::<3>()?
         .each_ref()
-        .map(|it| &it.duration);
+        .map(|downtime| &downtime.duration);
     Some(t!("quorum-downtime-reading", three, four, five))
 }
 

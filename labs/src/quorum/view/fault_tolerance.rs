@@ -19,11 +19,11 @@ use crate::t;
 /// Returns the actions that would apply `what_if` to the cluster.
 fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {
     let servers = what_if.servers.iter().filter_map(|&id| {
-        let (host, it) = (world.host(id)?, Selector::Server(id));
+        let (host, server) = (world.host(id)?, Selector::Server(id));
         Some(match (host.is_up(), host.is_paused()) {
-            (false, _) => Action::Restart(it),
-            (true, true) => Action::Resume(it),
-            (true, false) => Action::Crash(it),
+            (false, _) => Action::Restart(server),
+            (true, true) => Action::Resume(server),
+            (true, false) => Action::Crash(server),
         })
     });
     let links = what_if.links.iter().map(|&(from, to)| {
@@ -153,7 +153,7 @@ fn no_quorum(
                 disjoint
                     .quorums
                     .iter()
-                    .any(|it| it.len() < voters.len() / 2)
+                    .any(|quorum| quorum.len() < voters.len() / 2)
             });
             view.explanation.push(' ');
             view.explanation.push_str(t!("quorum-only-partitioned"));

@@ -197,7 +197,10 @@ fn show_disjoint_quorums(
     view.explanation = explanation;
     view.overlay.quorums = disjoint.quorums.to_vec();
     view.overlay.is_unsafe = true;
-    let leaders = disjoint.quorums.iter().filter_map(|it| it.first().copied());
+    let leaders = disjoint
+        .quorums
+        .iter()
+        .filter_map(|quorum| quorum.first().copied());
     let label = |text: &'static str| move |id: ServerId| (id, text.to_owned());
     if disjoint.risk == SafetyRisk::TwoLeaders {
         view.overlay.labels = leaders.clone().map(label(t!("quorum-leader"))).collect();

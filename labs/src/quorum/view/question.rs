@@ -68,7 +68,8 @@ impl QuorumQuestion {
                 strategy: ChangeStrategy::default(),
             },
             SIZES_TAB => {
-                let voters = effective_configuration(world).map_or(0, |it| it.voters().len());
+                let voters = effective_configuration(world)
+                    .map_or(0, |configuration| configuration.voters().len());
                 let size = (voters / 2).max(1);
                 QuorumQuestion::Sizes(Quorums {
                     election: size,
@@ -83,7 +84,7 @@ impl QuorumQuestion {
     pub fn of(app: &AppState, world: &World) -> Option<QuorumQuestion> {
         let stored = app
             .lab_state(app.tab)
-            .and_then(|it| it.parameters.downcast_ref());
+            .and_then(|state| state.parameters.downcast_ref());
         stored
             .cloned()
             .or_else(|| QuorumQuestion::initial(app.tab, world))

@@ -211,7 +211,10 @@ fn plan_steps_report_fault_tolerance() {
 #[test]
 fn even_cluster_sizes_have_more_downtime() {
     let downtimes = annual_downtimes(0.01);
-    let durations: Vec<&str> = downtimes.iter().map(|it| it.duration.as_str()).collect();
+    let durations: Vec<&str> = downtimes
+        .iter()
+        .map(|downtime| downtime.duration.as_str())
+        .collect();
     assert_eq!(durations, ["2.6 h", "5.2 h", "5 min", "10 min", "11 s"]);
     assert_eq!(
         downtime_reading(&downtimes).unwrap(),

@@ -143,8 +143,10 @@ impl TraceChecker {
     ) {
         let violations = self.violations.entry(invariant).or_default();
         // Many lines can repeat the same two leaders or votes.
-        let is_repeated =
-            conflicting_line.is_some() && violations.iter().any(|it| it.detail == detail);
+        let is_repeated = conflicting_line.is_some()
+            && violations
+                .iter()
+                .any(|violation| violation.detail == detail);
         if violations.len() < MAX_VIOLATIONS && !is_repeated {
             violations.push(TraceViolation {
                 line: self.line,

@@ -25,7 +25,7 @@ pub(crate) fn mark_durability(segments: &mut [Segment]) {
     }
     let none = BTreeSet::new();
     for segment in segments {
-        let server = segment.first().map(|it| &it.observation.server);
+        let server = segment.first().map(|located| &located.observation.server);
         let counted = server.and_then(|server| counted.get(server));
         mark_segment(segment, counted.unwrap_or(&none));
     }
@@ -66,9 +66,11 @@ struct Future {
 
 impl Future {
     fn prepend(&mut self, life: &[ImportedObservation]) {
-        let start = observations(life).next().filter(|it| it.started);
+        let start = observations(life)
+            .next()
+            .filter(|observation| observation.started);
         self.restart_term = start.and_then(|start| start.term);
-        let terms = observations(life).map(|it| it.term);
+        let terms = observations(life).map(|observation| observation.term);
         self.highest_term = terms.fold(self.highest_term, Option::max);
         self.votes.extend(observations(life).filter_map(vote));
     }
@@ -95,9 +97,10 @@ fn sent_votes(
 fn mark_life(life: &mut [ImportedObservation], sent: &BTreeSet<Vote>, restart_term: Option<u64>) {
     // Without a restart in the log, only the last election can have been cut short by a crash.
     let lost_from = restart_term.unwrap_or_else(|| {
-        let terms = observations(life).filter_map(|it| {
-            let is_decided = it.leader.is_some() || it.role == Some(ObservedRole::Leader);
-            Some(it.term? + u64::from(is_decided))
+        let terms = observations(life).filter_map(|observation| {
+            let is_decided =
+                observation.leader.is_some() || observation.role == Some(ObservedRole::Leader);
+            Some(observation.term? + u64::from(is_decided))
         });
         terms.max().unwrap_or(0)
     });
@@ -121,7 +124,7 @@ fn mark_life(life: &mut [ImportedObservation], sent: &BTreeSet<Vote>, restart_te
 }
 
 fn observations(all: &[ImportedObservation]) -> impl Iterator<Item = &Observation> {
-    all.iter().map(|it| &it.observation)
+    all.iter().map(|located| &located.observation)
 }
 
 fn vote(observation: &Observation) -> Option<Vote> {

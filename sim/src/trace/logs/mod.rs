@@ -76,7 +76,7 @@ impl LogReader {
             self.leading_id = Some(Arc::clone(&server));
         }
         let timestamp = Timestamp::find(line);
-        let time_us = timestamp.map(|it| it.refine(self.latest_us));
+        let time_us = timestamp.map(|timestamp| timestamp.refine(self.latest_us));
         self.latest_us = time_us.or(self.latest_us);
         self.messages += 1;
         let history = self.servers.entry(Arc::clone(&server)).or_default();
@@ -108,14 +108,19 @@ impl LogReader {
     fn is_fragment(&self, id: &ServerName) -> bool {
         let history = self.servers.get(id).map_or(&[][..], Vec::as_slice);
         let mut others = self.servers.keys().filter(|&other| other != id);
-        history.iter().all(|it| it.line == history[0].line) && others.any(|it| it.ends_with(&**id))
+        history
+            .iter()
+            .all(|located| located.line == history[0].line)
+            && others.any(|other| other.ends_with(&**id))
     }
 
     /// Returns whether any of the `observations` has a lower term than the server's latest.
     fn lowers_term(&self, server: &ServerName, observations: &[Observation]) -> bool {
         let history = self.servers.get(server).into_iter().flatten();
-        let latest = history.rev().find_map(|it| it.observation.term);
-        let mut terms = observations.iter().filter_map(|it| it.term);
+        let latest = history.rev().find_map(|located| located.observation.term);
+        let mut terms = observations
+            .iter()
+            .filter_map(|observation| observation.term);
         terms.any(|term| Some(term) < latest)
     }
 
@@ -158,18 +163,25 @@ fn complete(observation: &mut Observation, history: &mut Vec<ImportedObservation
     let term = observation.term;
     if observation.started {
         // A starting server logs its configuration and its role before it logs the start.
-        let is_role = |it: &Observation| it.role == Some(ObservedRole::Follower) && it.term == term;
-        history.pop_if(|it| !it.observation.started && is_role(&it.observation));
-        let is_configuration = |it: &Observation| it.members.is_some() && !it.started;
-        if let Some(configuration) = history.pop_if(|it| is_configuration(&it.observation)) {
+        let is_role = |observation: &Observation| {
+            observation.role == Some(ObservedRole::Follower) && observation.term == term
+        };
+        history.pop_if(|located| !located.observation.started && is_role(&located.observation));
+        let is_configuration =
+            |observation: &Observation| observation.members.is_some() && !observation.started;
+        if let Some(configuration) =
+            history.pop_if(|located| is_configuration(&located.observation))
+        {
             observation.members = configuration.observation.members;
         }
     } else if observation.role == Some(ObservedRole::Leader) {
         // A candidate's log does not change, so a new leader has the log of its vote request.
-        let earlier = history.iter().rev().map(|it| &it.observation);
-        let is_candidate = |it: &&Observation| it.role == Some(ObservedRole::Candidate);
-        let mut candidacy = earlier.take_while(|it| is_candidate(it) && it.term == term);
-        observation.last_index = candidacy.find_map(|it| it.last_index);
+        let earlier = history.iter().rev().map(|located| &located.observation);
+        let is_candidate =
+            |observation: &&Observation| observation.role == Some(ObservedRole::Candidate);
+        let mut candidacy =
+            earlier.take_while(|observation| is_candidate(observation) && observation.term == term);
+        observation.last_index = candidacy.find_map(|observation| observation.last_index);
     }
 }
 

@@ -164,7 +164,7 @@ mod tests {
             let us = 1_709_294_405_250_000;
             assert_eq!(Timestamp::find(line), Some(Timestamp { us, text }));
         }
-        let us = |line| Timestamp::find(line).map(|it| it.us);
+        let us = |line| Timestamp::find(line).map(|timestamp| timestamp.us);
         assert_eq!(us("Mar  1 12:00:05 a"), us("raft2000/03/01 12:00:05 INFO"));
         assert_eq!(us("2024-13-01 12:00:05 Marü 2é"), None);
         assert_eq!(us("2023-02-29 12:00:05"), None);

@@ -65,7 +65,7 @@ fn selection_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
             let is_waiting = world
                 .clients()
                 .first()
-                .is_some_and(|it| it.current().is_some());
+                .is_some_and(|client| client.current().is_some());
             let mut items = vec![CommandItem::new(
                 &command_name!("command-write"),
                 "W",
@@ -160,7 +160,11 @@ fn write_here(world: &World, id: ServerId) -> CommandItem {
 
 /// Returns the command that cuts all of a server's links, or restores them if all are cut.
 fn isolate_or_reconnect(world: &World, id: ServerId) -> CommandItem {
-    let mut others = world.hosts().iter().map(Host::id).filter(|it| *it != id);
+    let mut others = world
+        .hosts()
+        .iter()
+        .map(Host::id)
+        .filter(|other| *other != id);
     let is_isolated = others.all(|other| is_cut(world, id, other) && is_cut(world, other, id));
     let (server, all) = (|| Selector::Server(id), || Selector::All);
     let links = [(server(), all()), (all(), server())];
@@ -179,7 +183,7 @@ fn membership_commands(world: &World, id: ServerId) -> Vec<CommandItem> {
         CommandItem::act(&label, "", [Action::Change { change, by: None }])
     };
     let remove = item(command_name!("command-remove"), MemberChange::Remove);
-    match effective_configuration(world).map(|it| member_role(it, id)) {
+    match effective_configuration(world).map(|configuration| member_role(configuration, id)) {
         Some(MemberRole::Voter) => vec![remove],
         Some(MemberRole::Learner) => {
             vec![

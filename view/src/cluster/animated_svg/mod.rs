@@ -261,7 +261,8 @@ impl Recorder {
                 Motion::Message(_) => [markup.as_str(), &part.markup].concat(),
                 _ => [part.key.as_str(), &markup].concat(),
             };
-            let is_free = |it: &Sprite| it.owner == part.key || it.visible_until_ms() < shown.0;
+            let is_free =
+                |sprite: &Sprite| sprite.owner == part.key || sprite.visible_until_ms() < shown.0;
             let sprite =
                 Sprite::find_or_insert(&mut self.sprites, &mut cursor, &key, &markup, is_free);
             sprite.owner.clone_from(&part.key);
@@ -297,7 +298,7 @@ impl Recorder {
         let current_caption = self
             .captions
             .last()
-            .filter(|it| self.options.has_captions && !it.is_empty());
+            .filter(|caption| self.options.has_captions && !caption.is_empty());
         for markup in current_caption.map_or_else(Vec::new, |text| {
             caption(text, self.options.viewport, self.lines)
         }) {

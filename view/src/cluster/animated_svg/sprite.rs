@@ -105,7 +105,10 @@ impl Sprite {
     ) {
         let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
         out.push_str(tag);
-        let is_initially_visible = self.visible_ms.first().is_some_and(|it| it.0 == 0.0);
+        let is_initially_visible = self
+            .visible_ms
+            .first()
+            .is_some_and(|interval| interval.0 == 0.0);
         let is_moving = self
             .keyframes
             .iter()
@@ -244,7 +247,7 @@ impl AnimationSheet {
         } else {
             ""
         };
-        let existing = self.rules.iter().position(|(it, _)| *it == frames);
+        let existing = self.rules.iter().position(|(rule, _)| *rule == frames);
         existing.unwrap_or_else(|| {
             self.rules.push((frames, timing));
             self.rules.len() - 1

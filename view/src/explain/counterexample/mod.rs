@@ -356,10 +356,12 @@ fn highlights(
     culprit: Option<&(ServerId, String)>,
     violators: &[(ServerId, String)],
 ) -> Vec<(u64, Highlights)> {
-    let decisive = events.iter().find(|it| it.event.number == decisive_event);
+    let decisive = events
+        .iter()
+        .find(|key_event| key_event.event.number == decisive_event);
     let at = |shown: &KeyEvent, violators: &[(ServerId, String)]| {
         let still_applies = |(id, _): &&(ServerId, String)| {
-            decisive.is_some_and(|it| it.server_state(*id) == shown.server_state(*id))
+            decisive.is_some_and(|decisive| decisive.server_state(*id) == shown.server_state(*id))
                 && violators.iter().all(|(other, _)| other != id)
         };
         let servers = violators.iter().chain(culprit.filter(still_applies));
@@ -372,7 +374,7 @@ fn highlights(
     let failure = events.last().map(|last| at(last, violators));
     failure
         .into_iter()
-        .chain(decisive.map(|it| at(it, &[])))
+        .chain(decisive.map(|decisive| at(decisive, &[])))
         .collect()
 }
 
@@ -383,7 +385,7 @@ fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> V
     let mut arrows: Vec<Arrow> = Vec::new();
     for key_event in events
         .iter()
-        .filter(|it| it.event.number <= shown.event.number)
+        .filter(|key_event| key_event.event.number <= shown.event.number)
     {
         let is_unchanged = |id| key_event.server_state(id) == shown.server_state(id);
         let is_faulty = Some(key_event.event.number) == faulty_event;

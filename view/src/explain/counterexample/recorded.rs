@@ -75,7 +75,11 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         ),
     };
     let last = failure.event();
-    let mut earlier = run.latest().violations().iter().map(|it| it.event);
+    let mut earlier = run
+        .latest()
+        .violations()
+        .iter()
+        .map(|violation| violation.event);
     let first = earlier.find(|event| event + MAX_LOOK_BACK_EVENTS >= last);
     let events = steps::key_events(
         run,
@@ -146,9 +150,11 @@ fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
 
 /// Adds a note to `step` that names each of the `violations` that its event caused.
 fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[Violation]) {
-    let own = violations.iter().filter(|it| it.event == event.number);
+    let own = violations
+        .iter()
+        .filter(|violation| violation.event == event.number);
     let mut own: Vec<&Violation> = own.collect();
-    own.dedup_by_key(|it| it.property);
+    own.dedup_by_key(|violation| violation.property);
     let mut notes = Vec::new();
     for violation in own {
         let (property, detail) = (
@@ -200,7 +206,10 @@ fn violators(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
 
 /// Returns an arrow for a vote that was granted in the last event.
 fn votes(events: &[KeyEvent]) -> Vec<super::Arrow> {
-    let notes = events.last().into_iter().flat_map(|it| &it.event.notes);
+    let notes = events
+        .last()
+        .into_iter()
+        .flat_map(|key_event| &key_event.event.notes);
     let votes = notes.filter_map(|(voter, note)| match note {
         Note::VoteGranted { candidate, .. } => Some((
             *voter,

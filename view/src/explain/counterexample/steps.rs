@@ -142,7 +142,10 @@ pub(super) fn key_events(
             drop_least_relevant(&mut chosen);
         }
     }
-    let mut numbers: Vec<u64> = chosen.iter().map(|(_, it)| it.event.number).collect();
+    let mut numbers: Vec<u64> = chosen
+        .iter()
+        .map(|(_, key_event)| key_event.event.number)
+        .collect();
     // The decisive step describes the broken rule, so it does not mention a repair.
     numbers.retain(|number| *number != decisive_event);
     for (_, key_event) in &mut chosen {

@@ -53,7 +53,7 @@ fn every_rule_example_has_a_counterexample() {
         let decisive = counterexample
             .steps
             .iter()
-            .find(|it| it.objection.is_some());
+            .find(|step| step.objection.is_some());
         let marks = counterexample.highlights_at(decisive.unwrap().event + 1);
         assert!(
             !marks.unwrap().servers.is_empty(),
@@ -159,7 +159,7 @@ fn marks_describe_the_state_that_is_shown() {
     let decisive = counterexample
         .steps
         .iter()
-        .find(|it| it.objection.is_some());
+        .find(|step| step.objection.is_some());
     let moment = decisive.unwrap().event + 1;
     let (marks, world) = (
         counterexample.highlights_at(moment).unwrap(),
@@ -185,7 +185,7 @@ fn steps_mention_the_restart_of_every_server_that_they_crash() {
         let run = run_example(rule);
         let mut believed_down: Vec<ServerId> = Vec::new();
         for step in find_counterexample(&run).unwrap().steps {
-            let [before, after] = [step.event, step.event + 1].map(|it| run.world_at(it));
+            let [before, after] = [step.event, step.event + 1].map(|number| run.world_at(number));
             for (before, after) in before.hosts().iter().zip(after.hosts()) {
                 let id = after.id();
                 let is_believed_down = believed_down.contains(&id);
@@ -223,7 +223,7 @@ fn marks_are_drawn_only_at_their_step_and_match_its_state() {
             for (from, ..) in marks
                 .arrows
                 .iter()
-                .filter(|it| is_earlier && it.2 == append)
+                .filter(|arrow| is_earlier && arrow.2 == append)
             {
                 assert!(world.host(*from).unwrap().is_leader(), "{}", rule.name());
             }
@@ -242,10 +242,10 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
             .unwrap_or_else(|| panic!("{pair:?}"))
             .details;
         // Enabling the rule that is blamed prevents the failure, although the other one stays off.
-        let property = failure::failing_violation(&run).map(|it| it.property);
+        let property = failure::failing_violation(&run).map(|violation| violation.property);
         for &rule in pair
             .iter()
-            .filter(|it| details.contains(&disabled_rule_text(**it)))
+            .filter(|rule| details.contains(&disabled_rule_text(**rule)))
         {
             let mut repaired = Scenario::clone(&scenario);
             repaired.cluster.set(Setting::Rule(rule, true));
@@ -253,7 +253,9 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
             let mut violations = repaired.world().violations().iter();
             let failed_at = run.world_at(failure_event(&run).unwrap() + 1).now();
             assert!(
-                !violations.any(|it| Some(it.property) == property && it.time <= failed_at),
+                !violations
+                    .any(|violation| Some(violation.property) == property
+                        && violation.time <= failed_at),
                 "{pair:?}"
             );
         }

@@ -11,11 +11,17 @@ use crate::{about_servers, i18n, t};
 pub fn observed_status(world: &World) -> (String, String) {
     let ids = |is_included: fn(&Host) -> bool| -> Vec<ServerId> {
         let hosts = world.hosts().iter();
-        hosts.filter(|it| is_included(it)).map(Host::id).collect()
+        hosts
+            .filter(|host| is_included(host))
+            .map(Host::id)
+            .collect()
     };
     let leaders = ids(Host::is_leader);
     let headline = match world.hosts().iter().find(|host| host.is_leader()) {
-        _ if world.capabilities().is_some_and(|it| !it.reports_status) => {
+        _ if world
+            .capabilities()
+            .is_some_and(|capabilities| !capabilities.reports_status) =>
+        {
             t!("external-no-roles").to_owned()
         }
         None => t!("status-no-leader").to_owned(),

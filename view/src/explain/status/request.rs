@@ -92,7 +92,7 @@ pub fn describe_request(invocation: &Invocation) -> String {
             value: truncate(value).into(),
         },
         CommandKind::CompareAndSet { expected, value } => CommandKind::CompareAndSet {
-            expected: expected.as_deref().map(|it| truncate(it).into()),
+            expected: expected.as_deref().map(|value| truncate(value).into()),
             value: truncate(value).into(),
         },
     };

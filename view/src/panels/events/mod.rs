@@ -105,7 +105,7 @@ pub fn events(
     let total = matches.map_or(run.frontier(), |matches| matches.len() as u64);
     let before = match matches {
         None => run.moment(),
-        Some(all) => all.partition_point(|&it| u64::from(it) < run.moment()) as u64,
+        Some(all) => all.partition_point(|&number| u64::from(number) < run.moment()) as u64,
     };
     let current = before.checked_sub(1);
     let rows = VirtualList {
@@ -203,7 +203,10 @@ mod tests {
         let view = list(&run, &mut captions, 0);
         assert_eq!(view.total, search.matches().len() as u64);
         let numbers: Vec<u64> = view.rows.iter().map(|row| row.number).collect();
-        let expected: Vec<u64> = search.matches()[3..8].iter().map(|&it| it.into()).collect();
+        let expected: Vec<u64> = search.matches()[3..8]
+            .iter()
+            .map(|&number| number.into())
+            .collect();
         assert_eq!(numbers, expected);
         assert!(view.rows.iter().all(|row| row.text.contains("ommit")));
         // With another seed, the same numbers refer to different events.

@@ -99,7 +99,9 @@ fn status(record: &OperationRecord) -> BarStatus {
 /// Returns the log index and time of each command that took effect, in log order.
 fn effects<'a>(records: impl Iterator<Item = &'a OperationRecord>) -> Vec<(Index, u64)> {
     let effects = records.filter_map(|record| record.effect.as_ref());
-    let mut effects: Vec<_> = effects.map(|it| (it.index, it.at.time.0)).collect();
+    let mut effects: Vec<_> = effects
+        .map(|effect| (effect.index, effect.at.time.0))
+        .collect();
     effects.sort_unstable();
     effects
 }
@@ -398,9 +400,9 @@ fn is_read(invocation: &Invocation) -> bool {
 /// Returns the numbers of the operations implicated in a linearizability violation.
 fn violating(world: &World) -> Vec<u64> {
     let suspicions = world.suspicions().iter();
-    let proven =
-        suspicions.filter(|it| it.analysis.result == LinearizabilityResult::NotLinearizable);
-    let both = proven.flat_map(|it| [it.analysis.stuck, it.analysis.conflict]);
+    let proven = suspicions
+        .filter(|suspicion| suspicion.analysis.result == LinearizabilityResult::NotLinearizable);
+    let both = proven.flat_map(|suspicion| [suspicion.analysis.stuck, suspicion.analysis.conflict]);
     both.flatten().collect()
 }
 
@@ -432,7 +434,10 @@ fn draw_axis(list: &mut DisplayList, window: &ViewWindow, height: f64) {
 /// the start of the first. The diagram would otherwise be empty.
 pub fn followed_time_us(run: &Run, now_us: u64) -> u64 {
     let history = run.world().history();
-    let last = history.len().checked_sub(1).and_then(|it| history.get(it));
+    let last = history
+        .len()
+        .checked_sub(1)
+        .and_then(|index| history.get(index));
     let at = match last {
         Some(record) => record.ended(),
         None => run.latest().history().get(0).map(|first| first.invoked),

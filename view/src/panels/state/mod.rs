@@ -265,7 +265,7 @@ mod tests {
         assert!(
             session_text
                 .iter()
-                .all(|it| it.is_some() && *it == session_text[0]),
+                .all(|text| text.is_some() && *text == session_text[0]),
             "{session_text:?}"
         );
     }

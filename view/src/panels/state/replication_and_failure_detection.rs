@@ -41,21 +41,27 @@ pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
         let cells = hosts.iter().map(|host| progress(host).as_ref().map(value));
         cells.collect::<Vec<Option<String>>>().into_iter()
     };
-    let match_index = row("matchIndex", per_follower(&|it| it.match_index.to_string()));
+    let match_index = row(
+        "matchIndex",
+        per_follower(&|progress| progress.match_index.to_string()),
+    );
     if node.is_external() {
         let next_index = |host: &Host| Some(node.next_index(host.id())?.to_string());
         return vec![match_index, row("nextIndex", hosts.iter().map(next_index))];
     }
     vec![
         match_index,
-        row("nextIndex", per_follower(&|it| it.next_index.to_string())),
+        row(
+            "nextIndex",
+            per_follower(&|progress| progress.next_index.to_string()),
+        ),
         row(
             t!("panel-behind"),
-            per_follower(&|it| last.saturating_sub(it.match_index.0).to_string()),
+            per_follower(&|progress| last.saturating_sub(progress.match_index.0).to_string()),
         ),
         row(
             t!("panel-in-flight"),
-            per_follower(&|it| it.messages_in_flight.to_string()),
+            per_follower(&|progress| progress.messages_in_flight.to_string()),
         ),
         row(t!("panel-sending"), per_follower(&mode_label)),
     ]
@@ -125,7 +131,7 @@ pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
         return Vec::new();
     }
     let ids = || run.world().hosts().iter().map(Host::id);
-    let suspicions_by = |id: ServerId| all.iter().filter(move |it| it.by == id);
+    let suspicions_by = |id: ServerId| all.iter().filter(move |suspicion| suspicion.by == id);
     let now = ids().zip(&campaigning).map(|(id, campaigning)| {
         let last = suspicions_by(id).next_back().filter(|_| *campaigning)?;
         let leader = format!("S{}", last.leader);
@@ -134,13 +140,13 @@ pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
     let wrong = ids().map(|id| {
         let count = suspicions_by(id).count();
         let wrong = suspicions_by(id)
-            .filter(|it| it.detection_delay_us.is_none())
+            .filter(|suspicion| suspicion.detection_delay_us.is_none())
             .count();
         (count > 0).then(|| t!("panel-of-them", wrong, count))
     });
     let delay = ids().map(|id| {
         let last = suspicions_by(id)
-            .filter_map(|it| it.detection_delay_us)
+            .filter_map(|suspicion| suspicion.detection_delay_us)
             .next_back();
         last.map(i18n::duration)
     });
@@ -193,7 +199,8 @@ mod tests {
         let (all, campaigning) = suspicions(&run);
         assert!(
             all.iter()
-                .all(|it| it.by == ServerId(2) && it.detection_delay_us.is_none()),
+                .all(|suspicion| suspicion.by == ServerId(2)
+                    && suspicion.detection_delay_us.is_none()),
             "{all:?}"
         );
         assert_eq!(campaigning, [false, true, false]);

@@ -71,7 +71,7 @@ impl<S: Merge + Default, const MAX_DELTAS: usize> SyncProtocol<S> for DeltaSync<
         match message {
             DeltaMessage::Delta(delta, up_to) => {
                 if !state.knows(&delta)
-                    && let Some(new) = join(delta.parts().iter().filter(|it| !state.knows(it)))
+                    && let Some(new) = join(delta.parts().iter().filter(|part| !state.knows(part)))
                 {
                     state.merge(&new);
                     self.on_update(from, new);

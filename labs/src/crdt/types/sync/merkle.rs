@@ -102,7 +102,7 @@ impl<S: Merge + Default + Serialize> SyncProtocol<S> for MerkleSync {
             } else {
                 reply
                     .hashes
-                    .extend(node.children().map(|it| (it, tree.hash(it))));
+                    .extend(node.children().map(|child| (child, tree.hash(child))));
             }
         }
         let theirs = message.delta.unwrap_or_default();

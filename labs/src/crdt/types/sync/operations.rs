@@ -50,11 +50,20 @@ impl<S> OperationSync<S> {
     /// Removes a buffered operation whose dependencies have been applied, advances the clock and
     /// returns the operation's effect.
     fn pop_ready(&mut self) -> Option<S> {
-        let is_ready =
-            |it: &CausalOperation<S>| it.after.iter().all(|(of, n)| *n <= count(&self.clock, *of));
-        let (&(origin, sequence), _) = self.pending.iter().find(|(_, it)| is_ready(it))?;
+        let is_ready = |operation: &CausalOperation<S>| {
+            operation
+                .after
+                .iter()
+                .all(|(of, n)| *n <= count(&self.clock, *of))
+        };
+        let (&(origin, sequence), _) = self
+            .pending
+            .iter()
+            .find(|(_, operation)| is_ready(operation))?;
         self.clock.insert(origin, sequence);
-        self.pending.remove(&(origin, sequence)).map(|it| it.effect)
+        self.pending
+            .remove(&(origin, sequence))
+            .map(|operation| operation.effect)
     }
 }
 
