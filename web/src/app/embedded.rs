@@ -35,7 +35,11 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let player = &ui.player;
     let lazy = use_lazy(
         ui,
-        ui.state.is_recording || embedding.views.iter().any(|it| *it != EmbedView::Cluster),
+        ui.state.is_recording
+            || embedding
+                .views
+                .iter()
+                .any(|view| *view != EmbedView::Cluster),
     );
     let recording = lazy.filter(|_| ui.state.is_recording);
     let failure = use_failure(ui, recording);
@@ -48,7 +52,10 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     // Without a hosted playground, the link is only a fragment.
     let has_playground = !link.starts_with('#');
     // The playground has no copy of a recording that the element has sent.
-    let has_playground = has_playground && player.recording().is_none_or(|it| it.example.is_some());
+    let has_playground = has_playground
+        && player
+            .recording()
+            .is_none_or(|recording| recording.example.is_some());
     let has_controls = embedding.controls != EmbedControls::None;
     let is_interactive = embedding.controls == EmbedControls::Full;
     let has_cluster_view = embedding.views.contains(&EmbedView::Cluster);
@@ -68,7 +75,9 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                 } else if ui.state.is_recording {
                     if let Some(lazy) = recording {
                         { (lazy.recording)(ui, Part::Caption) }
-                        <div class="views">{ for embedding.views.iter().map(|it| recording_view(ui, *it, lazy, &failure)) }</div>
+                        <div class="views">
+                            { for embedding.views.iter().map(|name| recording_view(ui, *name, lazy, &failure)) }
+                        </div>
                     }
                 } else {
                     <CaptionPane ui={ui.clone()} after={outcome}>
@@ -76,13 +85,24 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                             <Prompt player={player.clone()} />
                         }
                     </CaptionPane>
-                    <div class="views">{ for embedding.views.iter().map(|it| view(ui, *it, lazy, is_interactive)) }</div>
+                    <div class="views">
+                        { for embedding.views.iter().map(|name| view(ui, *name, lazy, is_interactive)) }
+                    </div>
                 }
                 if has_controls {
                     <PlaybackControls ui={ui.clone()} />
                     <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                     if has_playground {
-                        <a class="out" data-part="open-page" href={(*link).clone()} target="_blank" rel="noopener">{ header::NAME }{ icon(Icon::ExternalLink) }</a>
+                        <a
+                            class="out"
+                            data-part="open-page"
+                            href={(*link).clone()}
+                            target="_blank"
+                            rel="noopener"
+                        >
+                            { header::NAME }
+                            { icon(Icon::ExternalLink) }
+                        </a>
                     }
                 }
             </main>

@@ -172,7 +172,7 @@ fn state(player: &Player) -> ApiState {
             warnings: world.warnings().iter().map(ViolationReport::from).collect(),
             finding: world
                 .abort_reason()
-                .filter(|it| **it != AbortReason::EndOfRecording)
+                .filter(|reason| **reason != AbortReason::EndOfRecording)
                 .map(ToString::to_string),
             caption: world
                 .caption()
@@ -301,7 +301,9 @@ fn methods() -> Vec<(&'static str, Method)> {
             method(|player, source| {
                 let source = string_argument(source, "the scenario")?;
                 let is_link = |(base_url, fragment): &(&str, &str)| {
-                    let has_version = fragment.split('&').any(|it| it.starts_with("v="));
+                    let has_version = fragment
+                        .split('&')
+                        .any(|parameter| parameter.starts_with("v="));
                     has_version && !base_url.contains('\n')
                 };
                 match source.split_once('#').filter(is_link) {

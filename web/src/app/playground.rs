@@ -54,7 +54,8 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let overlay = if is_recording {
         recording(Part::Overlay)
     } else {
-        lazy.filter(|_| is_sandbox).map(|it| (it.branch_menu)(ui))
+        lazy.filter(|_| is_sandbox)
+            .map(|lazy| (lazy.branch_menu)(ui))
     };
     let main_view = match lazy.filter(|_| is_not_ring) {
         Some(lazy) => (lazy.sequence_view)(ui),

@@ -81,7 +81,7 @@ fn open_recording(player: &Player, name: String) {
     tabs::enter(player, Tab::Explore);
     let shown = player
         .recording()
-        .map(|it| it.example.unwrap_or(RECORDING_FILE));
+        .map(|recording| recording.example.unwrap_or(RECORDING_FILE));
     if shown == Some(name.as_str()) {
         return;
     }
@@ -157,7 +157,10 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
             let follow = move |event: &web_sys::Event| {
                 // Not the current URL: a pending write may have replaced it since the navigation.
                 let url = event.unchecked_ref::<HashChangeEvent>().new_url();
-                let fragment = url.split_once('#').map_or("", |(_, it)| it).to_owned();
+                let fragment = url
+                    .split_once('#')
+                    .map_or("", |(_, fragment)| fragment)
+                    .to_owned();
                 if fragment == last_url.borrow().fragment {
                     return;
                 }

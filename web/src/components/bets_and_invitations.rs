@@ -24,7 +24,9 @@ pub fn topic_and_invited_servers(world: &World) -> (Option<CaptionTopic>, Vec<Se
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
 pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> {
-    let question = world.caption().and_then(|it| it.question.as_ref());
+    let question = world
+        .caption()
+        .and_then(|caption| caption.question.as_ref());
     let is_answered = question.is_none_or(|question| player.answer(question).is_some());
     world
         .invitation()
@@ -34,7 +36,7 @@ pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> 
 /// Returns whether the current caption asks for a bet that has not been placed.
 pub fn is_bet_open(player: &Player, world: &World) -> bool {
     let caption = world.caption().filter(|_| !player.is_within_step());
-    caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none())
+    caption.is_some_and(|caption| caption.bet.is_some() && player.bet(caption.number).is_none())
 }
 
 /// Properties of [`BetOutcome`].
@@ -153,7 +155,8 @@ fn offer(player: &Player, world: &World) -> Option<(Option<Action>, Vec<ServerId
     if is_bet_open(player, world) {
         return Some((None, world.caption()?.bet_choices.clone()));
     }
-    pending_invitation(player, world).map(|it| (Some(it.action), it.servers))
+    pending_invitation(player, world)
+        .map(|invitation| (Some(invitation.action), invitation.servers))
 }
 
 /// Properties of [`InvitationButtons`].
@@ -201,9 +204,25 @@ pub fn InvitationButtons(
             choose_server(&player, id);
         });
         if *in_a_row {
-            return html! { <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>{ "S" }{ id.0 }</button> };
+            return html! {
+                <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>
+                    { "S" }
+                    { id.0 }
+                </button>
+            };
         }
-        html! { <button type="button" key={id.0} class="on pill is-line" data-at={id.0.to_string()} data-part={part} {onclick}>{ label }</button> }
+        html! {
+            <button
+                type="button"
+                key={id.0}
+                class="on pill is-line"
+                data-at={id.0.to_string()}
+                data-part={part}
+                {onclick}
+            >
+                { label }
+            </button>
+        }
     };
     let buttons: Html = servers.iter().map(button).collect();
     if *in_a_row {

@@ -100,7 +100,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let is_scripted = is_self_paced && narration.source == CaptionSource::Scenario;
     let is_chapter = ui.state.tab == Tab::Learn;
     let embedding = ui.state.embedding.as_ref();
-    let has_controls = embedding.is_none_or(|it| it.controls != EmbedControls::None);
+    let has_controls = embedding.is_none_or(|embedding| embedding.controls != EmbedControls::None);
     let is_sandbox =
         ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
     // Keyboard users must be able to scroll a long caption.
@@ -116,7 +116,16 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 } else {
                     { timed_caption(narration, *timing, is_scripted) }
                     if let Some(repair) = narration.repair.clone().filter(|_| is_sandbox) {
-                        <p class="repair"><button type="button" class="pill is-line" data-command="help-it" onclick={ui.run_on_click(UiCommand::Act(repair.actions))}>{ repair.label }</button></p>
+                        <p class="repair">
+                            <button
+                                type="button"
+                                class="pill is-line"
+                                data-command="help-it"
+                                onclick={ui.run_on_click(UiCommand::Act(repair.actions))}
+                            >
+                                { repair.label }
+                            </button>
+                        </p>
                     }
                     { props.after.clone() }
                     { question }
@@ -196,7 +205,10 @@ pub fn notices(player: &Player, notice: Option<&str>, abort_reason: Option<&str>
         <div aria-live="assertive">
             if let Some(notice) = notice {
                 <p class="notice" data-part="notice">{ notice }
-                    <button type="button" aria-label={t!("page-close")} onclick={dismiss}>{ icon(Icon::Cross) }</button></p>
+                    <button type="button" aria-label={t!("page-close")} onclick={dismiss}>
+                        { icon(Icon::Cross) }
+                    </button>
+                </p>
             }
             if let Some(abort_reason) = abort_reason {
                 <p class="notice" data-part="finding">{ t!("page-stopped", finding = abort_reason) }</p>
@@ -300,7 +312,10 @@ fn inline_icon(shape: CaptionIcon, term_class: &str) -> Html {
     let glyph = match shape {
         CaptionIcon::Leader => html! { <path d="M8 .8 14.3 4.4v7.2L8 15.2 1.7 11.6V4.4Z" /> },
         CaptionIcon::Ring => html! {
-            <><circle class="track" cx="8" cy="8" r="5.8" /><path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" /></>
+            <>
+                <circle class="track" cx="8" cy="8" r="5.8" />
+                <path class="election-timer" d="M8 2.2a5.8 5.8 0 0 1 2.9 10.8" />
+            </>
         },
     };
     html! { <>{ " " }<svg {class} viewBox="0 0 16 16" aria-hidden="true">{ glyph }</svg></> }

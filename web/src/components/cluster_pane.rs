@@ -54,11 +54,20 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
             if state.is_recording {
                 { view_switcher(ui) }
             } else if is_sandbox {
-                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</> }, &cluster_commands(ui)) }
+                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! {
+                    <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</>
+                }, &cluster_commands(ui)) }
                 { view_switcher(ui) }
             }
             if !commands.is_empty() && state.shows_context_menu() {
-                <div key="verbs" class="on commands" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-actions")}>
+                <div
+                    key="verbs"
+                    class="on commands"
+                    data-at="selection"
+                    data-part="verbs"
+                    role="group"
+                    aria-label={t!("player-actions")}
+                >
                     { for commands.iter().map(|(command, note)| noted_item(ui, command, note.as_deref())) }
                     <hr />
                     { item(ui, &more_controls_item(state.selection)) }
@@ -120,7 +129,12 @@ fn PropertyChip(ui: &UiContext) -> Html {
     let (has_unchecked_read, violated) = *view;
     match violated {
         None => html! {
-            <button type="button" class="on tr chip" data-command="properties" onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}>
+            <button
+                type="button"
+                class="on tr chip"
+                data-command="properties"
+                onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}
+            >
                 if has_unchecked_read {
                     { t!("player-unchecked-read") }
                 } else {

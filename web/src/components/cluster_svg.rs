@@ -169,10 +169,10 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
             // Elements outside the Tab order are reached by shortcut. Select them as soon as they
             // get the focus.
             let is_shortcut_target =
-                |it: &Element| it.matches("[tabindex='-1']:focus-visible") == Ok(true);
+                |element: &Element| element.matches("[tabindex='-1']:focus-visible") == Ok(true);
             if event
                 .target_dyn_into::<Element>()
-                .is_some_and(|it| is_shortcut_target(&it))
+                .is_some_and(|element| is_shortcut_target(&element))
                 && let Some(selection) = surface.focused(&event)
             {
                 select.emit(selection);
@@ -180,8 +180,23 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
         })
     };
     html! {
-        <section class="stage" data-part="cluster" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
-            <svg ref={surface.svg.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
+        <section
+            class="stage"
+            data-part="cluster"
+            role="group"
+            ref={surface.container.clone()}
+            aria-label={t!("cluster-cluster")}
+        >
+            <svg
+                ref={surface.svg.clone()}
+                class="cluster"
+                role="group"
+                aria-label={t!("cluster-cluster")}
+                {onclick}
+                {onkeydown}
+                {onfocusin}
+            >
+            </svg>
             { props.children.clone() }
         </section>
     }
@@ -234,8 +249,9 @@ impl ClusterSurface {
         };
         let events =
             (since..run.moment()).filter_map(|number| index.summaries().get(number as usize));
-        let forced = events.filter(|it| {
-            it.flags.intersects(EventFlags::ACTION) && it.flags.intersects(EventFlags::ELECTION)
+        let forced = events.filter(|summary| {
+            summary.flags.intersects(EventFlags::ACTION)
+                && summary.flags.intersects(EventFlags::ELECTION)
         });
         let servers = forced.filter_map(|event| Some(ServerId(event.lane()? as u64 + 1)));
         servers

@@ -19,7 +19,7 @@ pub(crate) fn use_dropped_file() -> Option<File> {
             let options = EventListenerOptions::enable_prevent_default();
             let listener = move |event: &Event| on_drag(event, &set_file);
             let document = platform::document();
-            document.map(|it| Listener::new_with_options(&it, kind, options, listener))
+            document.map(|document| Listener::new_with_options(&document, kind, options, listener))
         });
         move || drop(listeners)
     });

@@ -20,8 +20,16 @@ pub fn header(ui: &UiContext) -> Html {
     let tabs = HEADER_TABS.into_iter().map(|tab| {
         let is_active = ui.state.tab.belongs_to(tab);
         html! {
-            <button type="button" key={tab.key()} class="nav-tab" data-nav={tab.key()}
-                aria-current={is_active.then_some("page")} onclick={ui.change_on_click(UiChange::SwitchTab(tab))}>{ app::labels::tab(tab) }</button>
+            <button
+                type="button"
+                key={tab.key()}
+                class="nav-tab"
+                data-nav={tab.key()}
+                aria-current={is_active.then_some("page")}
+                onclick={ui.change_on_click(UiChange::SwitchTab(tab))}
+            >
+                { app::labels::tab(tab) }
+            </button>
         }
     });
     let mut more: Vec<CommandItem> = select_global_commands(&[
@@ -42,11 +50,24 @@ pub fn header(ui: &UiContext) -> Html {
             <p class="brand">{ logo() }<span>{ NAME }</span></p>
             <nav class="nav-tabs" aria-label={t!("player-tabs")}>{ for tabs }</nav>
             <div class="rest">
-                <button type="button" class="find" data-command="find" aria-label={t!("player-find")} onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}>
+                <button
+                    type="button"
+                    class="find"
+                    data-command="find"
+                    aria-label={t!("player-find")}
+                    onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Palette))}
+                >
                     { icon(Icon::Search) }<span>{ t!("player-find") }</span><kbd aria-hidden="true">{ "/" }</kbd>
                 </button>
                 <a class="docs" href={platform::BOOK_URL} target="_blank" rel="noopener">{ t!("page-docs") }</a>
-                <button type="button" class="share" data-command="share" onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}>{ t!("player-share") }</button>
+                <button
+                    type="button"
+                    class="share"
+                    data-command="share"
+                    onclick={ui.run_on_click(UiCommand::Ui(UiChange::OpenDialog(Dialog::Share)))}
+                >
+                    { t!("player-share") }
+                </button>
                 { menu_with("more", t!("player-more"), icon(Icon::More), more) }
             </div>
         </header>
@@ -66,7 +87,16 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
     let speed = |rate: PlaybackRate| {
         let (player, label) = (player.clone(), rate_label(rate));
         let onclick = on_choice(Callback::from(move |()| player.set_playback_rate(rate)));
-        html! { <button type="button" data-pace={label.clone()} aria-pressed={(rate == *current).to_string()} {onclick}>{ label }</button> }
+        html! {
+            <button
+                type="button"
+                data-pace={label.clone()}
+                aria-pressed={(rate == *current).to_string()}
+                {onclick}
+            >
+                { label }
+            </button>
+        }
     };
     let other_view = match ui.state.main_view {
         MainView::Ring => command_name!("command-sequence"),
@@ -77,8 +107,11 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         command_name!("command-properties"),
     );
     let items = |mut entries: Vec<CommandItem>| {
-        entries.retain(|it| ui.offers(&it.command));
-        entries.iter().map(|it| item(ui, it)).collect::<Html>()
+        entries.retain(|entry| ui.offers(&entry.command));
+        entries
+            .iter()
+            .map(|entry| item(ui, entry))
+            .collect::<Html>()
     };
     let is_explore = ui.state.tab == Tab::Explore && !ui.state.is_recording;
     html! {

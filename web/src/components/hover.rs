@@ -44,15 +44,15 @@ fn update_highlights() {
         return;
     };
     let hovered = HOVER_TARGET.get();
-    for_each_element(&document, "[data-lit]", |it| {
-        if hovered.is_none_or(|hovered| !is_highlighted_by(hovered, it)) {
-            let _ = it.remove_attribute(HIGHLIGHT_ATTRIBUTE);
+    for_each_element(&document, "[data-lit]", |element| {
+        if hovered.is_none_or(|hovered| !is_highlighted_by(hovered, element)) {
+            let _ = element.remove_attribute(HIGHLIGHT_ATTRIBUTE);
         }
     });
     let Some(hovered) = hovered else { return };
-    for_each_element(&document, "[data-of]", |it| {
-        if is_highlighted_by(hovered, it) {
-            let _ = it.set_attribute(HIGHLIGHT_ATTRIBUTE, "");
+    for_each_element(&document, "[data-of]", |element| {
+        if is_highlighted_by(hovered, element) {
+            let _ = element.set_attribute(HIGHLIGHT_ATTRIBUTE, "");
         }
     });
 }
@@ -84,8 +84,10 @@ pub fn use_hover_highlighting(player: &Player) {
         let track = |name: &'static str| {
             let player = player.clone();
             let track = move |event: &Event| {
-                let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-                let element = target.and_then(|it| it.closest("[data-of]").ok().flatten());
+                let target = event
+                    .target()
+                    .and_then(|target| target.dyn_into::<Element>().ok());
+                let element = target.and_then(|target| target.closest("[data-of]").ok().flatten());
                 if set_hovered(element.as_ref().and_then(subject_of)) {
                     player.request_redraw();
                 }

@@ -63,7 +63,9 @@ pub fn logo() -> Html {
     html! {
         <svg class="logo" viewBox="0 0 24 24" aria-hidden="true">
             <path class="logo-ring" d="M12 5 19 17H5Z" />
-            <path d="M12 1l3.5 2v4L12 9 8.5 7V3Z" /><circle cx="19" cy="17.5" r="3.4" /><circle cx="5" cy="17.5" r="3.4" />
+            <path d="M12 1l3.5 2v4L12 9 8.5 7V3Z" />
+            <circle cx="19" cy="17.5" r="3.4" />
+            <circle cx="5" cy="17.5" r="3.4" />
         </svg>
     }
 }

@@ -55,19 +55,35 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     } else {
         (t!("player-play"), Icon::Play)
     };
-    let button = |name: &'static str,
-                  label: &'static str,
-                  glyph: Icon,
-                  command: PlaybackCommand| {
-        html! {
-            <button type="button" data-command={name} aria-label={label} title={label} {disabled} onclick={ui.run_on_click(UiCommand::Playback(command))}>{ icon(glyph) }</button>
-        }
-    };
+    let button =
+        |name: &'static str, label: &'static str, glyph: Icon, command: PlaybackCommand| {
+            html! {
+                <button
+                    type="button"
+                    data-command={name}
+                    aria-label={label}
+                    title={label}
+                    {disabled}
+                    onclick={ui.run_on_click(UiCommand::Playback(command))}
+                >
+                    { icon(glyph) }
+                </button>
+            }
+        };
     html! {
         <div class="transport" role="group" aria-label={t!("player-transport")}>
             { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
-            <button type="button" class={classes!("play", is_waiting.then_some("waits"))} data-command="play" aria-label={label} title={label} {disabled}
-                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}>{ icon(glyph) }</button>
+            <button
+                type="button"
+                class={classes!("play", is_waiting.then_some("waits"))}
+                data-command="play"
+                aria-label={label}
+                title={label}
+                {disabled}
+                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}
+            >
+                { icon(glyph) }
+            </button>
             { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
             <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, status) }</p>
         </div>
@@ -93,7 +109,15 @@ fn speed_menu(
     let preset_button = |to: PlaybackRate| {
         let name = playback_rate::rate_label(to);
         html! {
-            <button type="button" key={name.clone()} data-pace={name.clone()} aria-pressed={(to == rate).to_string()} onclick={choose(to)}>{ name }</button>
+            <button
+                type="button"
+                key={name.clone()}
+                data-pace={name.clone()}
+                aria-pressed={(to == rate).to_string()}
+                onclick={choose(to)}
+            >
+                { name }
+            </button>
         }
     };
     let oninput = {
@@ -114,8 +138,15 @@ fn speed_menu(
                 { preset_button(PlaybackRate::Reading) }
                 { for PRESET_SPEEDS.into_iter().map(|speed| preset_button(PlaybackRate::Fixed(speed))) }
                 <label><span class="hidden">{ t!("player-pace") }</span>
-                    <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={speed_to_slider(speed).to_string()}
-                        aria-valuetext={i18n::speed(speed)} {oninput} /></label>
+                    <input
+                        type="range"
+                        min="0"
+                        max={SLIDER_STEPS.to_string()}
+                        value={speed_to_slider(speed).to_string()}
+                        aria-valuetext={i18n::speed(speed)}
+                        {oninput}
+                    />
+                </label>
             </div>
         </details>
     }

@@ -97,7 +97,7 @@ fn scroll_to_verdict(container: &NodeRef) {
         if pane.scroll_height() > pane.client_height() {
             let _ = question.set_attribute("data-overflows", "");
         }
-        let top = |it: &web_sys::Element| it.get_bounding_client_rect().top();
+        let top = |element: &web_sys::Element| element.get_bounding_client_rect().top();
         pane.set_scroll_top(pane.scroll_top() + (top(&question) - top(&pane)) as i32);
     }
 }
@@ -129,7 +129,9 @@ fn choice(
     html! {
         <button type="button" key={index} {class} data-choice={index.to_string()}
             disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_chosen.to_string())} {onclick}>
-            <span class="letter" aria-hidden="true">{ if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }</span>
+            <span class="letter" aria-hidden="true">
+                { if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }
+            </span>
             <span>{ emphasized(text) }</span>
             if is_chosen || (chosen.is_some() && is_correct) {
                 <span class="mine">{ answer_feedback::choice_note(is_chosen, is_correct) }</span>

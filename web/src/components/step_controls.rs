@@ -13,7 +13,8 @@ use crate::player::{Player, StepPosition, UpdateRate};
 
 /// Moves the focus to Next. Call this when the user presses a button that is about to disappear.
 pub fn focus_next_button() {
-    let next = platform::document().and_then(|it| it.query_selector(".step-next").ok()?);
+    let next =
+        platform::document().and_then(|document| document.query_selector(".step-next").ok()?);
     if let Some(next) = next {
         platform::focus(&next);
     }
@@ -51,7 +52,9 @@ fn step_view(player: &Player) -> Option<StepView> {
             player.is_interactive()
                 && (is_bet_open(player, world) || pending_invitation(player, world).is_some())
         };
-        let has_question = world.caption().is_some_and(|it| it.question.is_some());
+        let has_question = world
+            .caption()
+            .is_some_and(|caption| caption.question.is_some());
         let has_steps = position.number > 0 || position.has_next;
         (player.tab() == Tab::Learn || (is_narrated && has_steps)).then(|| StepView {
             position,
@@ -86,7 +89,11 @@ pub fn StepControls(props: &StepControlsProps) -> Html {
         let onclick = move |_: MouseEvent| player.skip_prompt();
         return html! {
             if view.has_prompt || view.is_paused_at_question {
-                <div class="step-controls"><button type="button" class={next_class} data-command="next-step" {onclick}>{ t!("player-next") }</button></div>
+                <div class="step-controls">
+                    <button type="button" class={next_class} data-command="next-step" {onclick}>
+                        { t!("player-next") }
+                    </button>
+                </div>
             }
         };
     }
@@ -97,13 +104,39 @@ pub fn StepControls(props: &StepControlsProps) -> Html {
     let disabled = |is_enabled: bool| (!is_enabled).then_some("true");
     html! {
         <div class="step-controls" role="group" aria-label={t!("player-steps")} onkeydown={arrow_keys(ui)}>
-            <button type="button" data-command="previous-step" title={t!("player-back")} aria-label={t!("player-back")} aria-disabled={disabled(position.has_previous || props.is_chapter)}
-                onclick={click(PlaybackCommand::PreviousStep)}>{ icon(Icon::Back) }<span>{ t!("player-back") }</span></button>
-            <button type="button" data-command="replay-step" title={t!("player-replay-title")} aria-label={t!("player-replay")} aria-disabled={disabled(position.can_replay)}
-                onclick={click(PlaybackCommand::ReplayStep)}>{ icon(Icon::Replay) }<span>{ t!("player-replay") }</span></button>
+            <button
+                type="button"
+                data-command="previous-step"
+                title={t!("player-back")}
+                aria-label={t!("player-back")}
+                aria-disabled={disabled(position.has_previous || props.is_chapter)}
+                onclick={click(PlaybackCommand::PreviousStep)}
+            >
+                { icon(Icon::Back) }
+                <span>{ t!("player-back") }</span>
+            </button>
+            <button
+                type="button"
+                data-command="replay-step"
+                title={t!("player-replay-title")}
+                aria-label={t!("player-replay")}
+                aria-disabled={disabled(position.can_replay)}
+                onclick={click(PlaybackCommand::ReplayStep)}
+            >
+                { icon(Icon::Replay) }
+                <span>{ t!("player-replay") }</span>
+            </button>
             <p data-part="step">{ position_label(position) }</p>
-            <button type="button" class={next_class} data-command="next-step" data-keeps-focus="" aria-disabled={disabled(next_label.is_some())}
-                onclick={click(PlaybackCommand::NextStep)}>{ next_label.unwrap_or(t!("player-play-on")) }</button>
+            <button
+                type="button"
+                class={next_class}
+                data-command="next-step"
+                data-keeps-focus=""
+                aria-disabled={disabled(next_label.is_some())}
+                onclick={click(PlaybackCommand::NextStep)}
+            >
+                { next_label.unwrap_or(t!("player-play-on")) }
+            </button>
         </div>
     }
 }

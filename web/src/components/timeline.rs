@@ -79,11 +79,35 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let onkeydown = key_handler(player, view.end_us);
     html! {
         <div class="time">
-            <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={t!("player-timeline")} aria-valuemin={(view.start_us / 1_000).to_string()}
-                aria-valuemax={(view.end_us / 1_000).to_string()} aria-valuenow={(time_us / 1_000).to_string()} aria-valuetext={value_text}
-                onpointerdown={scrub.0} onpointermove={scrub.1} onpointerup={scrub.2.clone()} onpointercancel={scrub.2} {onkeydown}>
+            <div
+                class="bar"
+                ref={bar}
+                data-part="bar"
+                role="slider"
+                tabindex="0"
+                aria-label={t!("player-timeline")}
+                aria-valuemin={(view.start_us / 1_000).to_string()}
+                aria-valuemax={(view.end_us / 1_000).to_string()}
+                aria-valuenow={(time_us / 1_000).to_string()}
+                aria-valuetext={value_text}
+                onpointerdown={scrub.0}
+                onpointermove={scrub.1}
+                onpointerup={scrub.2.clone()}
+                onpointercancel={scrub.2}
+                {onkeydown}
+            >
                 <svg aria-hidden="true" viewBox={format!("0 0 {} {HEIGHT_PX}", width.max(1.0))}>
-                    <defs><pattern id="nobody" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(25)"><line x1="0" x2="0" y1="0" y2="6" /></pattern></defs>
+                    <defs>
+                        <pattern
+                            id="nobody"
+                            width="6"
+                            height="6"
+                            patternUnits="userSpaceOnUse"
+                            patternTransform="rotate(25)"
+                        >
+                            <line x1="0" x2="0" y1="0" y2="6" />
+                        </pattern>
+                    </defs>
                     <g ref={drawing}></g>
                     { playhead_marker(marker) }
                 </svg>

@@ -112,7 +112,14 @@ fn tool(
     // Unlike `disabled`, this keeps the focus on Undo when the last step has been undone.
     let disabled = onclick.is_none().then_some("true");
     html! {
-        <button type="button" class="tool" data-command={name} aria-disabled={disabled} title={detail.clone()} {onclick}>
+        <button
+            type="button"
+            class="tool"
+            data-command={name}
+            aria-disabled={disabled}
+            title={detail.clone()}
+            {onclick}
+        >
             <span>{ label }</span>
             if let Some(detail) = detail {
                 { " " }<small>{ detail }</small>
@@ -131,7 +138,11 @@ fn new_cluster_menu(ui: &UiContext) -> Html {
 pub(super) fn cluster_sizes(ui: &UiContext) -> Html {
     let item = |count: u64| {
         let onclick = on_choice(ui.run.reform(move |()| UiCommand::NewCluster(count)));
-        html! { <button type="button" data-servers={count.to_string()} {onclick}>{ t!("player-servers", count) }</button> }
+        html! {
+            <button type="button" data-servers={count.to_string()} {onclick}>
+                { t!("player-servers", count) }
+            </button>
+        }
     };
     CLUSTER_SIZES.into_iter().map(item).collect()
 }
@@ -215,10 +226,26 @@ pub fn PartitionBar(ui: &UiContext) -> Html {
         })
     };
     html! {
-        <div ref={bar} class="partition-bar" data-part="sides" tabindex="-1" role="group" aria-label={t!("player-choose-sides")}>
+        <div
+            ref={bar}
+            class="partition-bar"
+            data-part="sides"
+            tabindex="-1"
+            role="group"
+            aria-label={t!("player-choose-sides")}
+        >
             <p aria-live="polite">{ description }{ health_note(note) }</p>
-            <button type="button" class="pill" data-command="cut-sides" {disabled} {onclick}>{ t!("player-cut") }</button>
-            <button type="button" class="plain" data-command="cancel-sides" onclick={ui.change_on_click(UiChange::EndPartition)}>{ t!("player-cancel") }</button>
+            <button type="button" class="pill" data-command="cut-sides" {disabled} {onclick}>
+                { t!("player-cut") }
+            </button>
+            <button
+                type="button"
+                class="plain"
+                data-command="cancel-sides"
+                onclick={ui.change_on_click(UiChange::EndPartition)}
+            >
+                { t!("player-cancel") }
+            </button>
         </div>
     }
 }

@@ -206,10 +206,23 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }) }</p>
             <div class="editor-box">
                 <div class="editor-sheet">
-                    <pre class="editor-marks" aria-hidden="true">{ for view.lines.iter().map(|line| marked_line(line)) }</pre>
-                    <textarea ref={state.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
-                        autofocus={!platform::has_coarse_pointer()} autocapitalize="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
-                        {oninput} {onkeydown} onkeyup={sync.reform(|_: KeyboardEvent| ())} onclick={sync.reform(|_: MouseEvent| ())} />
+                    <pre class="editor-marks" aria-hidden="true">
+                        { for view.lines.iter().map(|line| marked_line(line)) }
+                    </pre>
+                    <textarea
+                        ref={state.area.clone()}
+                        data-part="scenario-text"
+                        spellcheck="false"
+                        autocomplete="off"
+                        autofocus={!platform::has_coarse_pointer()}
+                        autocapitalize="off"
+                        aria-label={t!("editor-field")}
+                        aria-describedby="editor-said"
+                        {oninput}
+                        {onkeydown}
+                        onkeyup={sync.reform(|_: KeyboardEvent| ())}
+                        onclick={sync.reform(|_: MouseEvent| ())}
+                    />
                 </div>
             </div>
             { render_completions(&state) }
@@ -310,7 +323,13 @@ fn errors(state: &EditorState, view: &EditorView) -> Html {
                 let state = state.clone();
                 let clicked = error.clone();
                 let onclick = Callback::from(move |_: MouseEvent| state.select_error(&clicked));
-                html! { <li key={error.line}><button type="button" class="bare" {onclick}>{ describe::parse_error(error) }</button></li> }
+                html! {
+                    <li key={error.line}>
+                        <button type="button" class="bare" {onclick}>
+                            { describe::parse_error(error) }
+                        </button>
+                    </li>
+                }
             }) }
             if count > MAX_LISTED_ERRORS {
                 <li class="quiet">{ labels::more_errors(count - MAX_LISTED_ERRORS) }</li>
@@ -347,7 +366,13 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
             { button_if(view.errors.is_empty(), t!("editor-check"), "try-text", t!("editor-check-title"), try_seeds) }
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
-                <input type="file" class="hidden" accept=".raft,text/plain" onchange={on_file_selected(state)} /></label>
+                <input
+                    type="file"
+                    class="hidden"
+                    accept=".raft,text/plain"
+                    onchange={on_file_selected(state)}
+                />
+            </label>
         </div>
     }
 }

@@ -145,7 +145,14 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             if shown != Some(Dialog::Palette) {
                 <div class="panel-title">
                     <h2>{ title }</h2>
-                    <button type="button" data-action="close-dialog" aria-label={t!("page-close")} onclick={close.reform(|_: MouseEvent| ())}>{ icon(Icon::Cross) }</button>
+                    <button
+                        type="button"
+                        data-action="close-dialog"
+                        aria-label={t!("page-close")}
+                        onclick={close.reform(|_: MouseEvent| ())}
+                    >
+                        { icon(Icon::Cross) }
+                    </button>
                 </div>
             }
             <div class="dialog-body">{ body }</div>

@@ -96,7 +96,11 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
                     <li class="heading" role="presentation">{ app::labels::heading(item.category) }</li>
                 }
                 <li id={format!("found-{index}")} role="option" aria-selected={selected.to_string()} {onclick}>
-                    <span>{ &item.name }</span>{ health_note(note.as_deref()) }<kbd aria-hidden="true">{ if selected && item.shortcut.is_empty() { "↵" } else { item.shortcut } }</kbd>
+                    <span>{ &item.name }</span>
+                    { health_note(note.as_deref()) }
+                    <kbd aria-hidden="true">
+                        { if selected && item.shortcut.is_empty() { "↵" } else { item.shortcut } }
+                    </kbd>
                 </li>
             </>
         }
@@ -104,10 +108,24 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
     html! {
         <div class="palette" data-part="find">
             <label class="type">{ icon(Icon::Search) }
-                <input ref={field} type="text" role="combobox" aria-expanded="true" aria-controls="found" aria-label={t!("palette-title")}
+                <input
+                    ref={field}
+                    type="text"
+                    role="combobox"
+                    aria-expanded="true"
+                    aria-controls="found"
+                    aria-label={t!("palette-title")}
                     aria-activedescendant={(!matches.is_empty()).then(|| format!("found-{}", (*chosen).min(last)))}
-                    placeholder={t!("palette-hint")} autocomplete="off" spellcheck="false" {oninput} {onkeydown} /></label>
-            <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>{ for matches.iter().enumerate().map(row) }</ul>
+                    placeholder={t!("palette-hint")}
+                    autocomplete="off"
+                    spellcheck="false"
+                    {oninput}
+                    {onkeydown}
+                />
+            </label>
+            <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>
+                { for matches.iter().enumerate().map(row) }
+            </ul>
             <p class="quiet" role="status">{ if matches.is_empty() { t!("palette-nothing-found") } else { "" } }</p>
         </div>
     }

@@ -30,7 +30,15 @@ pub(super) fn recap(ui: &UiContext) -> Html {
         Some(html! {
             <li>
                 <span>{ text }</span>
-                <button type="button" class="plain" data-scenario={file.key} title={file.title()} {onclick}>{ t!("recap-chapter", chapter) }</button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-scenario={file.key}
+                    title={file.title()}
+                    {onclick}
+                >
+                    { t!("recap-chapter", chapter) }
+                </button>
             </li>
         })
     };
@@ -49,8 +57,12 @@ pub(super) fn recap(ui: &UiContext) -> Html {
                 </section>
             }) }
             <div class="button-row">
-                <button type="button" class="pill" data-command="build" onclick={build}>{ raftworks_stages::t!("tab-invitation") }</button>
-                <button type="button" class="plain" data-command="explore" onclick={explore}>{ t!("player-explore-on-your-own") }</button>
+                <button type="button" class="pill" data-command="build" onclick={build}>
+                    { raftworks_stages::t!("tab-invitation") }
+                </button>
+                <button type="button" class="plain" data-command="explore" onclick={explore}>
+                    { t!("player-explore-on-your-own") }
+                </button>
             </div>
         </div>
     }

@@ -49,7 +49,7 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
 pub(super) fn recording(player: &Player) -> Html {
     let example = player
         .recording()
-        .and_then(|it| examples::find(it.example?));
+        .and_then(|recording| examples::find(recording.example?));
     let Some(example) = example else {
         return html! { <p data-part="no-link">{ t!("recording-share-file") }</p> };
     };

@@ -40,11 +40,21 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
     html! {
         <div class="toc" data-part="contents">
             { for SCENARIO_CATEGORIES.into_iter().map(|category| html! {
-                <section key={scenarios::category_label(category)} class={classes!("shelf", (category == ScenarioCategory::Course).then_some("course"))}>
+                <section
+                    key={scenarios::category_label(category)}
+                    class={classes!("shelf", (category == ScenarioCategory::Course).then_some("course"))}
+                >
                     <h3>{ scenarios::category_label(category) }</h3>
                     <ol>{ for in_category(category).map(entry) }</ol>
                     if category == ScenarioCategory::Course {
-                        <button type="button" class="plain" data-command="recap" onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Recap))}>{ t!("recap-title") }</button>
+                        <button
+                            type="button"
+                            class="plain"
+                            data-command="recap"
+                            onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Recap))}
+                        >
+                            { t!("recap-title") }
+                        </button>
                         <p class="quiet">{ t!("page-easier-first") }</p>
                     }
                 </section>

@@ -33,13 +33,28 @@ fn LabBar(ui: &UiContext) -> Html {
     };
     html! {
         <nav class="lab-bar" aria-label={raftworks_labs::t!("labs-navigation")}>
-            <button type="button" class="lab-back" data-command="lab-back" onclick={ui.change_on_click(UiChange::SwitchTab(back))}>{ icon(Icon::ChevronDown) }{ label }</button>
+            <button
+                type="button"
+                class="lab-back"
+                data-command="lab-back"
+                onclick={ui.change_on_click(UiChange::SwitchTab(back))}
+            >
+                { icon(Icon::ChevronDown) }
+                { label }
+            </button>
             if let Some((lab, section)) = section {
                 <b>{ (lab.texts)().0 }</b>
                 { sections(ui, lab) }
                 { cluster_choice(ui, section, source) }
             } else {
-                <button type="button" class="plain" data-command="open-in-explore" onclick={ui.run_on_click(UiCommand::OpenInExplore)}>{ t!("command-open-in-explore") }</button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="open-in-explore"
+                    onclick={ui.run_on_click(UiCommand::OpenInExplore)}
+                >
+                    { t!("command-open-in-explore") }
+                </button>
             }
         </nav>
     }
@@ -51,7 +66,15 @@ fn sections(ui: &UiContext, lab: &Lab) -> Html {
         let is_open = section.tab == ui.state.tab;
         let onclick = (!is_open).then(|| ui.change_on_click(UiChange::SwitchTab(section.tab)));
         html! {
-            <button key={section.tab.key()} type="button" data-section={section.tab.key()} aria-current={is_open.then_some("page")} {onclick}>{ (section.texts)().title }</button>
+            <button
+                key={section.tab.key()}
+                type="button"
+                data-section={section.tab.key()}
+                aria-current={is_open.then_some("page")}
+                {onclick}
+            >
+                { (section.texts)().title }
+            </button>
         }
     };
     html! {

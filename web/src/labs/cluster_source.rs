@@ -79,7 +79,7 @@ fn source(player: &Player, tab: Tab, run: &Run, uses_my_cluster: bool) -> Cluste
         crdt::source(player, run, uses_my_cluster)
     } else if player.with_explore_run(is_copy) {
         ClusterSource::Explore
-    } else if example(tab).is_some_and(|it| it.to_string() == player.scenario_text()) {
+    } else if example(tab).is_some_and(|scenario| scenario.to_string() == player.scenario_text()) {
         ClusterSource::Example
     } else {
         ClusterSource::Other

@@ -49,9 +49,10 @@ impl ComparisonCache {
     /// Returns the results with and without Raft, or `None` if the run has no application.
     fn get(&self, run: &Run) -> Option<Rc<CrdtComparison>> {
         let mut cache = self.0.borrow_mut();
-        let is_same = |it: &&CachedComparison| {
-            let is_same_run = Arc::ptr_eq(&it.scenario, run.scenario()) && it.seed == run.seed();
-            is_same_run && it.actions == run.actions()
+        let is_same = |cached: &&CachedComparison| {
+            let is_same_run =
+                Arc::ptr_eq(&cached.scenario, run.scenario()) && cached.seed == run.seed();
+            is_same_run && cached.actions == run.actions()
         };
         if let Some(cached) = cache.as_ref().filter(is_same) {
             return cached.result.clone();
@@ -98,10 +99,12 @@ pub(super) fn source(player: &Player, run: &Run, uses_my_cluster: bool) -> Clust
         return ClusterSource::Example;
     };
     let text = run.scenario().to_string();
-    let is_example = app.scenario().is_ok_and(|it| it.to_string() == text);
+    let is_example = app
+        .scenario()
+        .is_ok_and(|scenario| scenario.to_string() == text);
     let adapted = player.with_explore_run(|own, _| app.adapt_to(own.world()));
     match adapted {
-        Some(it) if it.to_string() == text && (uses_my_cluster || !is_example) => {
+        Some(adapted) if adapted.to_string() == text && (uses_my_cluster || !is_example) => {
             ClusterSource::Explore
         }
         _ if is_example => ClusterSource::Example,
@@ -199,7 +202,11 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
         let name = crdt::labels::app_texts(app).description;
         html! { <option selected={name == view.app}>{ name }</option> }
     };
-    let selector = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for APP_ORDER.map(option) }</select> };
+    let selector = html! {
+        <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>
+            { for APP_ORDER.map(option) }
+        </select>
+    };
     let heal = ui.run_on_click(UiCommand::Act(vec![Action::Heal]));
     let skip = view.skip_to.map(|time| {
         let player = player.clone();
@@ -210,18 +217,36 @@ fn controls(ui: &UiContext, view: &ComparisonView) -> (Html, Html) {
             { table(&view.rows) }
             <div class="button-row">
                 if view.is_partitioned {
-                    <button type="button" class={button_class(view.awaits_healing)} data-command="heal" onclick={heal}>{ raftworks_labs::t!("crdt-heal") }</button>
+                    <button
+                        type="button"
+                        class={button_class(view.awaits_healing)}
+                        data-command="heal"
+                        onclick={heal}
+                    >
+                        { raftworks_labs::t!("crdt-heal") }
+                    </button>
                 }
-                <button type="button" class={button_class(view.is_over)} data-command="next-application" onclick={next}>{ view.next.1 }</button>
+                <button
+                    type="button"
+                    class={button_class(view.is_over)}
+                    data-command="next-application"
+                    onclick={next}
+                >
+                    { view.next.1 }
+                </button>
                 if let Some(onclick) = skip {
-                    <button type="button" class="plain" data-command="skip-to-end" {onclick}>{ raftworks_labs::t!("crdt-skip") }</button>
+                    <button type="button" class="plain" data-command="skip-to-end" {onclick}>
+                        { raftworks_labs::t!("crdt-skip") }
+                    </button>
                 }
             </div>
             <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
                 <summary>{ raftworks_labs::t!("crdt-verdicts") }</summary>
                 { table(&view.results) }
                 { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
-                <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
+                <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">
+                    { raftworks_labs::t!("experiment-how") }
+                </a>
             </details>
         </section>
     };
@@ -241,7 +266,13 @@ fn table(rows: &[ComparisonRow]) -> Html {
     };
     html! {
         <table class="crdt-comparison">
-            <thead><tr><td></td><th scope="col">{ raftworks_labs::t!("crdt-with-raft") }</th><th scope="col">{ raftworks_labs::t!("crdt-with-crdts") }</th></tr></thead>
+            <thead>
+                <tr>
+                    <td></td>
+                    <th scope="col">{ raftworks_labs::t!("crdt-with-raft") }</th>
+                    <th scope="col">{ raftworks_labs::t!("crdt-with-crdts") }</th>
+                </tr>
+            </thead>
             <tbody>{ for rows.iter().enumerate().map(row) }</tbody>
         </table>
     }

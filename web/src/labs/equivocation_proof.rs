@@ -26,7 +26,10 @@ fn find_proof(threat: Threat) -> Option<ProofView> {
     let evidence = crypto.evidence(world.proofs().first()?)?;
     Some(ProofView {
         server: evidence.server,
-        statements: evidence.verify().ok()?.map(|it| describe_claim(&it)),
+        statements: evidence
+            .verify()
+            .ok()?
+            .map(|statement| describe_claim(&statement)),
         json: evidence.to_json(),
     })
 }

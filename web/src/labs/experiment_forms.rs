@@ -70,7 +70,11 @@ fn apply_timeouts_button(ui: &UiContext, actions: Vec<Action>) -> Html {
         ui.player
             .notify(raftworks_labs::t!("elections-in-use").to_owned());
     });
-    html! { <button type="button" class="pill" data-command="apply" {onclick}>{ raftworks_labs::t!("experiment-apply") }</button> }
+    html! {
+        <button type="button" class="pill" data-command="apply" {onclick}>
+            { raftworks_labs::t!("experiment-apply") }
+        </button>
+    }
 }
 
 /// The id of the text field for overrides.
@@ -118,7 +122,10 @@ fn sweep_selector(ui: &UiContext, parameters: &PerformanceParameters) -> Html {
         .chain(custom.map(option))
         .collect();
     html! {
-        <label><span>{ raftworks_labs::t!("performance-vary") }</span><select data-part="sweep" {onchange}>{ for options }</select></label>
+        <label>
+            <span>{ raftworks_labs::t!("performance-vary") }</span>
+            <select data-part="sweep" {onchange}>{ for options }</select>
+        </label>
     }
 }
 
@@ -142,17 +149,28 @@ impl LabControls for PerformanceLab {
             goal,
             overrides: target_value(&event),
         });
-        let option =
-            |it: PerformanceGoal| html! { <option selected={it == goal}>{ it.label() }</option> };
+        let option = |choice: PerformanceGoal| html! { <option selected={choice == goal}>{ choice.label() }</option> };
         html! {
             <div class="lab-form">
-                <label><span>{ raftworks_labs::t!("performance-metric") }</span><select data-part="metric" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
+                <label>
+                    <span>{ raftworks_labs::t!("performance-metric") }</span>
+                    <select data-part="metric" onchange={on_goal}>
+                        { for PerformanceGoal::all().map(option) }
+                    </select>
+                </label>
                 if goal != PerformanceGoal::MaxLoad {
                     { sweep_selector(ui, &self.parameters) }
                     <label>
                         <span>{ raftworks_labs::t!("performance-settings") }</span>
-                        <input type="text" id={OVERRIDES_ID} placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
-                            value={value_unless_focused(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
+                        <input
+                            type="text"
+                            id={OVERRIDES_ID}
+                            placeholder={raftworks_labs::t!("performance-example")}
+                            autocomplete="off"
+                            spellcheck="false"
+                            value={value_unless_focused(OVERRIDES_ID, &self.parameters.overrides)}
+                            onchange={on_overrides}
+                        />
                     </label>
                 }
                 if let Some(error) = self.error() {
@@ -180,7 +198,11 @@ impl LabControls for PerformanceLab {
                 ui.player.set_playing(!prefers_reduced_motion());
             }
         });
-        html! { <button type="button" class="pill" data-command="play-run" {disabled} {onclick}>{ raftworks_labs::t!("performance-play") }</button> }
+        html! {
+            <button type="button" class="pill" data-command="play-run" {disabled} {onclick}>
+                { raftworks_labs::t!("performance-play") }
+            </button>
+        }
     }
 }
 
@@ -189,7 +211,7 @@ impl LabControls for ElectionLab {
     const BOOK_PAGE: &str = "book/failover.html";
 
     fn form(&self, ui: &UiContext, _: Option<&ElectionReport>) -> Html {
-        html! { <div class="parameters">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self)) }</div> }
+        html! { <div class="parameters">{ for TimingSlider::ALL.map(|slider| timing_slider(ui, slider, self)) }</div> }
     }
 
     fn buttons(self: &Rc<Self>, ui: &UiContext, _: Option<&ElectionReport>, is_mine: bool) -> Html {
@@ -215,7 +237,7 @@ impl LabControls for ElectionLab {
         let replay = {
             let (ui, evaluation) = (ui.clone(), Rc::clone(evaluation));
             Callback::from(move |seed: u64| {
-                if let Some(replay) = evaluation.report.as_ref().map(|it| it.replay(seed)) {
+                if let Some(replay) = evaluation.report.as_ref().map(|report| report.replay(seed)) {
                     play_crash(&ui, replay);
                 }
             })
@@ -225,13 +247,13 @@ impl LabControls for ElectionLab {
             Callback::from(move |event: MouseEvent| {
                 let chart = event
                     .current_target()
-                    .and_then(|it| it.dyn_into::<Element>().ok());
+                    .and_then(|target| target.dyn_into::<Element>().ok());
                 let left = chart.map_or(0.0, |chart| chart.get_bounding_client_rect().left());
                 let x = f64::from(event.client_x()) - left;
                 if let Some(seed) = evaluation
                     .report
                     .as_ref()
-                    .and_then(|it| it.seed_at(size, x))
+                    .and_then(|report| report.seed_at(size, x))
                 {
                     replay.emit(seed);
                 }
@@ -240,9 +262,9 @@ impl LabControls for ElectionLab {
         let markers = evaluation
             .report
             .as_ref()
-            .map_or(Vec::new(), |it| it.markers(size));
+            .map_or(Vec::new(), |report| report.markers(size));
         let class = classes!("marks", (!markers.is_empty()).then_some("is-ready"));
-        html! { <svg {class} {onclick}>{ for markers.into_iter().map(|it| crash_marker(it, &replay)) }</svg> }
+        html! { <svg {class} {onclick}>{ for markers.into_iter().map(|marker| crash_marker(marker, &replay)) }</svg> }
     }
 }
 
@@ -265,7 +287,14 @@ fn timing_slider(ui: &UiContext, slider: TimingSlider, lab: &ElectionLab) -> Htm
     html! {
         <label class="parameter" key={slider.label()}>
             <span>{ slider.label() }</span>
-            <input type="range" min="0" max={last.to_string()} value={position.unwrap_or(last).to_string()} aria-valuetext={value.clone()} {oninput} />
+            <input
+                type="range"
+                min="0"
+                max={last.to_string()}
+                value={position.unwrap_or(last).to_string()}
+                aria-valuetext={value.clone()}
+                {oninput}
+            />
             <output>{ value }</output>
         </label>
     }
@@ -292,7 +321,16 @@ fn crash_marker(marker: CrashMarker, replay: &Callback<u64>) -> Html {
     });
     let transform = format!("translate({:.1} {:.1})", at.x, at.y);
     html! {
-        <g class="mark" role="button" tabindex="0" aria-label={format!("{caption}. {label}")} data-run={seed.to_string()} {transform} {onclick} {onkeydown}>
+        <g
+            class="mark"
+            role="button"
+            tabindex="0"
+            aria-label={format!("{caption}. {label}")}
+            data-run={seed.to_string()}
+            {transform}
+            {onclick}
+            {onkeydown}
+        >
             <title>{ label }</title><circle class="around" r="22" /><circle r="11" /><path d="M-3 -5.5 6 0 -3 5.5Z" />
             <text x="-16" y="-5" text-anchor="end">{ caption }</text>
         </g>
@@ -349,9 +387,11 @@ impl LabControls for TimeoutLab {
         report: Option<&TimeoutReport>,
         is_mine: bool,
     ) -> Html {
-        report.filter(|_| is_mine).map_or_else(Html::default, |it| {
-            apply_timeouts_button(ui, self.actions(it))
-        })
+        report
+            .filter(|_| is_mine)
+            .map_or_else(Html::default, |report| {
+                apply_timeouts_button(ui, self.actions(report))
+            })
     }
 }
 
@@ -375,7 +415,15 @@ impl LabControls for ReproductionLab {
             <>
                 <p class="quiet">{ raftworks_labs::t!("reproduction-symbols") }</p>
                 <table class="published">
-                    <thead><tr><td />{ for [raftworks_labs::t!("reproduction-p50"), raftworks_labs::t!("reproduction-p90"), raftworks_labs::t!("reproduction-p99")].map(|name| html! { <th scope="col">{ name }</th> }) }<td /></tr></thead>
+                    <thead>
+                        <tr>
+                            <td />
+                            { for [raftworks_labs::t!("reproduction-p50"), raftworks_labs::t!("reproduction-p90"), raftworks_labs::t!("reproduction-p99")].map(|name| html! {
+                                <th scope="col">{ name }</th>
+                            }) }
+                            <td />
+                        </tr>
+                    </thead>
                     { for halves.map(half) }
                 </table>
                 <p class="quiet">{ raftworks_labs::t!("reproduction-fitted") }</p>
@@ -389,5 +437,11 @@ fn figure_16_row(row: &Figure16Row) -> Html {
     let verdict = row.verdict.map(|(symbol, label)| {
         html! { <abbr title={label} aria-label={label}>{ symbol }</abbr> }
     });
-    html! { <tr key={row.name.clone()}><th scope="row">{ &row.name }</th>{ for row.quantiles.iter().map(cell) }<td>{ verdict }</td></tr> }
+    html! {
+        <tr key={row.name.clone()}>
+            <th scope="row">{ &row.name }</th>
+            { for row.quantiles.iter().map(cell) }
+            <td>{ verdict }</td>
+        </tr>
+    }
 }

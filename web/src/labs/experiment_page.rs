@@ -85,10 +85,25 @@ where
                 <div class="breadcrumb">
                     <span>{ status.text }</span>
                     if !status.is_finished {
-                        <button type="button" class="plain" data-command="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-continue") } else { raftworks_labs::t!("experiment-stop") } }</button>
+                        <button
+                            type="button"
+                            class="plain"
+                            data-command="stop"
+                            onclick={toggle_stopped}
+                        >
+                            {
+                                if is_stopped { raftworks_labs::t!("experiment-continue") }
+                                else { raftworks_labs::t!("experiment-stop") }
+                            }
+                        </button>
                     }
                 </div>
-                <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!status.is_finished).to_string()}>
+                <div
+                    class="sentence"
+                    data-part="sentence"
+                    aria-live="polite"
+                    aria-busy={(!status.is_finished).to_string()}
+                >
                     { headline(&summary.headline) }
                     <p class="more">{ &summary.details }</p>
                 </div>
@@ -101,13 +116,20 @@ where
                     if report.is_some() {
                         <SaveMenu<L> command={lab.command()} evaluation={Rc::clone(&evaluation)} />
                     }
-                    <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
+                    <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">
+                        { raftworks_labs::t!("experiment-how") }
+                    </a>
                 </div>
             </section>
             <section class="stage figure">
                 <p class="reading" data-part="reading">{ reading.clone() }</p>
                 <div class="plot">
-                    <svg class="chart" ref={chart} role="img" aria-label={reading.unwrap_or_else(|| raftworks_labs::t!("performance-measuring").to_owned())} />
+                    <svg
+                        class="chart"
+                        ref={chart}
+                        role="img"
+                        aria-label={reading.unwrap_or_else(|| raftworks_labs::t!("performance-measuring").to_owned())}
+                    />
                     { L::overlay(ui, &evaluation, size) }
                 </div>
             </section>

@@ -42,10 +42,18 @@ where
             );
         })
     };
-    let svg: Export<L> =
-        |it, command| Some(it.report.as_ref()?.chart(EXPORT_SIZE)?.to_svg(command));
-    let csv: Export<L> = |it, _| Some(it.report.as_ref()?.to_csv());
-    let scenario: Export<L> = |it, _| it.experiment.scenario_text().map(str::to_owned);
+    let svg: Export<L> = |evaluation, command| {
+        Some(
+            evaluation
+                .report
+                .as_ref()?
+                .chart(EXPORT_SIZE)?
+                .to_svg(command),
+        )
+    };
+    let csv: Export<L> = |evaluation, _| Some(evaluation.report.as_ref()?.to_csv());
+    let scenario: Export<L> =
+        |evaluation, _| evaluation.experiment.scenario_text().map(str::to_owned);
     let copy = {
         let (copied, command) = (copied.setter(), command.clone());
         Callback::from(move |()| {
@@ -59,10 +67,16 @@ where
             <details class="menu up" data-menu="save-chart">
                 <summary class="plain">{ raftworks_labs::t!("experiment-save") }</summary>
                 <div class="commands">
-                    { menu_item("save-svg", raftworks_labs::t!("experiment-save-chart"), download("svg", "image/svg+xml", svg)) }
-                    { menu_item("save-csv", raftworks_labs::t!("experiment-save-table"), download("csv", "text/csv", csv)) }
+                    {
+                        menu_item("save-svg", raftworks_labs::t!("experiment-save-chart"), download("svg", "image/svg+xml", svg))
+                    }
+                    {
+                        menu_item("save-csv", raftworks_labs::t!("experiment-save-table"), download("csv", "text/csv", csv))
+                    }
                     if evaluation.experiment.scenario_text().is_some() {
-                        { menu_item("save-scenario", raftworks_labs::t!("experiment-save-scenario"), download("raft", "text/plain", scenario)) }
+                        {
+                            menu_item("save-scenario", raftworks_labs::t!("experiment-save-scenario"), download("raft", "text/plain", scenario))
+                        }
                     }
                     { menu_item("copy-command", raftworks_labs::t!("experiment-copy-command"), copy) }
                 </div>

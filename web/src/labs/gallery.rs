@@ -17,7 +17,12 @@ fn Gallery(ui: &UiContext) -> Html {
     let card = |lab: &Lab| {
         let ((title, summary), tab) = ((lab.texts)(), lab.sections[0].tab);
         html! {
-            <li key={tab.key()}><button type="button" data-lab={tab.key()} onclick={ui.change_on_click(UiChange::SwitchTab(tab))}>
+            <li key={tab.key()}>
+                <button
+                    type="button"
+                    data-lab={tab.key()}
+                    onclick={ui.change_on_click(UiChange::SwitchTab(tab))}
+                >
                 { Html::from_html_unchecked(lab.thumbnail.into()) }
                 <b>{ title }</b>
                 <span>{ summary }</span>

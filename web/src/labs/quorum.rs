@@ -73,12 +73,22 @@ fn QuorumLab(ui: &UiContext) -> Html {
             <section class="sidebar lab" data-part="lab">
                 { buttons(ui, lab, is_mine) }
                 { match &lab.details {
-                    LabDetails::Downtime => html! { <DowntimeChart ui={ui.clone()} voters={lab.is_plain.then_some(lab.voters)} is_real={*question == QuorumQuestion::default()} /> },
+                    LabDetails::Downtime => html! {
+                        <DowntimeChart
+                            ui={ui.clone()}
+                            voters={lab.is_plain.then_some(lab.voters)}
+                            is_real={*question == QuorumQuestion::default()}
+                        />
+                    },
                     LabDetails::Steps { strategies, steps } => plan_steps(ui, strategies, steps),
-                    LabDetails::Delays(delays_ms) => html! { <>{ delay_sliders(ui, delays_ms) }{ latency_table(&lab.link_latencies) }</> },
+                    LabDetails::Delays(delays_ms) => html! {
+                        <>{ delay_sliders(ui, delays_ms) }{ latency_table(&lab.link_latencies) }</>
+                    },
                     LabDetails::Sizes(sizes) => quorum_sliders(ui, *sizes, lab.voters),
                 } }
-                <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
+                <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">
+                    { raftworks_labs::t!("experiment-how") }
+                </a>
             </section>
             <ClusterPane ui={ui.clone()} highlights={Some(highlights)} />
         </>
@@ -90,7 +100,12 @@ fn latency_table(latencies: &[Vec<String>]) -> Html {
     let name = |index: usize| format!("S{}", index + 1);
     let column = |index| html! { <th scope="col">{ name(index) }</th> };
     let row = |(index, cells): (usize, &Vec<String>)| {
-        html! { <tr><th scope="row">{ name(index) }</th>{ for cells.iter().map(|it| html! { <td>{ it }</td> }) }</tr> }
+        html! {
+            <tr>
+                <th scope="row">{ name(index) }</th>
+                { for cells.iter().map(|cell| html! { <td>{ cell }</td> }) }
+            </tr>
+        }
     };
     html! {
         <table class="published" data-part="link-latencies">
@@ -122,18 +137,18 @@ fn with_lab_commands(ui: &UiContext, question: QuorumQuestion, is_mine: bool) ->
 
 /// Renders the buttons of an answer.
 fn buttons(ui: &UiContext, lab: &QuorumLabView, is_mine: bool) -> Html {
-    let button = |it: &LabButton, class, disabled| {
-        let mut it = it.clone();
-        if it.name == LabButton::APPLY && !is_mine {
-            raftworks_labs::t!("labs-apply-here").clone_into(&mut it.label);
+    let button = |spec: &LabButton, class, disabled| {
+        let mut spec = spec.clone();
+        if spec.name == LabButton::APPLY && !is_mine {
+            raftworks_labs::t!("labs-apply-here").clone_into(&mut spec.label);
         }
-        button(ui, &it, class, disabled)
+        button(ui, &spec, class, disabled)
     };
     html! {
         <div class="button-row lab-actions">
             { for lab.demonstration.iter().map(|scenario| demonstration_button(ui, scenario.clone())) }
-            { for lab.primary.iter().map(|it| button(it, "pill", lab.disabled_reason.is_some())) }
-            { for lab.secondary.iter().map(|it| button(it, "plain", false)) }
+            { for lab.primary.iter().map(|spec| button(spec, "pill", lab.disabled_reason.is_some())) }
+            { for lab.secondary.iter().map(|spec| button(spec, "plain", false)) }
             if let Some(reason) = &lab.disabled_reason {
                 <p class="quiet" role="status">{ reason }</p>
             }
@@ -141,9 +156,18 @@ fn buttons(ui: &UiContext, lab: &QuorumLabView, is_mine: bool) -> Html {
     }
 }
 
-fn button(ui: &UiContext, it: &LabButton, class: &'static str, disabled: bool) -> Html {
+fn button(ui: &UiContext, spec: &LabButton, class: &'static str, disabled: bool) -> Html {
     html! {
-        <button key={it.name} type="button" {class} data-command={it.name} {disabled} onclick={ui.run_on_click(it.command.clone())}>{ &it.label }</button>
+        <button
+            key={spec.name}
+            type="button"
+            {class}
+            data-command={spec.name}
+            {disabled}
+            onclick={ui.run_on_click(spec.command.clone())}
+        >
+            { &spec.label }
+        </button>
     }
 }
 
@@ -154,7 +178,11 @@ fn demonstration_button(ui: &UiContext, scenario: Scenario) -> Html {
         ui.player.set_speed(DEMONSTRATION_SPEED);
         ui.player.set_playing(!prefers_reduced_motion());
     });
-    html! { <button type="button" class="pill" data-command="watch" {onclick}>{ raftworks_labs::t!("quorum-watch") }</button> }
+    html! {
+        <button type="button" class="pill" data-command="watch" {onclick}>
+            { raftworks_labs::t!("quorum-watch") }
+        </button>
+    }
 }
 
 /// Renders a slider for each server's hypothetical extra delay.
@@ -164,14 +192,23 @@ fn delay_sliders(ui: &UiContext, delays_ms: &[u64]) -> Html {
         let oninput = ui.run.reform(move |event: InputEvent| {
             let mut extra_delays_ms = delays_ms.clone();
             let input = event.target_dyn_into::<HtmlInputElement>();
-            extra_delays_ms[index] = input.and_then(|it| it.value().parse().ok()).unwrap_or(0);
+            extra_delays_ms[index] = input
+                .and_then(|input| input.value().parse().ok())
+                .unwrap_or(0);
             UiCommand::Ui(QuorumQuestion::Leader { extra_delays_ms }.into_change())
         });
         let text = format!("+{ms} ms");
         html! {
             <label class="parameter" key={index}>
                 <span>{ raftworks_labs::t!("quorum-extra-delay", server = index + 1) }</span>
-                <input type="range" min="0" max={MAX_EXTRA_DELAY_MS.to_string()} value={ms.to_string()} aria-valuetext={text.clone()} {oninput} />
+                <input
+                    type="range"
+                    min="0"
+                    max={MAX_EXTRA_DELAY_MS.to_string()}
+                    value={ms.to_string()}
+                    aria-valuetext={text.clone()}
+                    {oninput}
+                />
                 <output>{ text }</output>
             </label>
         }
@@ -188,14 +225,25 @@ fn delay_sliders(ui: &UiContext, delays_ms: &[u64]) -> Html {
 fn plan_steps(ui: &UiContext, strategies: &[(LabButton, bool)], steps: &[PlanStepView]) -> Html {
     let choice = |(strategy, chosen): &(LabButton, bool)| {
         html! {
-            <button key={strategy.name} type="button" data-command={strategy.name} aria-pressed={chosen.to_string()} onclick={ui.run_on_click(strategy.command.clone())}>{ &strategy.label }</button>
+            <button
+                key={strategy.name}
+                type="button"
+                data-command={strategy.name}
+                aria-pressed={chosen.to_string()}
+                onclick={ui.run_on_click(strategy.command.clone())}
+            >
+                { &strategy.label }
+            </button>
         }
     };
     let step = |(index, step): (usize, &PlanStepView)| {
         html! {
             <li key={index}>
                 <span>{ &step.description }</span>
-                <small>{ &step.fault_tolerance }if let Some(warning) = step.warning { <b>{ ", " }{ warning }</b> }</small>
+                <small>
+                    { &step.fault_tolerance }
+                    if let Some(warning) = step.warning { <b>{ ", " }{ warning }</b> }
+                </small>
             </li>
         }
     };
@@ -204,7 +252,9 @@ fn plan_steps(ui: &UiContext, strategies: &[(LabButton, bool)], steps: &[PlanSte
     }
     html! {
         <>
-            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-strategy")}>{ for strategies.iter().map(choice) }</div>
+            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-strategy")}>
+                { for strategies.iter().map(choice) }
+            </div>
             <ol class="steps">{ for steps.iter().enumerate().map(step) }</ol>
         </>
     }
@@ -231,8 +281,12 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
     };
     html! {
         <div class="parameters">
-            { slider(raftworks_labs::t!("quorum-election-size"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
-            { slider(raftworks_labs::t!("quorum-commit-size"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
+            {
+                slider(raftworks_labs::t!("quorum-election-size"), sizes.election, |sizes, election| Quorums { election, ..sizes })
+            }
+            {
+                slider(raftworks_labs::t!("quorum-commit-size"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes })
+            }
         </div>
     }
 }
@@ -271,7 +325,11 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
     );
     let option = |(index, part): (usize, f64)| {
         let percent = i18n::decimal(part * 100.0, 1);
-        html! { <option key={percent.clone()} selected={index == *chosen}>{ raftworks_labs::t!("quorum-percent", percent) }</option> }
+        html! {
+            <option key={percent.clone()} selected={index == *chosen}>
+                { raftworks_labs::t!("quorum-percent", percent) }
+            </option>
+        }
     };
     let downtimes = annual_downtimes(down);
     let percent = |fraction: f64| format!("{:.0}%", 100.0 * fraction);
@@ -280,7 +338,9 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
         html! {
             <li key={downtime.servers.to_string()} class={is_yours.then_some("is-yours")}>
                 <span>{ raftworks_labs::t!("quorum-of-servers", servers = downtime.servers) }</span>
-                <svg aria-hidden="true"><rect width={percent(downtime.log_fraction.max(0.01))} height="100%" rx="4" /></svg>
+                <svg aria-hidden="true">
+                    <rect width={percent(downtime.log_fraction.max(0.01))} height="100%" rx="4" />
+                </svg>
                 <span>{ &downtime.duration }</span>
             </li>
         }
@@ -290,7 +350,9 @@ fn DowntimeChart(props: &DowntimeChartProps) -> Html {
         <section class="outages">
             <div class="panel-head">
                 <h2>{ raftworks_labs::t!("quorum-outage") }</h2>
-                <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>{ for DOWN_FRACTIONS.into_iter().enumerate().map(option) }</select>
+                <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>
+                    { for DOWN_FRACTIONS.into_iter().enumerate().map(option) }
+                </select>
             </div>
             <ul>{ for rows }</ul>
             <svg class="outage-ticks" aria-hidden="true">{ for downtime_ticks().map(tick) }</svg>

@@ -45,8 +45,8 @@ impl AttackRunner {
     fn results(&self, threat: Threat) -> Vec<AttackResult> {
         let all = self.results.borrow();
         all.iter()
-            .filter(|it| it.0 == threat)
-            .map(|it| it.1.clone())
+            .filter(|result| result.0 == threat)
+            .map(|result| result.1.clone())
             .collect()
     }
 
@@ -111,13 +111,14 @@ fn SecurityLab(ui: &UiContext) -> Html {
     // The cluster view is hidden in this lab.
     use_effect_with(ui.player.clone(), Player::pause);
     // Always list the selected attack, which a link may have chosen, and run it first.
-    let is_shown = |it: &Threat| *shows_all || FEATURED_THREATS.contains(it) || *it == threat;
+    let is_shown =
+        |other: &Threat| *shows_all || FEATURED_THREATS.contains(other) || *other == threat;
     let shown: Vec<Threat> = THREATS.iter().copied().filter(is_shown).collect();
     let runner = use_attack_runner([&[threat], &shown[..]].concat());
     let outcome = runner
         .results(threat)
         .get(protection as usize)
-        .map(|it| it.outcome);
+        .map(|result| result.outcome);
     // The button that suggests a stronger protection can select a cell that is out of view.
     let last_case = use_mut_ref(|| case);
     use_effect_with((case, outcome.is_some()), move |(case, has_result)| {
@@ -141,8 +142,21 @@ fn SecurityLab(ui: &UiContext) -> Html {
                 }
                 { protections(protection) }
                 <div class="button-row">
-                    <button type="button" class="plain" data-command="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { raftworks_labs::t!("security-show-few") } else { raftworks_labs::t!("security-show-all") } }</button>
-                    <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
+                    <button
+                        type="button"
+                        class="plain"
+                        data-command="all-attacks"
+                        aria-expanded={shows_all.to_string()}
+                        onclick={toggle}
+                    >
+                        {
+                            if *shows_all { raftworks_labs::t!("security-show-few") }
+                            else { raftworks_labs::t!("security-show-all") }
+                        }
+                    </button>
+                    <a class="plain" href="book/threats.html" target="_blank" rel="noopener">
+                        { raftworks_labs::t!("experiment-how") }
+                    </a>
                 </div>
             </section>
             <section class="stage attack-stage">{ matrix(ui, &shown, &runner, case) }</section>
@@ -171,9 +185,18 @@ fn selected_attack(ui: &UiContext, runner: &AttackRunner, case: AttackCase) -> H
                 <p class="more"><b>{ labels::protection_name(case.protection) }{ ": " }</b>{ &details.reason }</p>
             </div>
             <div class="button-row">
-                <button type="button" class="pill" data-command="play-attack" onclick={play}>{ raftworks_labs::t!("security-play") }</button>
+                <button type="button" class="pill" data-command="play-attack" onclick={play}>
+                    { raftworks_labs::t!("security-play") }
+                </button>
                 if let Some((mitigation, label)) = details.mitigation {
-                    <button type="button" class="plain" data-command="protect" onclick={ui.change_on_click(mitigation.into_change())}>{ label }</button>
+                    <button
+                        type="button"
+                        class="plain"
+                        data-command="protect"
+                        onclick={ui.change_on_click(mitigation.into_change())}
+                    >
+                        { label }
+                    </button>
                 }
             </div>
         </>
@@ -182,9 +205,12 @@ fn selected_attack(ui: &UiContext, runner: &AttackRunner, case: AttackCase) -> H
 
 /// Explains each protection level, and highlights the selected one.
 fn protections(selected: Protection) -> Html {
-    let item = |it: Protection| {
+    let item = |protection: Protection| {
         html! {
-            <li class={(it == selected).then_some("is-selected")}><b>{ labels::protection_name(it) }{ ": " }</b>{ labels::protection_description(it) }</li>
+            <li class={(protection == selected).then_some("is-selected")}>
+                <b>{ labels::protection_name(protection) }{ ": " }</b>
+                { labels::protection_description(protection) }
+            </li>
         }
     };
     html! {
@@ -198,9 +224,13 @@ fn protections(selected: Protection) -> Html {
 /// Renders the result matrix, with one row per attack and one column per protection.
 fn matrix(ui: &UiContext, shown: &[Threat], runner: &AttackRunner, selected: AttackCase) -> Html {
     // Each protection includes the ones before it.
-    let heading = |it: Protection| {
-        let plus = if it > Protection::Mac { "+ " } else { "" };
-        html! { <th scope="col">{ plus }{ labels::protection_name(it) }</th> }
+    let heading = |protection: Protection| {
+        let plus = if protection > Protection::Mac {
+            "+ "
+        } else {
+            ""
+        };
+        html! { <th scope="col">{ plus }{ labels::protection_name(protection) }</th> }
     };
     let row = |&threat: &Threat| {
         let results = runner.results(threat);
@@ -211,11 +241,23 @@ fn matrix(ui: &UiContext, shown: &[Threat], runner: &AttackRunner, selected: Att
                 .reform(move |_: MouseEvent| UiCommand::Ui(case.into_change()));
             html! {
                 <td data-column={labels::protection_name(protection)}>if let Some(result) = results.get(protection as usize) {
-                    <button type="button" data-outcome={result.outcome.name()} aria-pressed={(case == selected).to_string()} {onclick}>{ labels::outcome_name(result.outcome) }</button>
+                    <button
+                        type="button"
+                        data-outcome={result.outcome.name()}
+                        aria-pressed={(case == selected).to_string()}
+                        {onclick}
+                    >
+                        { labels::outcome_name(result.outcome) }
+                    </button>
                 }</td>
             }
         };
-        html! { <tr key={threat.name()}><th scope="row">{ labels::threat_name(threat) }</th>{ for PROTECTIONS.map(cell) }</tr> }
+        html! {
+            <tr key={threat.name()}>
+                <th scope="row">{ labels::threat_name(threat) }</th>
+                { for PROTECTIONS.map(cell) }
+            </tr>
+        }
     };
     let group = |attacker: Attacker, name: &'static str| {
         let rows = shown.iter().filter(|threat| threat.attacker() == attacker);
@@ -249,10 +291,14 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
         let player = props.ui.player.clone();
         let onclick = Callback::from(move |_: MouseEvent| {
             let found = found.clone();
-            prove_equivocation(&player, threat, move |it| found.set(Some(it)));
+            prove_equivocation(&player, threat, move |proof| found.set(Some(proof)));
         });
         return html! {
-            <div class="button-row"><button type="button" class="plain" data-command="proof" {onclick}>{ raftworks_labs::t!("security-evidence") }</button></div>
+            <div class="button-row">
+                <button type="button" class="plain" data-command="proof" {onclick}>
+                    { raftworks_labs::t!("security-evidence") }
+                </button>
+            </div>
         };
     };
     let onclick = {
@@ -265,7 +311,9 @@ fn ProofPanel(props: &ProofPanelProps) -> Html {
         <div class="proof" role="status">
             <p>{ raftworks_labs::t!("security-signed-both", server = proof.server) }</p>
             { for proof.statements.iter().map(|statement| html! { <blockquote>{ statement }</blockquote> }) }
-            <button type="button" class="plain" data-command="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
+            <button type="button" class="plain" data-command="save-evidence" {onclick}>
+                { raftworks_labs::t!("security-save-evidence") }
+            </button>
         </div>
     }
 }

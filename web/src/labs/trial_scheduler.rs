@@ -126,7 +126,7 @@ impl<L: MeasuringLab> Scheduler<L> {
         self.next_slice.schedule(0, move || {
             if let Some(scheduler) = weak
                 .upgrade()
-                .filter(|it| it.responsive.borrow().is_empty())
+                .filter(|scheduler| scheduler.responsive.borrow().is_empty())
             {
                 let has_more = scheduler.run_slice();
                 scheduler.schedule_render();

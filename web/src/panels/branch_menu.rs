@@ -66,9 +66,21 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
         .as_ref()
         .map(|(name, at)| app::branches::fork_label(name, *at));
     html! {
-        <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
+        <li
+            key={id}
+            class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}
+        >
             <label><span class="hidden">{ t!("branch-name") }</span>
-                <input type="text" value={platform::value_unless_focused(&field, &branch.name)} id={field} data-branch={id.to_string()} {onchange} maxlength="40" spellcheck="false" /></label>
+                <input
+                    type="text"
+                    value={platform::value_unless_focused(&field, &branch.name)}
+                    id={field}
+                    data-branch={id.to_string()}
+                    {onchange}
+                    maxlength="40"
+                    spellcheck="false"
+                />
+            </label>
             // The active branch keeps this button, so that switching does not lose the focus.
             { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
             if !branch.current {

@@ -201,8 +201,16 @@ fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
     html! {
         <div class="control with-button">
             { crate::components::button(&control.label, &control.key, control.title, onclick) }
-            <input type="text" id={id.clone()} size="12" value={platform::value_unless_focused(&id, initial)} aria-label={control.label.clone()}
-                data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
+            <input
+                type="text"
+                id={id.clone()}
+                size="12"
+                value={platform::value_unless_focused(&id, initial)}
+                aria-label={control.label.clone()}
+                data-setting={control.key.clone()}
+                autocomplete="off"
+                spellcheck="false"
+            />
         </div>
     }
 }
@@ -253,7 +261,9 @@ fn select(
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <select {id} data-setting={control.key.clone()} {onchange}>
                 if !is_listed {
-                    <option value={current.to_owned()} selected=true>{ if current.is_empty() { t!("controls-differs") } else { current } }</option>
+                    <option value={current.to_owned()} selected=true>
+                        { if current.is_empty() { t!("controls-differs") } else { current } }
+                    </option>
                 }
                 { for choices.iter().map(|ControlChoice { value, name, .. }| html! {
                     <option key={value.clone()} value={value.clone()} selected={value == current}>{ name }</option>
@@ -303,10 +313,29 @@ fn slider(
     html! {
         <div class="control turn">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
-            <input type="text" id={id.clone()} data-setting={control.key.clone()} value={platform::value_unless_focused(&id, &value)} size="12"
-                placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
-            <input type="range" data-control={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
-                step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={on_release} />
+            <input
+                type="text"
+                id={id.clone()}
+                data-setting={control.key.clone()}
+                value={platform::value_unless_focused(&id, &value)}
+                size="12"
+                placeholder={t!("controls-differs")}
+                autocomplete="off"
+                spellcheck="false"
+                {onchange}
+            />
+            <input
+                type="range"
+                data-control={control.key.clone()}
+                aria-label={control.label.clone()}
+                min="0"
+                max={last.to_string()}
+                step="1"
+                value={shown.to_string()}
+                aria-valuetext={value}
+                {oninput}
+                onchange={on_release}
+            />
         </div>
     }
 }

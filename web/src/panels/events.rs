@@ -104,8 +104,16 @@ fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
         (cursor == Some(row.row)).then_some("cursor"),
     );
     html! {
-        <div key={row.number} id={format!("event-row-{}", row.row)} {class} role="option" aria-selected={row.is_current.to_string()}
-            data-event={row.number.to_string()} data-of={row.hover_target.to_string()} {onclick}>
+        <div
+            key={row.number}
+            id={format!("event-row-{}", row.row)}
+            {class}
+            role="option"
+            aria-selected={row.is_current.to_string()}
+            data-event={row.number.to_string()}
+            data-of={row.hover_target.to_string()}
+            {onclick}
+        >
             <span class="event-time">{ &row.time }</span>
             <span class="event-lane">{ &row.lane }</span>
             <span class="event-text">{ &row.text }</span>
@@ -187,8 +195,18 @@ fn FilterBar(props: &FilterBarProps) -> Html {
     let text = crate::platform::value_unless_focused(TEXT_FIELD_ID, &filter.text);
     html! {
         <div class="event-filter">
-            <input type="text" id={TEXT_FIELD_ID} data-filter="text" aria-label={t!("panel-filter-text")} placeholder={t!("panel-filter-text")}
-                autocomplete="off" autocapitalize="off" spellcheck="false" value={text} {oninput} />
+            <input
+                type="text"
+                id={TEXT_FIELD_ID}
+                data-filter="text"
+                aria-label={t!("panel-filter-text")}
+                placeholder={t!("panel-filter-text")}
+                autocomplete="off"
+                autocapitalize="off"
+                spellcheck="false"
+                value={text}
+                {oninput}
+            />
             { server_menu(player, filter.server, *servers) }
             { kind_menu(player, filter.category) }
             <p role="status" data-part="filter-status">{ summary }</p>
@@ -211,7 +229,9 @@ fn server_menu(player: &Player, chosen: Option<ServerId>, servers: u64) -> Html 
         <select data-filter="server" aria-label={t!("panel-filter-server")} {onchange}>
             <option value="" selected={chosen.is_none()}>{ t!("panel-all-servers") }</option>
             { for (1..=last).map(|server| html! {
-                <option value={server.to_string()} selected={chosen == Some(ServerId(server))}>{ t!("panel-server", server) }</option>
+                <option value={server.to_string()} selected={chosen == Some(ServerId(server))}>
+                    { t!("panel-server", server) }
+                </option>
             }) }
         </select>
     }

@@ -52,8 +52,8 @@ fn save_as_png(svg: &str) {
         return;
     };
     let create = |name: &str| document.create_element(name).ok();
-    let image = create("img").and_then(|it| it.dyn_into::<HtmlImageElement>().ok());
-    let canvas = create("canvas").and_then(|it| it.dyn_into::<HtmlCanvasElement>().ok());
+    let image = create("img").and_then(|element| element.dyn_into::<HtmlImageElement>().ok());
+    let canvas = create("canvas").and_then(|element| element.dyn_into::<HtmlCanvasElement>().ok());
     let (Some(image), Some(canvas)) = (image, canvas) else {
         return;
     };
@@ -63,7 +63,8 @@ fn save_as_png(svg: &str) {
             canvas.set_width(2 * IMAGE_SIZE_PX.0 as u32);
             canvas.set_height(2 * IMAGE_SIZE_PX.1 as u32);
             let context = canvas.get_context("2d").ok().flatten();
-            let context = context.and_then(|it| it.dyn_into::<CanvasRenderingContext2d>().ok());
+            let context =
+                context.and_then(|context| context.dyn_into::<CanvasRenderingContext2d>().ok());
             if let Some(context) = context {
                 let (width, height) = (2.0 * IMAGE_SIZE_PX.0, 2.0 * IMAGE_SIZE_PX.1);
                 let _ = context.draw_image_with_html_image_element_and_dw_and_dh(

@@ -28,7 +28,9 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
         |(selection, scope), run, _| controls::controls(run, *selection, *scope),
     );
     html! {
-        <section class="inspector" data-part="inspector" aria-label={t!("inspector-title")}>{ body(ui, &view, &groups, &scope) }</section>
+        <section class="inspector" data-part="inspector" aria-label={t!("inspector-title")}>
+            { body(ui, &view, &groups, &scope) }
+        </section>
     }
 }
 

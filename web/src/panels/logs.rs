@@ -168,11 +168,27 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
         <section class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
             <div class="panel-head">
                 <h2>{ t!("cluster-logs") }</h2>
-                <label><input type="checkbox" data-action="show-commands" checked={layout.shows_commands} {onchange} />{ t!("log-show-commands") }</label>
+                <label>
+                    <input
+                        type="checkbox"
+                        data-action="show-commands"
+                        checked={layout.shows_commands}
+                        {onchange}
+                    />
+                    { t!("log-show-commands") }
+                </label>
                 <div class="window">{ paging_buttons(&view, &first) }</div>
             </div>
-            <div class="log-scroll" tabindex="0" role="group" aria-label={t!("log-grid")} {onscroll} onwheel={wheel_handler(&view, &first)}
-                {onkeydown} {onmouseleave}>
+            <div
+                class="log-scroll"
+                tabindex="0"
+                role="group"
+                aria-label={t!("log-grid")}
+                {onscroll}
+                onwheel={wheel_handler(&view, &first)}
+                {onkeydown}
+                {onmouseleave}
+            >
                 <table class={classes!(layout.shows_commands.then_some("with-commands"))}>
                     <thead>{ header_row(&view, layout) }</thead>
                     <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(row) }</tbody>
@@ -255,7 +271,15 @@ fn range_input(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<
     });
     html! {
         <span class="range">
-            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={t!("log-first-shown")} value={platform::value_unless_focused("log-from", &view.first.to_string())} {onchange} />
+            <input
+                type="text"
+                inputmode="numeric"
+                data-part="log-from"
+                id="log-from"
+                aria-label={t!("log-first-shown")}
+                value={platform::value_unless_focused("log-from", &view.first.to_string())}
+                {onchange}
+            />
             { t!("cluster-range", first = "", last = last_shown, total = view.longest) }
         </span>
     }
@@ -267,8 +291,18 @@ fn header_row(view: &LogsView, layout: TableLayout) -> Html {
     html! {
         <tr>
             <th key="who" class="row-name" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
-            { for columns.map(|index| html! { <th key={index} scope="col" data-of={HoverTarget::index(index).to_string()}>{ index }</th> }) }
-            { for headings.map(|[name, suffix]| html! { <th key={*name} scope="col" class={classes!("number", *name)}>{ *name }<wbr />{ *suffix }</th> }) }
+            { for columns.map(|index| html! {
+                <th key={index} scope="col" data-of={HoverTarget::index(index).to_string()}>
+                    { index }
+                </th>
+            }) }
+            { for headings.map(|[name, suffix]| html! {
+                <th key={*name} scope="col" class={classes!("number", *name)}>
+                    { *name }
+                    <wbr />
+                    { *suffix }
+                </th>
+            }) }
         </tr>
     }
 }
@@ -287,11 +321,25 @@ fn draw_row(
         (!row.up).then_some("down"),
         (props.selection == selection).then_some("selected")
     );
-    let draw = |it: &LogCell| cell(it, target, layout, cursor == Some((row_number, it.index)));
+    let draw = |log_cell: &LogCell| {
+        cell(
+            log_cell,
+            target,
+            layout,
+            cursor == Some((row_number, log_cell.index)),
+        )
+    };
     let snapshot = row.log.snapshot.map(|block| {
         let width_px = layout.logs_px * block.columns as f64 / columns as f64 - 3.0;
-        let (label, title) = (block.label(width_px, SNAPSHOT_FONT_PX), t!("log-snapshot-to", index = block.last));
-        html! { <td key="snapshot" class="compacted" colspan={block.columns.to_string()} {title}><span>{ label }</span></td> }
+        let (label, title) = (
+            block.label(width_px, SNAPSHOT_FONT_PX),
+            t!("log-snapshot-to", index = block.last),
+        );
+        html! {
+            <td key="snapshot" class="compacted" colspan={block.columns.to_string()} {title}>
+                <span>{ label }</span>
+            </td>
+        }
     });
     let is_rendered = snapshot.is_some() || !row.log.cells.is_empty();
     let numbers = NUMBER_HEADINGS
@@ -305,7 +353,10 @@ fn draw_row(
         <tr key={row.id.0.to_string()} {class} data-row={row_number.to_string()}>
             <th key="who" class="row-name" scope="row" data-of={target.to_string()}>
                 <button type="button" class="bare" title={row.title.clone()} {onclick}>
-                    <b>{ format!("S{}", row.id) }</b>{ " " }<span>{ row.role }</span><span class="hidden">{ &row.title }</span>
+                    <b>{ format!("S{}", row.id) }</b>
+                    { " " }
+                    <span>{ row.role }</span>
+                    <span class="hidden">{ &row.title }</span>
                 </button>
             </th>
             { for snapshot.into_iter().chain(row.log.cells.iter().map(draw)).chain(numbers) }
@@ -395,7 +446,9 @@ fn replication_history(player: &Player, view: Option<&EntryReplicationView>) -> 
     let replica = |replica: &EntryReplica| {
         html! {
             <span key={replica.id.0.to_string()} class="journey-stop"><b>{ format!("S{} ", replica.id) }</b>
-                { replica.since.as_ref().map_or_else(|| html! { { panels::entry_replication::status_label(replica.status) } }, seek_button) }
+                { replica.since.as_ref().map_or_else(|| html! {
+                    { panels::entry_replication::status_label(replica.status) }
+                }, seek_button) }
             </span>
         }
     };

@@ -25,7 +25,9 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     let result = use_state(|| None::<Result<(), String>>);
     let (election, commit, stay) = (use_node_ref(), use_node_ref(), use_node_ref());
     // A draft is void once a server has been added, or the run is rewound to before its addition.
-    let edited = draft.as_ref().filter(|it| it.len() == view.roles.len());
+    let edited = draft
+        .as_ref()
+        .filter(|roles| roles.len() == view.roles.len());
     let roles = edited.unwrap_or(&view.roles);
     let propose = {
         let (player, result) = (props.player.clone(), result.setter());
@@ -66,7 +68,12 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 { button(t!("command-add-server"), "add-member", t!("members-add-server-title"), add_server) }
             </div>
             <table>
-                <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-new-role") }</th></tr></thead>
+                <thead>
+                    <tr>
+                        <th scope="col">{ t!("members-server") }</th>
+                        <th scope="col">{ t!("members-new-role") }</th>
+                    </tr>
+                </thead>
                 <tbody>
                     { for roles.iter().map(|&(id, role)| {
                         row(id, role, &{
@@ -83,15 +90,41 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 </tbody>
             </table>
             <div class="quorums">
-                <label>{ t!("members-voters-elect") }<input type="text" ref={election} name="election" size="3" placeholder={t!("members-majority")} value={sizes(view.quorums.election)} autocomplete="off" /></label>
-                <label>{ t!("members-voters-commit") }<input type="text" ref={commit} name="commit" size="3" placeholder={t!("members-majority")} value={sizes(view.quorums.commit)} autocomplete="off" /></label>
+                <label>
+                    { t!("members-voters-elect") }
+                    <input
+                        type="text"
+                        ref={election}
+                        name="election"
+                        size="3"
+                        placeholder={t!("members-majority")}
+                        value={sizes(view.quorums.election)}
+                        autocomplete="off"
+                    />
+                </label>
+                <label>
+                    { t!("members-voters-commit") }
+                    <input
+                        type="text"
+                        ref={commit}
+                        name="commit"
+                        size="3"
+                        placeholder={t!("members-majority")}
+                        value={sizes(view.quorums.commit)}
+                        autocomplete="off"
+                    />
+                </label>
                 <label><input type="checkbox" ref={stay} name="stay" />{ t!("members-stay-joint") }</label>
             </div>
             <div class="actions">
-                { button_if(edited.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace) }
+                {
+                    button_if(edited.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace)
+                }
                 { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
                 if edited.is_some() {
-                    { button(t!("members-undo-choice"), "undo-members", "", { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) }) }
+                    {
+                        button(t!("members-undo-choice"), "undo-members", "", { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) })
+                    }
                 }
             </div>
             <div role="status" data-part="members-said">
@@ -124,9 +157,16 @@ fn row(id: ServerId, role: MemberRole, set: &Callback<MemberRole>) -> Html {
     html! {
         <tr key={id.0.to_string()}>
             <th scope="row">{ format!("S{id}") }</th>
-            <td><select aria-label={t!("members-server-new-role", server = id)} data-member={id.0.to_string()} {onchange}>
+            <td>
+                <select
+                    aria-label={t!("members-server-new-role", server = id)}
+                    data-member={id.0.to_string()}
+                    {onchange}
+                >
                 { for MEMBER_ROLES.iter().map(|&other| html! {
-                    <option key={panels::members::member_role_name(other)} selected={other == role}>{ panels::members::member_role_name(other) }</option>
+                    <option key={panels::members::member_role_name(other)} selected={other == role}>
+                        { panels::members::member_role_name(other) }
+                    </option>
                 }) }
             </select></td>
         </tr>

@@ -266,10 +266,20 @@ impl Component for OperationsPanel {
                     <div class="joined">
                         { send("‹", "pan-left", t!("sequence-earlier"), || OperationsMsg::Pan(-PAN_STEP)) }
                         { send("›", "pan-right", t!("sequence-later"), || OperationsMsg::Pan(PAN_STEP)) }
-                        <button type="button" class="button" data-action="follow" title={t!("sequence-follow-title")} aria-pressed={follows}
-                            onclick={link.callback(|_: MouseEvent| OperationsMsg::ToggleFollow)}>{ t!("sequence-follow") }</button>
+                        <button
+                            type="button"
+                            class="button"
+                            data-action="follow"
+                            title={t!("sequence-follow-title")}
+                            aria-pressed={follows}
+                            onclick={link.callback(|_: MouseEvent| OperationsMsg::ToggleFollow)}
+                        >
+                            { t!("sequence-follow") }
+                        </button>
                     </div>
-                    <div class="joined" role="group">{ for (0..self.render_key.0).map(|client| OperationsPanel::client_button(ctx, client as u32)) }</div>
+                    <div class="joined" role="group">
+                        { for (0..self.render_key.0).map(|client| OperationsPanel::client_button(ctx, client as u32)) }
+                    </div>
                 </div>
                 <div class="operations-scroll" tabindex="0" role="group" aria-label={t!("panel-operations-name", count)}
                     onkeydown={link.batch_callback(|event: KeyboardEvent| {
@@ -281,14 +291,21 @@ impl Component for OperationsPanel {
                         }
                         is_handled.then_some(OperationsMsg::Key(key))
                     })}>
-                    <div class="operations-body" ref={self.surface.body.clone()}
-                        onpointerdown={link.callback(OperationsMsg::PointerDown)} onpointermove={link.callback(OperationsMsg::PointerMove)}
-                        onpointerup={link.callback(OperationsMsg::PointerUp)} onpointercancel={link.callback(|_: PointerEvent| OperationsMsg::PointerLeave)}
-                        onpointerleave={link.callback(|_: PointerEvent| OperationsMsg::PointerLeave)}>
+                    <div
+                        class="operations-body"
+                        ref={self.surface.body.clone()}
+                        onpointerdown={link.callback(OperationsMsg::PointerDown)}
+                        onpointermove={link.callback(OperationsMsg::PointerMove)}
+                        onpointerup={link.callback(OperationsMsg::PointerUp)}
+                        onpointercancel={link.callback(|_: PointerEvent| OperationsMsg::PointerLeave)}
+                        onpointerleave={link.callback(|_: PointerEvent| OperationsMsg::PointerLeave)}
+                    >
                         <canvas ref={self.surface.canvas.clone()} aria-hidden="true"></canvas>
                     </div>
                 </div>
-                <p class="diagram-hint quiet" data-part="operations-hint" role="status">{ description.unwrap_or_else(|| hint.to_owned()) }</p>
+                <p class="diagram-hint quiet" data-part="operations-hint" role="status">
+                    { description.unwrap_or_else(|| hint.to_owned()) }
+                </p>
             </section>
         }
     }
@@ -300,7 +317,14 @@ impl OperationsPanel {
         let pressed = ctx.props().selection == selection;
         let onclick = ctx.props().select.reform(move |_: MouseEvent| selection);
         html! {
-            <button type="button" key={client} class="button" data-client-lane={client.to_string()} aria-pressed={pressed.to_string()} {onclick}>
+            <button
+                type="button"
+                key={client}
+                class="button"
+                data-client-lane={client.to_string()}
+                aria-pressed={pressed.to_string()}
+                {onclick}
+            >
                 { describe::lane(client as usize, 0) }
             </button>
         }
@@ -364,7 +388,11 @@ impl OperationsPanel {
             let last = history.len().checked_sub(1)?;
             let is_candidate = |number: &u64| {
                 let record = history.get(*number);
-                record.is_some_and(|record| highlight.client.is_none_or(|it| record.client.0 == it))
+                record.is_some_and(|record| {
+                    highlight
+                        .client
+                        .is_none_or(|client| record.client.0 == client)
+                })
             };
             match (key, highlight.operation) {
                 ("ArrowDown", Some(number)) => (number + 1..=last).find(is_candidate),
@@ -374,7 +402,8 @@ impl OperationsPanel {
                 // playhead.
                 _ => (history.evicted()..=last).rev().find(|number| {
                     let record = history.get(*number);
-                    is_candidate(number) && record.is_some_and(|it| it.invoked.event < run.moment())
+                    is_candidate(number)
+                        && record.is_some_and(|record| record.invoked.event < run.moment())
                 }),
             }
         });

@@ -95,14 +95,43 @@ pub(crate) fn RequestForm(ui: &UiContext) -> Html {
         <form class="write" data-part="write" {onsubmit}>
             <label><span class="hidden">{ t!("page-operation") }</span>
                 <select name="ask" {onchange}>
-                    { for kinds.into_iter().enumerate().map(|(index, kind)| html! { <option key={index} selected={index == 0}>{ label(kind) }</option> }) }
+                    { for kinds.into_iter().enumerate().map(|(index, kind)| html! {
+                        <option key={index} selected={index == 0}>{ label(kind) }</option>
+                    }) }
                 </select></label>
             <label><span class="hidden">{ t!("page-key") }</span>
-                <input ref={key.clone()} name="key" size="4" maxlength="32" autocomplete="off" spellcheck="false" placeholder="x" /></label>
+                <input
+                    ref={key.clone()}
+                    name="key"
+                    size="4"
+                    maxlength="32"
+                    autocomplete="off"
+                    spellcheck="false"
+                    placeholder="x"
+                />
+            </label>
             <label hidden={!compares}>{ t!("page-expected-value") }
-                <input ref={expected.clone()} name="expected" size="5" maxlength="32" placeholder={t!("label-nothing")} autocomplete="off" spellcheck="false" /></label>
+                <input
+                    ref={expected.clone()}
+                    name="expected"
+                    size="5"
+                    maxlength="32"
+                    placeholder={t!("label-nothing")}
+                    autocomplete="off"
+                    spellcheck="false"
+                />
+            </label>
             <label hidden={reads}>{ "= " }<span class="hidden">{ t!("page-value") }</span>
-                <input ref={value.clone()} name="value" size="5" maxlength="32" placeholder="7" autocomplete="off" spellcheck="false" /></label>
+                <input
+                    ref={value.clone()}
+                    name="value"
+                    size="5"
+                    maxlength="32"
+                    placeholder="7"
+                    autocomplete="off"
+                    spellcheck="false"
+                />
+            </label>
             <button type="submit" class="button" data-action="send-write">{ button }</button>
         </form>
     }

@@ -35,7 +35,10 @@ pub(crate) fn RunChecks(props: &RunChecksProps) -> Html {
     let (history, groups) = &*view;
     html! {
         <div class="settings verdicts" data-part="verdicts">
-            <section><h3>{ t!("verdict-linearizability") }</h3>{ linearizability_result(&props.player, history) }</section>
+            <section>
+                <h3>{ t!("verdict-linearizability") }</h3>
+                { linearizability_result(&props.player, history) }
+            </section>
             <section>
                 <h3>{ t!("verdict-recovery") }</h3>
                 <p class="quiet">{ t!("verdict-recovery-hint") }</p>
@@ -88,7 +91,10 @@ fn recovery_result(view: &RecoveryView) -> Html {
             <ul class="expectations">
                 { for view.requirements.iter().map(|&(requirement, bound, took)| html! {
                     <li key={run_checks::requirement_label(requirement)}>
-                        { if took.is_some() { "✓ " } else { "✗ " } }{ run_checks::requirement_label(requirement) }{ ": " }{ run_checks::deadline_text(bound, took) }
+                        { if took.is_some() { "✓ " } else { "✗ " } }
+                        { run_checks::requirement_label(requirement) }
+                        { ": " }
+                        { run_checks::deadline_text(bound, took) }
                     </li>
                 }) }
             </ul>

@@ -47,7 +47,12 @@ fn table(props: &SelectablePanelProps, servers: &[ServerHeading], columns: &[Sta
         <div class="table-scroll" tabindex="0" role="group" aria-label={t!("panel-state")}>
             <table class="state-table">
                 <thead>
-                    <tr><td></td>{ for columns.iter().map(|column| html! { <th key={column.name.clone()} scope="col">{ &column.name }</th> }) }</tr>
+                    <tr>
+                        <td></td>
+                        { for columns.iter().map(|column| html! {
+                            <th key={column.name.clone()} scope="col">{ &column.name }</th>
+                        }) }
+                    </tr>
                 </thead>
                 <tbody>
                     { for servers.iter().enumerate().map(|(index, server)| html! {
@@ -87,7 +92,10 @@ fn cell(cell: &StateCell) -> Html {
             <span>{ cell.value.as_deref().unwrap_or(describe::NO_VALUE) }</span>
             if cell.differs { <span class="hidden">{ t!("panel-differs") }</span> }
             if let Some(pending) = &cell.pending {
-                <span class={classes!("pending", pending.committed.then_some("sure"))} title={panels::state::pending_title(pending.index, pending.committed)}>
+                <span
+                    class={classes!("pending", pending.committed.then_some("sure"))}
+                    title={panels::state::pending_title(pending.index, pending.committed)}
+                >
                     { "→ " }{ &pending.text }
                 </span>
             }

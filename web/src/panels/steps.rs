@@ -14,9 +14,17 @@ pub(crate) fn step_list(player: &Player, counterexample: &Counterexample) -> Htm
         let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
         html! {
             <li key={index} class={step.objection.is_some().then_some("decisive")}>
-                <button type="button" data-step={event.to_string()} aria-current={(shown == Some(index)).then_some("step")} {onclick}>
+                <button
+                    type="button"
+                    data-step={event.to_string()}
+                    aria-current={(shown == Some(index)).then_some("step")}
+                    {onclick}
+                >
                     <span class="number">{ index + 1 }</span>
-                    <span>{ &step.sentence }if let Some(objection) = &step.objection { <small>{ objection }</small> }</span>
+                    <span>
+                        { &step.sentence }
+                        if let Some(objection) = &step.objection { <small>{ objection }</small> }
+                    </span>
                 </button>
             </li>
         }

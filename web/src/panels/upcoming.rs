@@ -59,10 +59,24 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
         html! { <span class="next-line">{ text }</span> }
     } else {
         let onclick = props.select.reform(move |_: MouseEvent| selection);
-        html! { <button type="button" class="bare next-line" aria-pressed={is_selected.to_string()} {onclick}>{ text }</button> }
+        html! {
+            <button
+                type="button"
+                class="bare next-line"
+                aria-pressed={is_selected.to_string()}
+                {onclick}
+            >
+                { text }
+            </button>
+        }
     };
     html! {
-        <li key={row.key.clone()} {class} data-next={row.class} data-of={row.hover_target.map(|target| target.to_string())}>
+        <li
+            key={row.key.clone()}
+            {class}
+            data-next={row.class}
+            data-of={row.hover_target.map(|target| target.to_string())}
+        >
             { line }
             <span class="next-actions">
                 { for row.buttons.iter().map(|(kind, action)| {

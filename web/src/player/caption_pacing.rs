@@ -276,8 +276,13 @@ mod tests {
         player.next_caption();
         player.act(raftworks_sim::scenario::parse_action("crash 3").unwrap());
         player.play();
-        let current_caption =
-            || player.with(|run, _| run.world().caption().map(|it| it.text.to_string()));
+        let current_caption = || {
+            player.with(|run, _| {
+                run.world()
+                    .caption()
+                    .map(|caption| caption.text.to_string())
+            })
+        };
         let (before, mut now_ms) = (current_caption(), 0.0);
         while current_caption() == before && now_ms < 60_000.0 {
             now_ms += 16.0;

@@ -30,11 +30,11 @@ impl Player {
         fetch: impl AsyncFn() -> Option<T>,
         on_failure: impl FnOnce(),
     ) -> T {
-        self.count_downloads(|it| it.pending += 1);
+        self.count_downloads(|downloads| downloads.pending += 1);
         let module = if let Some(module) = fetch().await {
             module
         } else {
-            self.count_downloads(|it| it.retrying += 1);
+            self.count_downloads(|downloads| downloads.retrying += 1);
             on_failure();
             let mut delay_ms = FIRST_RETRY_DELAY_MS;
             loop {
@@ -42,13 +42,13 @@ impl Player {
                 platform::dispatch_event("raftworks:retry");
                 platform::TimeoutFuture::new(delay_ms).await;
                 if let Some(module) = fetch().await {
-                    self.count_downloads(|it| it.retrying -= 1);
+                    self.count_downloads(|downloads| downloads.retrying -= 1);
                     break module;
                 }
                 delay_ms = (delay_ms * 2).min(MAX_RETRY_DELAY_MS);
             }
         };
-        self.count_downloads(|it| it.pending -= 1);
+        self.count_downloads(|downloads| downloads.pending -= 1);
         module
     }
 

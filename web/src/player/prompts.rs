@@ -128,7 +128,7 @@ impl Player {
     /// Shows the answer to the current question. Returns `false` if there is no open question.
     pub(super) fn reveal_answer(&self) -> bool {
         let question = self.with(|run, _| run.world().caption()?.question.clone());
-        let Some(question) = question.filter(|it| self.answer(it).is_none()) else {
+        let Some(question) = question.filter(|question| self.answer(question).is_none()) else {
             return false;
         };
         self.set_answer(&question, question.correct_index);
@@ -193,7 +193,11 @@ mod tests {
         for frame in 1..2_000 {
             player.frame(f64::from(frame) * 16.0);
         }
-        player.with(|run, _| run.world().caption().is_some_and(|it| it.number == 2))
+        player.with(|run, _| {
+            run.world()
+                .caption()
+                .is_some_and(|caption| caption.number == 2)
+        })
     }
 
     #[test]

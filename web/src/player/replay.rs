@@ -129,7 +129,7 @@ impl Player {
             .replay
             .borrow()
             .as_ref()
-            .map(|it| (it.target, it.position));
+            .map(|replay| (replay.target, replay.position));
         let Some((target, position)) = replay else {
             return;
         };

@@ -61,7 +61,10 @@ impl Player {
 
     /// Returns whether the playhead is between two captions.
     pub fn is_between_steps(&self) -> bool {
-        self.0.pacer.step().is_some_and(|it| it.replayed.is_none())
+        self.0
+            .pacer
+            .step()
+            .is_some_and(|step| step.replayed.is_none())
     }
 
     /// Returns the run at the end of the step that is being replayed. Its caption stays on screen.
@@ -286,7 +289,13 @@ mod tests {
     }
 
     fn crashed(player: &Player) -> usize {
-        player.with(|run, _| run.world().hosts().iter().filter(|it| !it.is_up()).count())
+        player.with(|run, _| {
+            run.world()
+                .hosts()
+                .iter()
+                .filter(|host| !host.is_up())
+                .count()
+        })
     }
 
     /// Presses Next until the end, and returns the caption, time and crash count at each pause.

@@ -14,17 +14,17 @@ pub(super) struct Cues {
 
 impl Cues {
     pub(super) fn after(&self, now_us: u64) -> Option<u64> {
-        self.all.iter().map(|it| it.0).find(|at| *at > now_us)
+        self.all.iter().map(|cue| cue.0).find(|at| *at > now_us)
     }
 
     pub(super) fn before(&self, now_us: u64) -> Option<u64> {
-        self.all.iter().map(|it| it.0).rfind(|at| *at < now_us)
+        self.all.iter().map(|cue| cue.0).rfind(|at| *at < now_us)
     }
 
     /// Adds `wall_ms` to the current cue's display time. Returns the simulated time that playback
     /// must not pass, if any.
     pub(super) fn tick(&mut self, now_us: u64, wall_ms: f64) -> Option<u64> {
-        let &(since, reading_ms) = self.all.iter().rfind(|it| it.0 <= now_us)?;
+        let &(since, reading_ms) = self.all.iter().rfind(|cue| cue.0 <= now_us)?;
         if self.current.0 != since {
             self.current = (since, 0.0);
         }

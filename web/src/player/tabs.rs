@@ -153,8 +153,12 @@ impl Player {
 
     /// Replaces the current tab's run with a copy of Explore's, paused at the same position.
     pub fn open_copy_of_explore(&self) {
-        let (copy, time_us) =
-            self.in_explore(|it| (it.to_saved_run(&it.0.run.borrow()), it.0.time_us.get()));
+        let (copy, time_us) = self.in_explore(|explore| {
+            (
+                explore.to_saved_run(&explore.0.run.borrow()),
+                explore.0.time_us.get(),
+            )
+        });
         self.pause();
         self.load(copy);
         self.0.time_us.set(time_us);

@@ -80,7 +80,10 @@ impl Player {
         let mut run = self.0.run.borrow_mut();
         let end = run.actions().last().map_or(0, |last| last.number + 1);
         run.seek(end);
-        while run.actions().last().is_some_and(|it| it.number >= moment)
+        while run
+            .actions()
+            .last()
+            .is_some_and(|action| action.number >= moment)
             && run.undo_action().is_some()
         {}
         drop(run);
@@ -113,9 +116,14 @@ impl Player {
     /// Returns the actions of the last command before the playhead.
     fn undoable_actions(&self) -> Vec<RunAction> {
         let (run, history) = (self.0.run.borrow(), self.0.history.borrow());
-        let count = run.actions().partition_point(|it| it.number < run.moment());
+        let count = run
+            .actions()
+            .partition_point(|action| action.number < run.moment());
         let done = &run.actions()[..count];
-        if done.last().is_none_or(|it| history.inherited.contains(it)) {
+        if done
+            .last()
+            .is_none_or(|action| history.inherited.contains(action))
+        {
             return Vec::new();
         }
         let group = history.groups.iter().rfind(|group| done.ends_with(group));
@@ -127,7 +135,10 @@ impl Player {
     fn redoable_actions(&self) -> Vec<RunAction> {
         let mut undone: Vec<_> = self.0.redo_stack.borrow().iter().rev().cloned().collect();
         let history = self.0.history.borrow();
-        let group = history.groups.iter().rfind(|it| undone.starts_with(it));
+        let group = history
+            .groups
+            .iter()
+            .rfind(|group| undone.starts_with(group));
         undone.truncate(group.map_or_else(|| ungrouped_length(undone.first_chunk()), Vec::len));
         undone
     }
@@ -135,7 +146,9 @@ impl Player {
     /// Makes the actions from event `moment` on a single step.
     pub(super) fn group_actions_since(&self, moment: u64) {
         let run = self.0.run.borrow();
-        let first = run.actions().partition_point(|it| it.number < moment);
+        let first = run
+            .actions()
+            .partition_point(|action| action.number < moment);
         if let group @ [_, _, ..] = &run.actions()[first..] {
             self.0.history.borrow_mut().groups.push(group.to_vec());
         }
@@ -218,7 +231,7 @@ fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
 }
 
 fn step_of(actions: &[RunAction]) -> Option<HistoryStep> {
-    let actions: Vec<Action> = actions.iter().map(|it| it.action.clone()).collect();
+    let actions: Vec<Action> = actions.iter().map(|action| action.action.clone()).collect();
     (!actions.is_empty()).then_some(HistoryStep::Actions(actions))
 }
 
@@ -253,7 +266,12 @@ mod tests {
     #[test]
     fn one_command_is_one_step() {
         let player = player();
-        let actions = |texts: &[&str]| texts.iter().map(|it| parse_action(it).unwrap()).collect();
+        let actions = |texts: &[&str]| {
+            texts
+                .iter()
+                .map(|text| parse_action(text).unwrap())
+                .collect()
+        };
         let count = || player.with(|run, _| run.actions().len());
         player.act_all(actions(&["crash 1"]));
         player.act_all(actions(&["crash 2", "pause 3"]));
@@ -334,7 +352,7 @@ mod tests {
             player.with_tree(|tree| {
                 tree.branches()
                     .iter()
-                    .map(|it| it.name.clone())
+                    .map(|branch| branch.name.clone())
                     .collect::<Vec<_>>()
             })
         };

@@ -60,7 +60,8 @@ fn use_focus_on_opening(ui: &UiContext, section: &NodeRef) {
         let is_due = may_focus && focused.replace(Some(generation)) != Some(generation);
         let section = section.cast::<web_sys::Element>().filter(|_| is_due);
         // A dialog that is closing moves the focus too.
-        let focus = |it| platform::Timeout::new(FOCUS_DELAY_MS, move || platform::focus(&it));
+        let focus =
+            |selector| platform::Timeout::new(FOCUS_DELAY_MS, move || platform::focus(&selector));
         let timeout = section.map(focus);
         move || drop(timeout)
     });
@@ -77,7 +78,14 @@ fn title_bar(ui: &UiContext, name: &str) -> Html {
             } else {
                 { menu(ui, "title", name, summary, &items) }
                 <span class="tag">{ t!("recording-read-only") }</span>
-                <button type="button" class="close" aria-label={close.name} onclick={ui.run_on_click(UiCommand::CloseRecording)}>{ icon(Icon::Cross) }</button>
+                <button
+                    type="button"
+                    class="close"
+                    aria-label={close.name}
+                    onclick={ui.run_on_click(UiCommand::CloseRecording)}
+                >
+                    { icon(Icon::Cross) }
+                </button>
             }
         </div>
     }
@@ -124,6 +132,6 @@ fn failure_by(recorded: &RecordedRun, moment: u64) -> Option<(String, u64)> {
         (label, recorded.opening_moment())
     });
     let reported = recorded.reported.as_ref();
-    let reported = reported.map(|it| (t!("recording-reported").to_owned(), it.events()));
+    let reported = reported.map(|finding| (t!("recording-reported").to_owned(), finding.events()));
     violation.or(reported).filter(|(_, at)| *at <= moment)
 }

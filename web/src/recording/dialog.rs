@@ -23,7 +23,13 @@ pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
                 <a href="book/recordings.html" target="_blank" rel="noopener">{ t!("recording-help") }</a></p>
             <div class="button-row">
                 <label class="button file"><span>{ t!("recording-choose") }</span>
-                    <input type="file" class="hidden" data-part="recording-file" onchange={on_file_selected(open)} /></label>
+                    <input
+                        type="file"
+                        class="hidden"
+                        data-part="recording-file"
+                        onchange={on_file_selected(open)}
+                    />
+                </label>
                 <span class="quiet">{ t!("recording-drop") }</span>
             </div>
             <div role="alert">

@@ -52,7 +52,7 @@ pub(crate) async fn open(player: &Player, id: u64, source: Source) -> Result<(),
 }
 
 async fn load(player: &Player, id: u64, source: Source) -> Result<Option<RecordedRun>, String> {
-    let recording = Recording::parse(&read(&source).await?).map_err(|it| error_text(&it))?;
+    let recording = Recording::parse(&read(&source).await?).map_err(|error| error_text(&error))?;
     let mut review = Review::new(recording.scenario());
     if !play(player, id, &mut review).await? {
         return Ok(None);

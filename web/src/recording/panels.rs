@@ -32,7 +32,9 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
         player.clone(),
         |player, run, _| {
             let recorded = player.recording()?;
-            let step = recorded.counterexample().map(|it| it.step_at(run.moment()));
+            let step = recorded
+                .counterexample()
+                .map(|counterexample| counterexample.step_at(run.moment()));
             Some((player.generation(), step))
         },
     );
@@ -46,7 +48,7 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
     };
     let tabs: Vec<Panel> = RECORDING_PANELS
         .into_iter()
-        .filter(|it| has_panel(&recorded, *it))
+        .filter(|panel| has_panel(&recorded, *panel))
         .collect();
     let chosen = Some(ui.state.panel).filter(|panel| tabs.contains(panel));
     let chosen = chosen.unwrap_or(Panel::Properties);
@@ -59,7 +61,17 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
     html! {
         <section class="recording-panels" data-panel={chosen.key()}>
             { tab_list(ui, &tabs, chosen) }
-            <div class="bodies"><div key={chosen.key()} class="panel-body" tabindex="0" role="group" aria-label={label}>{ body }</div></div>
+            <div class="bodies">
+                <div
+                    key={chosen.key()}
+                    class="panel-body"
+                    tabindex="0"
+                    role="group"
+                    aria-label={label}
+                >
+                    { body }
+                </div>
+            </div>
             { selection_card(ui) }
             { read_only_note(ui) }
         </section>
@@ -70,7 +82,15 @@ fn read_only_note(ui: &UiContext) -> Html {
     html! {
         if !ui.state.is_embed() {
             <p class="read-only">{ t!("recording-note") }
-                <button type="button" class="plain" data-command="close-recording" onclick={ui.run_on_click(UiCommand::CloseRecording)}>{ t!("command-close-recording") }</button></p>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="close-recording"
+                    onclick={ui.run_on_click(UiCommand::CloseRecording)}
+                >
+                    { t!("command-close-recording") }
+                </button>
+            </p>
         }
     }
 }
@@ -80,8 +100,10 @@ fn has_panel(recorded: &RecordedRun, panel: Panel) -> bool {
     match panel {
         Panel::Steps => recorded
             .counterexample()
-            .is_some_and(|it| !it.steps.is_empty()),
-        Panel::Logs => world.capabilities().is_none_or(|it| it.reports_log),
+            .is_some_and(|counterexample| !counterexample.steps.is_empty()),
+        Panel::Logs => world
+            .capabilities()
+            .is_none_or(|capabilities| capabilities.reports_log),
         Panel::Requests => !world.history().is_empty(),
         _ => true,
     }
@@ -91,8 +113,16 @@ fn tab_list(ui: &UiContext, tabs: &[Panel], chosen: Panel) -> Html {
     html! {
         <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
             { for tabs.iter().map(|&panel| html! {
-                <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
-                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ labels::panel(panel, Selection::Nothing) }</button>
+                <button
+                    type="button"
+                    role="tab"
+                    key={panel.key()}
+                    data-tab={panel.key()}
+                    aria-selected={(panel == chosen).to_string()}
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
+                >
+                    { labels::panel(panel, Selection::Nothing) }
+                </button>
             }) }
         </div>
     }
@@ -108,7 +138,14 @@ fn selection_card(ui: &UiContext) -> Html {
     }
     html! {
         <div class="selected" data-part="selection" tabindex="0" role="group" aria-label={t!("player-selection")}>
-            <button type="button" class="close" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::Select(Selection::Nothing))}>{ icon(Icon::Cross) }</button>
+            <button
+                type="button"
+                class="close"
+                aria-label={t!("page-close")}
+                onclick={ui.change_on_click(UiChange::Select(Selection::Nothing))}
+            >
+                { icon(Icon::Cross) }
+            </button>
             <Inspector ..ui.clone() />
         </div>
     }
@@ -116,12 +153,16 @@ fn selection_card(ui: &UiContext) -> Html {
 
 /// Renders the three counts, even if they are zero, and the warnings if there are any.
 pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
-    let findings = |all: &[Finding]| all.iter().map(|it| finding(player, it)).collect::<Html>();
+    let findings = |all: &[Finding]| {
+        all.iter()
+            .map(|violated| finding(player, violated))
+            .collect::<Html>()
+    };
     let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
     let is_violated = !view.violated.is_empty();
     html! {
         <div class="verdicts" data-part="verdicts">
-            { view.reported.as_ref().map(|it| reported_finding(player, it)) }
+            { view.reported.as_ref().map(|reported| reported_finding(player, reported)) }
             <section class={is_violated.then_some("is-bad")} data-verdict="violated">
                 <h2>{ icon(Icon::Cross) }{ t!("recording-violated", count = view.violated.len()) }</h2>
                 { findings(&view.violated) }
@@ -167,7 +208,10 @@ fn finding(player: &Player, finding: &Finding) -> Html {
     let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
     html! {
         <div>
-            <button type="button" class="finding" {onclick}><u>{ finding.name }</u>{ t!("recording-at", time = finding.time) }</button>
+            <button type="button" class="finding" {onclick}>
+                <u>{ finding.name }</u>
+                { t!("recording-at", time = finding.time) }
+            </button>
             <p class="quiet">{ &finding.detail }</p>
         </div>
     }
@@ -185,7 +229,11 @@ fn name_list(names: &[&str], shown: usize) -> Html {
     let (first, rest) = names.split_at(shown);
     html! {
         <details>
-            <summary><span>{ first.join(", ") }</span>{ " " }<u>{ t!("recording-and-more", count = rest.len()) }</u></summary>
+            <summary>
+                <span>{ first.join(", ") }</span>
+                { " " }
+                <u>{ t!("recording-and-more", count = rest.len()) }</u>
+            </summary>
             <p>{ rest.join(", ") }</p>
         </details>
     }

@@ -64,7 +64,9 @@ fn BreakIt(props: &BreakItProps) -> Html {
     );
     let (disabled, generation) = &*view;
     let requested = use_state(|| None::<(Screen, u64)>);
-    let screen = requested.filter(|(_, at)| at == generation).map(|it| it.0);
+    let screen = requested
+        .filter(|(_, at)| at == generation)
+        .map(|request| request.0);
     let show = {
         let player = player.clone();
         Callback::from(move |screen| requested.set(Some((screen, player.generation()))))
@@ -75,7 +77,15 @@ fn BreakIt(props: &BreakItProps) -> Html {
         }
         None if !disabled.is_empty() => {
             let key = i18n::join(disabled.iter().map(|rule| rule.name()), " ");
-            html! { <DisabledRules {key} ui={ui.clone()} rules={disabled.clone()} counterexample={props.counterexample.clone()} {show} /> }
+            html! {
+                <DisabledRules
+                    {key}
+                    ui={ui.clone()}
+                    rules={disabled.clone()}
+                    counterexample={props.counterexample.clone()}
+                    {show}
+                />
+            }
         }
         _ => html! { <RuleList ..ui.clone() /> },
     }
@@ -92,8 +102,17 @@ fn rule_enabled_caption(ui: &UiContext, rule: Rule) -> Html {
                 <p class="more">{ describe::rule_text(rule).sentence }{ " " }{ t!("break-it-holds-more") }</p>
             </div>
             <div class="button-row">
-                <button type="button" class="pill" data-command="all-rules" onclick={show_all}>{ t!("break-it-all-rules") }</button>
-                <button type="button" class="plain" data-command="disable-again" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("break-it-disable") }</button>
+                <button type="button" class="pill" data-command="all-rules" onclick={show_all}>
+                    { t!("break-it-all-rules") }
+                </button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="disable-again"
+                    onclick={ui.run_on_click(UiCommand::DisableRule(rule))}
+                >
+                    { t!("break-it-disable") }
+                </button>
                 { exit_buttons(ui) }
             </div>
         </>
@@ -104,9 +123,23 @@ fn rule_enabled_caption(ui: &UiContext, rule: Rule) -> Html {
 fn exit_buttons(ui: &UiContext) -> Html {
     html! {
         <>
-            <button type="button" class="plain" data-command="open-in-explore" onclick={ui.run_on_click(UiCommand::OpenInExplore)}>{ t!("command-open-in-explore") }</button>
+            <button
+                type="button"
+                class="plain"
+                data-command="open-in-explore"
+                onclick={ui.run_on_click(UiCommand::OpenInExplore)}
+            >
+                { t!("command-open-in-explore") }
+            </button>
             if ui.state.previous_tab == Tab::Learn {
-                <button type="button" class="plain back-to-course" data-command="back-to-the-course" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Learn))}>{ t!("break-it-back-to-the-course") }</button>
+                <button
+                    type="button"
+                    class="plain back-to-course"
+                    data-command="back-to-the-course"
+                    onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Learn))}
+                >
+                    { t!("break-it-back-to-the-course") }
+                </button>
             }
         </>
     }
@@ -183,7 +216,13 @@ fn rule_row(player: &Player, rule: Rule, disabled: &[Rule]) -> Html {
     let player = player.clone();
     let onclick = Callback::from(move |_: MouseEvent| play_without(&player, &next));
     html! {
-        <li key={rule.name()}><button type="button" class={is_disabled.then_some("is-disabled")} data-rule={rule.name()} {onclick}>
+        <li key={rule.name()}>
+            <button
+                type="button"
+                class={is_disabled.then_some("is-disabled")}
+                data-rule={rule.name()}
+                {onclick}
+            >
             <span>{ describe::rule_text(rule).sentence }</span>{ " " }
             <b>{ if is_disabled { t!("break-it-enable-row") } else { t!("break-it-disable-row") } }</b>
         </button></li>
@@ -243,7 +282,16 @@ fn RuleList(ui: &UiContext) -> Html {
         <>
             <CaptionPane ui={ui.clone()} {replacement} />
             <section class="sidebar rules" data-part="rules">
-                <label class="find-rule">{ icon(Icon::Search) }<input type="search" placeholder={t!("break-it-find")} aria-label={t!("break-it-find")} value={(*query).clone()} {oninput} /></label>
+                <label class="find-rule">
+                    { icon(Icon::Search) }
+                    <input
+                        type="search"
+                        placeholder={t!("break-it-find")}
+                        aria-label={t!("break-it-find")}
+                        value={(*query).clone()}
+                        {oninput}
+                    />
+                </label>
                 if groups.is_empty() {
                     <p class="more">{ t!("break-it-none") }</p>
                 }
@@ -306,13 +354,22 @@ fn DisabledRules(props: &DisabledRulesProps) -> Html {
             }
             if rules.len() > 1 {
                 <h2 class="group">{ t!("break-it-disabled-rules") }</h2>
-                <ul class="list" data-part="disabled-rules">{ for rules.iter().map(|rule| rule_row(player, *rule, rules)) }</ul>
+                <ul class="list" data-part="disabled-rules">
+                    { for rules.iter().map(|rule| rule_row(player, *rule, rules)) }
+                </ul>
             }
             <div class="button-row">
                 if let [rule] = rules {
                     { enable_button(player, *rule, &props.show) }
                 }
-                <button type="button" class="plain" data-command="disable-another" onclick={disable_another}>{ t!("break-it-disable-another") }</button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="disable-another"
+                    onclick={disable_another}
+                >
+                    { t!("break-it-disable-another") }
+                </button>
                 { exit_buttons(ui) }
             </div>
         </>

@@ -41,7 +41,15 @@ pub fn Explore(ui: &UiContext) -> Html {
     };
     html! {
         <section class="sidebar" data-panel={state.panel.key()}>
-            <button type="button" class="close-sheet" data-command="lower-sheet" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::CloseSheet)}>{ icon(Icon::Cross) }</button>
+            <button
+                type="button"
+                class="close-sheet"
+                data-command="lower-sheet"
+                aria-label={t!("page-close")}
+                onclick={ui.change_on_click(UiChange::CloseSheet)}
+            >
+                { icon(Icon::Cross) }
+            </button>
             if is_tab || state.explained_event.is_some() {
                 <SelectionSummary ..ui.clone() />
             }
@@ -50,10 +58,25 @@ pub fn Explore(ui: &UiContext) -> Html {
             } else {
                 <div class="panel-title">
                     <h2>{ app::labels::panel(state.panel, state.selection) }</h2>
-                    <button type="button" data-command="close-panel" aria-label={t!("page-close")} onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}>{ icon(Icon::Cross) }</button>
+                    <button
+                        type="button"
+                        data-command="close-panel"
+                        aria-label={t!("page-close")}
+                        onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}
+                    >
+                        { icon(Icon::Cross) }
+                    </button>
                 </div>
             }
-            <div class="panel-body" ref={panel_body} tabindex="0" role="group" aria-label={app::labels::panel(state.panel, state.selection)}>{ body }</div>
+            <div
+                class="panel-body"
+                ref={panel_body}
+                tabindex="0"
+                role="group"
+                aria-label={app::labels::panel(state.panel, state.selection)}
+            >
+                { body }
+            </div>
         </section>
     }
 }
@@ -67,8 +90,16 @@ fn panel_tabs(ui: &UiContext) -> Html {
     html! {
         <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
             { for TABBED_PANELS.into_iter().filter(is_offered).map(|panel| html! {
-                <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
-                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}>{ app::labels::panel(panel, Selection::Nothing) }</button>
+                <button
+                    type="button"
+                    role="tab"
+                    key={panel.key()}
+                    data-tab={panel.key()}
+                    aria-selected={(panel == chosen).to_string()}
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
+                >
+                    { app::labels::panel(panel, Selection::Nothing) }
+                </button>
             }) }
         </div>
     }
@@ -131,7 +162,15 @@ fn SelectionSummary(ui: &UiContext) -> Html {
         }
     });
     html! {
-        <div class="selection" data-part="selection" tabindex="0" role="group" aria-label={t!("player-selection")}>{ content }</div>
+        <div
+            class="selection"
+            data-part="selection"
+            tabindex="0"
+            role="group"
+            aria-label={t!("player-selection")}
+        >
+            { content }
+        </div>
     }
 }
 
@@ -148,7 +187,14 @@ fn question(ui: &UiContext, event: u64) -> Html {
     let next = if is_open { None } else { Some(event) };
     html! {
         <div class="why" data-part="why">
-            <button type="button" aria-expanded={is_open.to_string()} onclick={ui.change_on_click(UiChange::AskWhy(next))}>{ icon(Icon::ChevronDown) }{ why::question(event) }</button>
+            <button
+                type="button"
+                aria-expanded={is_open.to_string()}
+                onclick={ui.change_on_click(UiChange::AskWhy(next))}
+            >
+                { icon(Icon::ChevronDown) }
+                { why::question(event) }
+            </button>
             if is_open {
                 <Answer ui={ui.clone()} {event} />
             }
@@ -178,7 +224,10 @@ fn Answer(props: &AnswerProps) -> Html {
                 let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
                 html! {
                     <li key={event}>{ &step.text }{ " " }
-                        <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(step.time_us) }</button></li>
+                        <button type="button" class="moment" title={t!("why-go")} {onclick}>
+                            { i18n::time(step.time_us) }
+                        </button>
+                    </li>
                 }
             }) }
         </ol>

@@ -94,7 +94,11 @@ fn current_chapter(player: &Player) -> Option<usize> {
 /// Returns the moment at which the user stopped the chapter's script by acting on the cluster.
 fn takeover(run: &Run) -> Option<u64> {
     let mut actions = run.actions().iter();
-    Some(actions.find(|it| it.action == Action::TakeOver)?.number)
+    Some(
+        actions
+            .find(|action| action.action == Action::TakeOver)?
+            .number,
+    )
 }
 
 /// Undoes the user's experiment and returns to the caption that it interrupted. Returns `false` if
@@ -204,11 +208,32 @@ fn introduction(ui: &UiContext, notice: Option<&str>) -> Html {
                 <p class="more">{ emphasized(t!("player-introduction")) }</p>
             </div>
             <div class="button-row">
-                <button type="button" class="pill" data-command="start-course" onclick={ui.run_on_click(UiCommand::OpenScenario(saved.key))}>{ label }</button>
+                <button
+                    type="button"
+                    class="pill"
+                    data-command="start-course"
+                    onclick={ui.run_on_click(UiCommand::OpenScenario(saved.key))}
+                >
+                    { label }
+                </button>
             </div>
             <div class="button-row links">
-                <button type="button" class="plain" data-command="contents" onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Contents))}>{ t!("player-all-chapters") }</button>
-                <button type="button" class="plain" data-command="explore" onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}>{ t!("player-explore-on-your-own") }</button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="contents"
+                    onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Contents))}
+                >
+                    { t!("player-all-chapters") }
+                </button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="explore"
+                    onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}
+                >
+                    { t!("player-explore-on-your-own") }
+                </button>
             </div>
             { notices(&ui.player, notice, None) }
         </section>
@@ -226,9 +251,23 @@ fn chapter_end(ui: &UiContext, number: usize) -> Html {
             }
             <div class="button-row">
                 if let Some(rule) = rule {
-                    <button type="button" class="plain" data-command="disable-rule" onclick={ui.run_on_click(UiCommand::DisableRule(rule))}>{ t!("player-disable-this-rule") }</button>
+                    <button
+                        type="button"
+                        class="plain"
+                        data-command="disable-rule"
+                        onclick={ui.run_on_click(UiCommand::DisableRule(rule))}
+                    >
+                        { t!("player-disable-this-rule") }
+                    </button>
                 }
-                <button type="button" class="plain" data-command="open-in-explore" onclick={ui.run_on_click(UiCommand::OpenInExplore)}>{ t!("player-open-in-explore") }</button>
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="open-in-explore"
+                    onclick={ui.run_on_click(UiCommand::OpenInExplore)}
+                >
+                    { t!("player-open-in-explore") }
+                </button>
             </div>
             <p class="prompt">{ t!("player-next-chapter", title = next) }</p>
         </div>

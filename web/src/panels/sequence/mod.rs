@@ -192,12 +192,19 @@ impl Component for SequenceDiagram {
                 { toolbar::toolbar(self, link) }
                 <div class="diagram-body">
                     <div class="lane-names">
-                        { for (0..servers + clients).filter(|lane| !self.surface.is_hidden(*lane)).map(|lane| self.lane_name(ctx, lane)) }
+                        {
+                            for (0..servers + clients).filter(|lane| !self.surface.is_hidden(*lane)).map(|lane| self.lane_name(ctx, lane))
+                        }
                     </div>
-                    <div class="diagram-surface"
-                        onpointerdown={link.callback(DiagramMsg::PointerDown)} onpointermove={link.callback(DiagramMsg::PointerMove)}
-                        onpointerup={link.callback(DiagramMsg::PointerUp)} onpointercancel={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)}
-                        onpointerleave={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)} onwheel={link.callback(wheel_message)}>
+                    <div
+                        class="diagram-surface"
+                        onpointerdown={link.callback(DiagramMsg::PointerDown)}
+                        onpointermove={link.callback(DiagramMsg::PointerMove)}
+                        onpointerup={link.callback(DiagramMsg::PointerUp)}
+                        onpointercancel={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)}
+                        onpointerleave={link.callback(|_: PointerEvent| DiagramMsg::PointerLeave)}
+                        onwheel={link.callback(wheel_message)}
+                    >
                         <canvas ref={self.surface.canvas.clone()} role="img"
                             aria-label={sequence::labels::aria_label(servers + clients, events)}></canvas>
                     </div>
@@ -230,8 +237,17 @@ impl SequenceDiagram {
         let pressed = ctx.props().selection == selection;
         let onclick = ctx.props().select.reform(move |_: MouseEvent| selection);
         html! {
-            <button type="button" key={lane} class="bare" data-lane={lane.to_string()} data-of={HoverTarget::lane(lane, servers).to_string()}
-                aria-pressed={pressed.to_string()} {onclick}><b>{ describe::lane(lane, servers) }</b></button>
+            <button
+                type="button"
+                key={lane}
+                class="bare"
+                data-lane={lane.to_string()}
+                data-of={HoverTarget::lane(lane, servers).to_string()}
+                aria-pressed={pressed.to_string()}
+                {onclick}
+            >
+                <b>{ describe::lane(lane, servers) }</b>
+            </button>
         }
     }
 

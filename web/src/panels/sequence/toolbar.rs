@@ -21,7 +21,16 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
                    on: bool,
                    message: Callback<MouseEvent>| {
         html! {
-            <button type="button" class="button" data-action={name} {title} aria-pressed={on.to_string()} onclick={message}>{ label }</button>
+            <button
+                type="button"
+                class="button"
+                data-action={name}
+                {title}
+                aria-pressed={on.to_string()}
+                onclick={message}
+            >
+                { label }
+            </button>
         }
     };
     html! {
@@ -34,13 +43,21 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
             <div class="joined" role="group" aria-label={t!("sequence-shift")}>
                 { send("‹", "pan-left", t!("sequence-earlier"), || DiagramMsg::Pan(-PAN_STEP)) }
                 { send("›", "pan-right", t!("sequence-later"), || DiagramMsg::Pan(PAN_STEP)) }
-                { pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows_playhead, link.callback(|_| DiagramMsg::ToggleFollow)) }
+                {
+                    pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows_playhead, link.callback(|_| DiagramMsg::ToggleFollow))
+                }
             </div>
             <div class="joined" role="group" aria-label={t!("sequence-scale")}>
-                { pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| DiagramMsg::Compact(false))) }
-                { pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| DiagramMsg::Compact(true))) }
+                {
+                    pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| DiagramMsg::Compact(false)))
+                }
+                {
+                    pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| DiagramMsg::Compact(true)))
+                }
             </div>
-            { pressed(t!("sequence-unfold"), "unfold-heartbeats", t!("sequence-unfold-title"), is_unfolded, link.callback(|_| DiagramMsg::ToggleHeartbeats)) }
+            {
+                pressed(t!("sequence-unfold"), "unfold-heartbeats", t!("sequence-unfold-title"), is_unfolded, link.callback(|_| DiagramMsg::ToggleHeartbeats))
+            }
             { filter_menu(diagram, link) }
             <details class="menu">
                 <summary class="button" data-action="diagram-save">{ t!("sequence-save") }</summary>
@@ -58,7 +75,10 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
     let (servers, clients) = diagram.lanes;
     let checkbox = |key: String, label: String, on: bool, message: Callback<Event>| {
         html! {
-            <label key={key.clone()}><input type="checkbox" data-show={key} checked={on} onchange={message} />{ label }</label>
+            <label key={key.clone()}>
+                <input type="checkbox" data-show={key} checked={on} onchange={message} />
+                { label }
+            </label>
         }
     };
     let selected_only = diagram.surface.filter.borrow().selected_lane_only;
@@ -79,11 +99,15 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                         link.callback(move |_| DiagramMsg::ToggleLane(lane)))) }
                 </div>
                 <div class="checks">
-                    { checkbox("partner".to_owned(), t!("sequence-only-selected").to_owned(), selected_only, link.callback(|_| DiagramMsg::ToggleSelectedOnly)) }
+                    {
+                        checkbox("partner".to_owned(), t!("sequence-only-selected").to_owned(), selected_only, link.callback(|_| DiagramMsg::ToggleSelectedOnly))
+                    }
                 </div>
                 <h2>{ t!("sequence-shapes-title") }</h2>
                 <ul class="shapes">
-                    { for sequence::labels::legend().into_iter().map(|(shape, meaning)| html! { <li key={shape}><b>{ shape }</b>{ meaning }</li> }) }
+                    { for sequence::labels::legend().into_iter().map(|(shape, meaning)| html! {
+                        <li key={shape}><b>{ shape }</b>{ meaning }</li>
+                    }) }
                 </ul>
             </div>
         </details>
