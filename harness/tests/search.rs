@@ -167,12 +167,9 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
 #[test]
 fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
     let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
-    // Most failures shrink well, so look for a range of seeds whose first failure does not.
-    let report = (0..2_000)
-        .step_by(100)
-        .map(|first| harness.clone().seeds(first..first + 600).fuzz())
-        .find(|report| report.to_string().contains("The scenario comes from seed"))
-        .expect("a later seed replaces the first failure in one of the ranges");
+    // Most failures shrink well, but the first one in this range does not.
+    let report = harness.clone().seeds(200..800).fuzz();
+    assert_contains(&report, "The scenario comes from seed");
     assert_contains(&report, "and shrinks further.");
     let failure = report.failure().unwrap();
     assert!(failure.steps() <= 10, "{report}");
