@@ -66,10 +66,7 @@ fn the_example_passes_fuzzing() {
 #[test]
 fn a_run_that_ends_too_early_is_inconclusive() {
     install(&example(&[]));
-    file(
-        "short.raft",
-        b"servers 3\nuntil 100ms\nexpect term 9 by 1s\n",
-    );
+    file("short.raft", b"servers 3\nuntil 100ms\nat 1s settle\n");
     assert_eq!(python_json(1, "run short.raft")["verdict"], "inconclusive");
     let text = exits_with(1, &with_python("fuzz short.raft --seeds 0..2"));
     assert!(

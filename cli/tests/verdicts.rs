@@ -72,8 +72,9 @@ fn run_is_inconclusive_if_it_ends_before_a_check_does() {
             "FAILED: 1 of 2 expectations",
         ),
     ] {
-        let text = format!("servers 3\nuntil 1s\n{steps}\n");
-        assert_verdict(&["run", &file("a.raft", text.as_bytes())], 1, verdict);
+        let text = format!("servers 3\nuntil 5s\n{steps}\n");
+        let scenario = file("a.raft", text.as_bytes());
+        assert_verdict(&["run", &scenario, "--until=1s"], 1, verdict);
     }
 }
 

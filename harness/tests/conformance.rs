@@ -126,7 +126,7 @@ fn catches_declared_reports_that_are_empty() {
         result
             .status
             .iter_mut()
-            .for_each(|status| status.followers.clear())
+            .for_each(|status| status.followers.clear());
     });
     assert_caught(no_progress, "replication", "must set `Status::followers`");
     let no_status = textbook(|_, result| (result.status, result.log) = (None, None));
@@ -257,7 +257,7 @@ fn catches_a_joining_server_that_counts_itself_as_a_voter() {
             result
                 .status
                 .iter_mut()
-                .for_each(|status| status.membership = None)
+                .for_each(|status| status.membership = None);
         },
         ..adapter
     };

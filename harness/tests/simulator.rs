@@ -249,7 +249,7 @@ fn records_that_are_flushed_but_never_written_are_missed_at_the_restart() {
     let world = run_altered(|_, result| {
         result
             .outputs
-            .retain(|output| !matches!(output, Output::Write(_)))
+            .retain(|output| !matches!(output, Output::Write(_)));
     });
     assert!(matches!(
         first_violation(&world),

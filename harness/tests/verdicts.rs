@@ -41,7 +41,7 @@ fn a_search_whose_runs_hit_the_event_limit_is_inconclusive() {
 #[test]
 #[should_panic(expected = "INCONCLUSIVE")]
 fn assert_passed_rejects_an_inconclusive_run() {
-    let too_short = scenario("servers 3\nuntil 1s\nexpect term 9 by 2s");
+    let too_short = scenario("servers 3\nuntil 1s\nat 2s settle");
     harness_for::<Textbook<false>>()
         .run(&too_short)
         .assert_passed();
