@@ -313,32 +313,38 @@ impl ServerDrawer<'_> {
 
     /// Returns a short label for the server's role or status.
     fn role_label(&self) -> String {
+        self.notable_role_label()
+            .unwrap_or_else(|| t!("drawing-follower").to_owned())
+    }
+
+    /// Returns the role label, or `None` for a follower about which there is nothing else to say.
+    fn notable_role_label(&self) -> Option<String> {
         let (host, node) = (self.host, self.host.node());
         if let Some(labels) = self.violation_label() {
-            return labels.to_owned();
+            return Some(labels.to_owned());
         }
         if let Some(overlay) = self.options.what_if {
             let mut labels = overlay.labels.iter();
             let labels = labels.find(|(id, _)| *id == host.id());
-            return labels.map_or(String::new(), |(_, labels)| labels.clone());
+            return Some(labels.map_or(String::new(), |(_, labels)| labels.clone()));
         }
         if !self.is_up() {
-            return t!("drawing-crashed").to_owned();
+            return Some(t!("drawing-crashed").to_owned());
         }
         if host.is_paused() {
-            return t!("drawing-paused").to_owned();
+            return Some(t!("drawing-paused").to_owned());
         }
         if !node.reports_status() {
-            return String::new();
+            return Some(String::new());
         }
         if is_regressed(self.world, host.id()) {
-            return t!("drawing-forgot").to_owned();
+            return Some(t!("drawing-forgot").to_owned());
         }
         let membership = effective_configuration(self.world)
             .map_or(MemberRole::Voter, |configuration| {
                 member_role(configuration, host.id())
             });
-        match (node.role(), node.voted_for(), membership) {
+        let label = match (node.role(), node.voted_for(), membership) {
             (Role::Leader, ..) if node.transfer_target().is_some() => {
                 t!("drawing-transferring").to_owned()
             }
@@ -350,8 +356,9 @@ impl ServerDrawer<'_> {
             (_, Some(candidate), _) if node.leader().is_none() && candidate != host.id() => {
                 t!("drawing-votes-for", candidate)
             }
-            _ => t!("drawing-follower").to_owned(),
-        }
+            _ => return None,
+        };
+        Some(label)
     }
 
     /// Renders the server and its label as SVG.
@@ -429,9 +436,13 @@ impl ServerDrawer<'_> {
         } else {
             "role"
         };
-        let role = self.role_label();
         // Labels above and below are short of space, so they omit the most common role.
-        if role.is_empty() || (anchor == Anchor::Middle && role == t!("drawing-follower")) {
+        let role = match self.notable_role_label() {
+            Some(role) => role,
+            None if anchor == Anchor::Middle => return,
+            None => t!("drawing-follower").to_owned(),
+        };
+        if role.is_empty() {
             return;
         }
         let available_width = match anchor {

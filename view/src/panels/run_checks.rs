@@ -8,8 +8,8 @@ use raftworks_sim::check::liveness::{
     LivenessBounds, LivenessChecker, LivenessFailure, LivenessRequirement,
 };
 use raftworks_sim::{
-    Action, CoverageItem, EventKind, KeyAnalysis, LinearizabilityResult, OperationRecord,
-    ResponseBody, ServerId, Time, World,
+    Action, CommandResult, CoverageItem, EventKind, KeyAnalysis, LinearizabilityResult,
+    OperationRecord, ResponseBody, ServerId, Time, World,
 };
 
 use crate::describe::{liveness_failure, servers};
@@ -62,6 +62,8 @@ pub struct ObservedOperation {
     pub invocation: String,
     /// The formatted response, if one arrived.
     pub response: Option<String>,
+    /// Whether the response only confirms the request, and carries no value.
+    pub is_plain_success: bool,
     /// The number of the event in which the operation was invoked.
     pub event: u64,
     /// Virtual time of the invocation, in microseconds.
@@ -113,6 +115,13 @@ fn observed_operation(record: &OperationRecord) -> ObservedOperation {
         client: record.client.0,
         invocation: record.invocation.to_string(),
         response,
+        is_plain_success: matches!(
+            &record.status,
+            OperationStatus::Completed {
+                outcome: CommandResult::Done,
+                ..
+            }
+        ),
         event: record.invoked.event,
         from_us: record.invoked.time.0,
         to_us: record.returned().map(|at| at.time.0),
@@ -281,7 +290,7 @@ pub fn linearizability_text(view: &LinearizabilityView) -> String {
 fn operation_text(operation: &ObservedOperation) -> String {
     let (client, invocation) = (&operation.client, &operation.invocation);
     match &operation.response {
-        Some(answer) if answer == t!("verdict-done") => t!("verdict-asked", client, invocation),
+        Some(_) if operation.is_plain_success => t!("verdict-asked", client, invocation),
         Some(answer) => t!("verdict-answered", client, invocation, answer),
         None => t!("verdict-unanswered", client, invocation),
     }

@@ -137,7 +137,11 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         (index + 1) % APP_ORDER.len(),
     );
     let stage = stage(comparison, now);
-    let (headline, explanation) = caption(comparison, stage);
+    let DemoCaption {
+        headline,
+        explanation,
+        suggests_rerun,
+    } = caption(comparison, stage);
     let (counts, is_partitioned) = (
         comparison.counts_at(now),
         is_partitioned_at(comparison.partition.as_ref(), now),
@@ -210,7 +214,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
             && (all_agree || !have_converged(comparison)),
         skip_to: (stage != DemoStage::After)
             .then(|| playback_end(comparison).min(comparison.until)),
-        next: if headline == t!("crdt-in-time") {
+        next: if suggests_rerun {
             (comparison.app, t!("crdt-again"))
         } else {
             (APP_ORDER[next], labels::app_texts(APP_ORDER[next]).button)
@@ -218,9 +222,28 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     }
 }
 
+/// The caption of one stage of the demonstration.
+#[derive(PartialEq)]
+struct DemoCaption {
+    headline: &'static str,
+    explanation: String,
+    /// Whether only lucky timing avoided the violation, so that another run is worth a try.
+    suggests_rerun: bool,
+}
+
+impl DemoCaption {
+    fn new(headline: &'static str, explanation: String) -> DemoCaption {
+        DemoCaption {
+            headline,
+            explanation,
+            suggests_rerun: false,
+        }
+    }
+}
+
 /// Returns the headline and explanation for `stage`. Application-specific captions are used only if
 /// the run matches what they describe.
-fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, String) {
+fn caption(comparison: &CrdtComparison, stage: DemoStage) -> DemoCaption {
     let (app, crdt) = (labels::app_texts(comparison.app), &comparison.reports[1]);
     let clients: Vec<u32> = comparison.histories[1]
         .requests
@@ -243,7 +266,7 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
         };
     let (headline, explanation) = match stage {
         DemoStage::Before if is_standard_setup => {
-            return (
+            return DemoCaption::new(
                 app.before,
                 t!(
                     "crdt-before-partition",
@@ -266,14 +289,18 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> (&'static str, Stri
         }
         DemoStage::After if !crdt.invariant_holds => {
             let first = conflicts(comparison).into_iter().next();
-            return (t!("crdt-invariant-violated"), first.unwrap_or_default());
+            return DemoCaption::new(t!("crdt-invariant-violated"), first.unwrap_or_default());
         }
         DemoStage::After if is_standard_setup && clients_compete && has_healed => {
-            (t!("crdt-in-time"), t!("crdt-no-violation"))
+            return DemoCaption {
+                headline: t!("crdt-in-time"),
+                explanation: t!("crdt-no-violation").to_owned(),
+                suggests_rerun: true,
+            };
         }
         DemoStage::After => (t!("crdt-invariant-holds"), t!("crdt-no-violation")),
     };
-    (headline, explanation.to_owned())
+    DemoCaption::new(headline, explanation.to_owned())
 }
 
 /// Returns whether the run confirms what the application's lesson says about Raft and about the
@@ -311,16 +338,17 @@ pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
         .map(|request| request.responded_at);
     let mut times: BTreeSet<Time> = partition.chain(response_times).flatten().collect();
     times.extend([Time(0), decided_at(comparison)]);
-    let (mut cues, mut before) = (Vec::new(), ("", String::new()));
+    let mut cues = Vec::new();
+    let mut before = DemoCaption::new("", String::new());
     for time in times {
         let current = caption(comparison, stage(comparison, time));
         if current != before {
-            let new_text = if current.1 == before.1 {
+            let new_text = if current.explanation == before.explanation {
                 ""
             } else {
-                &current.1
+                &current.explanation
             };
-            cues.push((time.0, reading_ms(&[current.0, new_text].join(" "))));
+            cues.push((time.0, reading_ms(&[current.headline, new_text].join(" "))));
             before = current;
         }
     }
