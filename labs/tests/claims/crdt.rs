@@ -60,7 +60,10 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
         .fold(until, Time::max);
     let mut world = World::new(scenario, seed);
     while world.next_event_by(end).is_some() {}
-    let is_write = |record: &&OperationRecord| matches!(&record.invocation, Invocation::Command(command) if *command.kind() != CommandKind::Get);
+    let is_write = |record: &&OperationRecord| {
+        matches!(&record.invocation, Invocation::Command(command)
+            if *command.kind() != CommandKind::Get)
+    };
     let writes = world.history().records().filter(is_write);
     let writes: Vec<_> = writes
         .filter(|record| record.invoked.time <= until)

@@ -321,7 +321,9 @@ fn is_disabled(world: &World, rule: Rule) -> bool {
     let mut overrides = world.settings().options.overrides.iter();
     world.disabled_rules().contains(&rule)
         || overrides
-            .any(|(_, setting)| matches!(setting, ServerOverride::Rule(other, false) if Rule::Raft(*other) == rule))
+            .any(|(_, setting)| {
+ matches!(setting, ServerOverride::Rule(other, false) if Rule::Raft(*other) == rule)
+})
 }
 
 fn has_fault(world: &World, id: ServerId, fault: ServerFault) -> bool {

@@ -1,7 +1,9 @@
 //! Playback controls: step back, play or pause, step forward, clock and speed menu.
 
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
-use raftworks_view::timeline::playback_rate;
+use raftworks_view::timeline::playback_rate::{
+    self, PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider,
+};
 use raftworks_view::{i18n, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -23,34 +25,41 @@ pub struct PlaybackControlsProps {
     pub is_disabled: bool,
 }
 
+/// The state of playback that the controls show.
+#[derive(PartialEq)]
+struct PlaybackView {
+    is_playing: bool,
+    rate: PlaybackRate,
+    is_waiting_for_reading: bool,
+    is_at_end_of_recording: bool,
+}
+
 /// The playback buttons and the clock.
 #[component]
 pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
-    let (ui, disabled) = (&props.ui, props.is_disabled);
-    let playhead = use_view_model(
+    let ui = &props.ui;
+    let disabled = props.is_disabled;
+    let playback = use_view_model(
         &ui.player,
         UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, run, playhead| {
-            (
-                playhead.playing,
-                player.playback_rate(),
-                player.is_waiting_for_reading(),
-                player.shows_recording() && run.next_time().is_none(),
-            )
+        |player, run, playhead| PlaybackView {
+            is_playing: playhead.playing,
+            rate: player.playback_rate(),
+            is_waiting_for_reading: player.is_waiting_for_reading(),
+            is_at_end_of_recording: player.shows_recording() && run.next_time().is_none(),
         },
     );
     let time = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), _, playhead| {
         i18n::time(playhead.time_us)
     });
-    let (playing, rate, is_waiting, is_at_end) = *playhead;
     let status = match &props.paused_label {
-        _ if playing => playback_rate::rate_label(rate),
+        _ if playback.is_playing => playback_rate::rate_label(playback.rate),
         Some(label) => label.clone(),
-        None if is_at_end => t!("recording-end").to_owned(),
+        None if playback.is_at_end_of_recording => t!("recording-end").to_owned(),
         None => t!("drawing-paused").to_owned(),
     };
-    let (label, glyph) = if playing {
+    let (label, glyph) = if playback.is_playing {
         (t!("player-pause"), Icon::Pause)
     } else {
         (t!("player-play"), Icon::Play)
@@ -75,7 +84,7 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
             { button("back", t!("player-back"), Icon::Back, PlaybackCommand::Back) }
             <button
                 type="button"
-                class={classes!("play", is_waiting.then_some("waits"))}
+                class={classes!("play", playback.is_waiting_for_reading.then_some("waits"))}
                 data-command="play"
                 aria-label={label}
                 title={label}
@@ -85,20 +94,16 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
                 { icon(glyph) }
             </button>
             { button("forward", t!("player-forward"), Icon::Forward, PlaybackCommand::Forward) }
-            <p class="clock"><b data-part="clock">{ &*time }</b>{ speed_menu(ui, rate, status) }</p>
+            <p class="clock">
+                <b data-part="clock">{ &*time }</b>
+                { speed_menu(ui, playback.rate, status) }
+            </p>
         </div>
     }
 }
 
 /// Renders the speed menu. `summary` is the playback rate, or the reason why playback has stopped.
-fn speed_menu(
-    ui: &UiContext,
-    rate: raftworks_view::timeline::playback_rate::PlaybackRate,
-    summary: String,
-) -> Html {
-    use raftworks_view::timeline::playback_rate::{
-        PRESET_SPEEDS, PlaybackRate, SLIDER_STEPS, slider_to_speed, speed_to_slider,
-    };
+fn speed_menu(ui: &UiContext, rate: PlaybackRate, summary: String) -> Html {
     let choose = |to: PlaybackRate| {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| {
@@ -136,8 +141,9 @@ fn speed_menu(
             <summary title={t!("player-pace")}>{ summary }</summary>
             <div class="commands">
                 { preset_button(PlaybackRate::Reading) }
-                { for PRESET_SPEEDS.into_iter().map(|speed| preset_button(PlaybackRate::Fixed(speed))) }
-                <label><span class="hidden">{ t!("player-pace") }</span>
+                { for PRESET_SPEEDS.into_iter().map(PlaybackRate::Fixed).map(preset_button) }
+                <label>
+                    <span class="hidden">{ t!("player-pace") }</span>
                     <input
                         type="range"
                         min="0"

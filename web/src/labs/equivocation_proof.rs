@@ -42,7 +42,7 @@ fn fetch() -> Result<FindProof, wasm_split_helpers::SplitLoaderError> {
     Ok(find_proof)
 }
 
-/// Loads the signature code, and calls `then` with a proof of equivocation if there is one.
+/// Loads the signature code, and calls `on_proof` with a proof of equivocation if there is one.
 pub(crate) fn prove_equivocation(
     player: &Player,
     threat: Threat,
@@ -54,7 +54,8 @@ pub(crate) fn prove_equivocation(
     let load = async || Some(find_proof as FindProof);
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
-        if let Some(proof) = player.download(load, || {}).await(threat) {
+        let find_proof: FindProof = player.download(load, || {}).await;
+        if let Some(proof) = find_proof(threat) {
             on_proof(proof);
         }
     });

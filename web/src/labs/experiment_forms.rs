@@ -418,7 +418,11 @@ impl LabControls for ReproductionLab {
                     <thead>
                         <tr>
                             <td />
-                            { for [raftworks_labs::t!("reproduction-p50"), raftworks_labs::t!("reproduction-p90"), raftworks_labs::t!("reproduction-p99")].map(|name| html! {
+                            { for [
+                                raftworks_labs::t!("reproduction-p50"),
+                                raftworks_labs::t!("reproduction-p90"),
+                                raftworks_labs::t!("reproduction-p99"),
+                            ].map(|name| html! {
                                 <th scope="col">{ name }</th>
                             }) }
                             <td />

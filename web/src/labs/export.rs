@@ -68,14 +68,26 @@ where
                 <summary class="plain">{ raftworks_labs::t!("experiment-save") }</summary>
                 <div class="commands">
                     {
-                        menu_item("save-svg", raftworks_labs::t!("experiment-save-chart"), download("svg", "image/svg+xml", svg))
+                        menu_item(
+                            "save-svg",
+                            raftworks_labs::t!("experiment-save-chart"),
+                            download("svg", "image/svg+xml", svg),
+                        )
                     }
                     {
-                        menu_item("save-csv", raftworks_labs::t!("experiment-save-table"), download("csv", "text/csv", csv))
+                        menu_item(
+                            "save-csv",
+                            raftworks_labs::t!("experiment-save-table"),
+                            download("csv", "text/csv", csv),
+                        )
                     }
                     if evaluation.experiment.scenario_text().is_some() {
                         {
-                            menu_item("save-scenario", raftworks_labs::t!("experiment-save-scenario"), download("raft", "text/plain", scenario))
+                            menu_item(
+                                "save-scenario",
+                                raftworks_labs::t!("experiment-save-scenario"),
+                                download("raft", "text/plain", scenario),
+                            )
                         }
                     }
                     { menu_item("copy-command", raftworks_labs::t!("experiment-copy-command"), copy) }

@@ -282,10 +282,18 @@ fn quorum_sliders(ui: &UiContext, sizes: Quorums, voters: usize) -> Html {
     html! {
         <div class="parameters">
             {
-                slider(raftworks_labs::t!("quorum-election-size"), sizes.election, |sizes, election| Quorums { election, ..sizes })
+                slider(
+                    raftworks_labs::t!("quorum-election-size"),
+                    sizes.election,
+                    |sizes, election| Quorums { election, ..sizes },
+                )
             }
             {
-                slider(raftworks_labs::t!("quorum-commit-size"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes })
+                slider(
+                    raftworks_labs::t!("quorum-commit-size"),
+                    sizes.commit,
+                    |sizes, commit| Quorums { commit, ..sizes },
+                )
             }
         </div>
     }

@@ -240,16 +240,18 @@ fn matrix(ui: &UiContext, shown: &[Threat], runner: &AttackRunner, selected: Att
                 .run
                 .reform(move |_: MouseEvent| UiCommand::Ui(case.into_change()));
             html! {
-                <td data-column={labels::protection_name(protection)}>if let Some(result) = results.get(protection as usize) {
-                    <button
-                        type="button"
-                        data-outcome={result.outcome.name()}
-                        aria-pressed={(case == selected).to_string()}
-                        {onclick}
-                    >
-                        { labels::outcome_name(result.outcome) }
-                    </button>
-                }</td>
+                <td data-column={labels::protection_name(protection)}>
+                    if let Some(result) = results.get(protection as usize) {
+                        <button
+                            type="button"
+                            data-outcome={result.outcome.name()}
+                            aria-pressed={(case == selected).to_string()}
+                            {onclick}
+                        >
+                            { labels::outcome_name(result.outcome) }
+                        </button>
+                    }
+                </td>
             }
         };
         html! {

@@ -118,12 +118,23 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
             </div>
             <div class="actions">
                 {
-                    button_if(edited.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace)
+                    button_if(
+                        edited.is_some() || view.leader.is_some(),
+                        t!("members-change-jointly"),
+                        "reconfigure",
+                        t!("members-change-jointly-title"),
+                        replace,
+                    )
                 }
                 { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
                 if edited.is_some() {
                     {
-                        button(t!("members-undo-choice"), "undo-members", "", { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) })
+                        button(
+                            t!("members-undo-choice"),
+                            "undo-members",
+                            "",
+                            { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) },
+                        )
                     }
                 }
             </div>

@@ -43,7 +43,10 @@ pub(crate) fn apply_mode_toggle(reruns: &UseStateHandle<bool>) -> Html {
     html! {
         <div class="when">
             <div class="joined" role="group" aria-label={t!("controls-when")}>
-                { for [(t!("controls-now"), "switch-now", false), (t!("controls-from-start"), "switch-from-start", true)].into_iter().map(|(name, key, value)| {
+                { for [
+                    (t!("controls-now"), "switch-now", false),
+                    (t!("controls-from-start"), "switch-from-start", true),
+                ].into_iter().map(|(name, key, value)| {
                     let setter = reruns.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(value));
                     html! {

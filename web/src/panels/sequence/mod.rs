@@ -193,7 +193,9 @@ impl Component for SequenceDiagram {
                 <div class="diagram-body">
                     <div class="lane-names">
                         {
-                            for (0..servers + clients).filter(|lane| !self.surface.is_hidden(*lane)).map(|lane| self.lane_name(ctx, lane))
+                            for (0..servers + clients)
+                                .filter(|lane| !self.surface.is_hidden(*lane))
+                                .map(|lane| self.lane_name(ctx, lane))
                         }
                     </div>
                     <div

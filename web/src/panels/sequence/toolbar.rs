@@ -44,19 +44,43 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
                 { send("‹", "pan-left", t!("sequence-earlier"), || DiagramMsg::Pan(-PAN_STEP)) }
                 { send("›", "pan-right", t!("sequence-later"), || DiagramMsg::Pan(PAN_STEP)) }
                 {
-                    pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows_playhead, link.callback(|_| DiagramMsg::ToggleFollow))
+                    pressed(
+                        t!("sequence-follow"),
+                        "follow",
+                        t!("sequence-follow-title"),
+                        window.follows_playhead,
+                        link.callback(|_| DiagramMsg::ToggleFollow),
+                    )
                 }
             </div>
             <div class="joined" role="group" aria-label={t!("sequence-scale")}>
                 {
-                    pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| DiagramMsg::Compact(false)))
+                    pressed(
+                        t!("sequence-by-time"),
+                        "by-time",
+                        t!("sequence-by-time-title"),
+                        !window.compact,
+                        link.callback(|_| DiagramMsg::Compact(false)),
+                    )
                 }
                 {
-                    pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| DiagramMsg::Compact(true)))
+                    pressed(
+                        t!("sequence-by-event"),
+                        "by-event",
+                        t!("sequence-by-event-title"),
+                        window.compact,
+                        link.callback(|_| DiagramMsg::Compact(true)),
+                    )
                 }
             </div>
             {
-                pressed(t!("sequence-unfold"), "unfold-heartbeats", t!("sequence-unfold-title"), is_unfolded, link.callback(|_| DiagramMsg::ToggleHeartbeats))
+                pressed(
+                    t!("sequence-unfold"),
+                    "unfold-heartbeats",
+                    t!("sequence-unfold-title"),
+                    is_unfolded,
+                    link.callback(|_| DiagramMsg::ToggleHeartbeats),
+                )
             }
             { filter_menu(diagram, link) }
             <details class="menu">
@@ -89,7 +113,9 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                 <h2>{ t!("sequence-kinds") }</h2>
                 <div class="checks">
                     { for EVENT_CATEGORIES.into_iter().map(|kind| checkbox(
-                        format!("kind-{}", kind as u8), sequence::labels::category_label(kind).to_owned(), diagram.surface.shows(kind),
+                        format!("kind-{}", kind as u8),
+                        sequence::labels::category_label(kind).to_owned(),
+                        diagram.surface.shows(kind),
                         link.callback(move |_| DiagramMsg::ToggleCategory(kind)))) }
                 </div>
                 <h2>{ t!("sequence-lanes") }</h2>
@@ -100,7 +126,12 @@ fn filter_menu(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) -> Html
                 </div>
                 <div class="checks">
                     {
-                        checkbox("partner".to_owned(), t!("sequence-only-selected").to_owned(), selected_only, link.callback(|_| DiagramMsg::ToggleSelectedOnly))
+                        checkbox(
+                            "partner".to_owned(),
+                            t!("sequence-only-selected").to_owned(),
+                            selected_only,
+                            link.callback(|_| DiagramMsg::ToggleSelectedOnly),
+                        )
                     }
                 </div>
                 <h2>{ t!("sequence-shapes-title") }</h2>
