@@ -9,7 +9,7 @@ use fantoccini::actions::{
     TouchActions,
 };
 use fantoccini::key::Key;
-use fantoccini::print::{PrintConfiguration, PrintOrientation};
+use fantoccini::wd::{PrintConfiguration, PrintOrientation};
 use serde_json::{Value, json};
 
 pub(crate) use crate::device::DeviceProfile;

@@ -291,17 +291,11 @@ fn run_step_in_subprocess(xtask: &Path, step: &TaskStep, is_urgent: bool) -> Tas
 }
 
 /// Runs a step and prints its duration. `command` names the task in the hint for rerunning it.
-fn run_step(
-    command: &str,
-    TaskStep {
-        name,
-        description,
-        run,
-    }: &TaskStep,
-) -> TaskResult {
-    println!("\n=== {name}: {description}");
+fn run_step(command: &str, step: &TaskStep) -> TaskResult {
+    let name = step.name;
+    println!("\n=== {name}: {}", step.description);
     let start = Instant::now();
-    let outcome = run();
+    let outcome = (step.run)();
     let seconds = start.elapsed().as_secs();
     outcome.map_err(|error| {
         format!("=== {name} failed after {seconds} s\n{error}\nTo rerun this step: cargo xtask {command} --only {name}")
