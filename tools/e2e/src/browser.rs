@@ -9,7 +9,7 @@ use fantoccini::actions::{
     TouchActions,
 };
 use fantoccini::key::Key;
-use fantoccini::wd::{PrintConfiguration, PrintOrientation};
+use fantoccini::wd::{PrintConfiguration, PrintOrientation, PrintSize};
 use serde_json::{Value, json};
 
 pub(crate) use crate::device::DeviceProfile;
@@ -264,9 +264,11 @@ impl<'a> Browser<'a> {
             .map(drop)
     }
 
-    /// Prints the page to a PDF.
+    /// Prints the page to a PDF, on US Letter paper in landscape.
     pub(crate) fn print_to_pdf(&self) -> TestResult<Vec<u8>> {
-        let page = PrintConfiguration::builder().orientation(PrintOrientation::Landscape);
+        let page = PrintConfiguration::builder()
+            .size(PrintSize::US_LETTER)
+            .orientation(PrintOrientation::Landscape);
         let page = page.build().map_err(|error| error.to_string())?;
         self.session.call(|client| client.print(page))
     }

@@ -6,9 +6,13 @@ const findVisible = () => [...document.querySelectorAll(SELECTOR)].find(isShown)
 const center = ({ left, top, right, bottom }) => [
   (Math.max(0, left) + Math.min(innerWidth, right)) / 2,
   (Math.max(0, top) + Math.min(innerHeight, bottom)) / 2,
-];
+].map(Math.round);
+const scrollerOf = ({ parentElement: parent }) =>
+  parent && (["auto", "scroll"].includes(getComputedStyle(parent).overflowY) ? parent : scrollerOf(parent));
 const isOnTop = (element) => {
   const hit = document.elementFromPoint(...center(element.getBoundingClientRect()));
+  // The center may be scrolled out of a column, where the hit is an ancestor of that column.
+  if (scrollerOf(element)?.contains(hit) === false) return false;
   return element.contains(hit) || !!hit?.contains(element);
 };
 if (!findVisible()) return null;
