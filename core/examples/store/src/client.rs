@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 
 use raftworks_core::{Change, Index, ServerId};
 
-use crate::machine::{StoreCommand, Write};
-use crate::network::{Request, StoreResponse, receive, send};
+use crate::machine::{StoreCommand, StoreResponse, Write};
+use crate::network::{Request, receive, send};
 
 /// Time to wait for a response before trying another server.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);

@@ -6,8 +6,6 @@ use std::collections::BTreeMap;
 use raftworks_core::{Command, Index};
 use serde::{Deserialize, Serialize};
 
-use crate::network::StoreResponse;
-
 /// Maximum number of client sessions. The least recently used session is evicted first.
 const MAX_CLIENTS: usize = 1000;
 
@@ -35,6 +33,23 @@ pub enum Write {
     Set(String, Option<String>),
     /// Compare-and-swap: sets the key to the second value if it currently has the first.
     Swap(String, Option<String>, Option<String>),
+}
+
+/// A response to a client.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum StoreResponse {
+    /// A session was opened with this ID.
+    Begun(Index),
+    /// The value of the key. For a write, this is the previous value.
+    Found(Option<String>),
+    /// The requested membership change is in effect.
+    Changed,
+    /// The client should retry on another server: at the leader's address, if it is known.
+    Elsewhere(Option<String>),
+    /// The request failed temporarily for the given reason and should be retried.
+    Later(String),
+    /// The request failed permanently for the given reason.
+    Refused(String),
 }
 
 impl Command for StoreCommand {

@@ -7,11 +7,11 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 use std::thread;
 
-use raftworks_core::{Change, Index, Message, ServerId};
+use raftworks_core::{Change, Message, ServerId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::machine::StoreCommand;
+use crate::machine::{StoreCommand, StoreResponse};
 
 /// Maximum line length, so that an unterminated line cannot exhaust the server's memory.
 const MAX_LINE_BYTES: u64 = 16 << 20;
@@ -31,23 +31,6 @@ pub enum Request {
     Get(String),
     /// Changes the cluster membership.
     Change(Change),
-}
-
-/// A response to a client.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum StoreResponse {
-    /// A session was opened with this ID.
-    Begun(Index),
-    /// The value of the key. For a write, this is the previous value.
-    Found(Option<String>),
-    /// The requested membership change is in effect.
-    Changed,
-    /// The client should retry on another server: at the leader's address, if it is known.
-    Elsewhere(Option<String>),
-    /// The request failed temporarily for the given reason and should be retried.
-    Later(String),
-    /// The request failed permanently for the given reason.
-    Refused(String),
 }
 
 /// A request and the channel for its response. Dropping the sender tells the client to retry.

@@ -15,8 +15,8 @@ use raftworks_core::{
 };
 
 use crate::disk::Disk;
-use crate::machine::{StateMachine, StoreCommand};
-use crate::network::{IncomingRequest, Peers, Request, StoreResponse, listen};
+use crate::machine::{StateMachine, StoreCommand, StoreResponse};
+use crate::network::{IncomingRequest, Peers, Request, listen};
 
 /// Number of applied entries between snapshots.
 const ENTRIES_PER_SNAPSHOT: u64 = 1000;
