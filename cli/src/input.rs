@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use raftworks_sim::external::Recording;
+use raftworks_sim::recording::Recording;
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError};
 use raftworks_sim::{PROTECTIONS, Protection, Scenario};
 

@@ -3,7 +3,7 @@
 use std::fs;
 
 use raftworks_sim::Property;
-use raftworks_sim::external::Recording;
+use raftworks_sim::recording::Recording;
 use serde_json::Value;
 
 use crate::common::python::{assert_contains, example, exits_with, install, with_python};

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use raftworks_sim::external::{StepResult, TapeStep};
-use raftworks_sim::scenario::DisplayMicros;
+use raftworks_sim::notation::DisplayMicros;
 
 use crate::report::shorten;
 use crate::trial::{Life, Trial};

@@ -5,7 +5,10 @@ use raftworks_harness::{Capabilities, Status};
 use crate::fixtures::{Textbook, harness_for};
 
 const GUIDE: &str = include_str!("../../docs/test-your-raft.md");
-const PROTOCOL: &str = include_str!("../../sim/src/external/protocol.rs");
+const PROTOCOL: &str = concat!(
+    include_str!("../../sim/src/external/protocol.rs"),
+    include_str!("../../sim/src/message/external.rs"),
+);
 
 /// Returns the leading identifier of each line of `text` that starts with `prefix`.
 fn names<'a>(text: &'a str, prefix: &'a str) -> impl Iterator<Item = &'a str> {

@@ -7,7 +7,7 @@ use raftworks_harness::{
     Setup, Status,
 };
 use raftworks_sim::external::External;
-use raftworks_sim::{Scenario, World};
+use raftworks_sim::{Scenario, ScenarioWorld};
 
 /// A server that commits and applies the addition of server 2 in a single step.
 struct AddsVoter {
@@ -60,7 +60,7 @@ impl RaftNode for AddsVoter {
 }
 
 /// Returns the worlds in which server 1 has recovered the change, for a cluster of `members`.
-fn recovered_worlds(members: &str) -> Vec<World> {
+fn recovered_worlds(members: &str) -> Vec<ScenarioWorld> {
     let text = format!(
         "servers 3
         members {members}
@@ -75,12 +75,12 @@ fn recovered_worlds(members: &str) -> Vec<World> {
         ..Scenario::parse(&text).unwrap()
     });
     let worlds = (0..20).map(|seed| {
-        let mut world = World::new(Arc::clone(&scenario), seed);
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         while world.next_event_by(scenario.until).is_some() {}
         assert_eq!(world.node_error(), None);
         world
     });
-    let has_recovered = |world: &World| world.hosts()[0].node().term().0 == 1;
+    let has_recovered = |world: &ScenarioWorld| world.hosts()[0].node().term().0 == 1;
     let worlds: Vec<_> = worlds.filter(has_recovered).collect();
     assert!(!worlds.is_empty());
     worlds

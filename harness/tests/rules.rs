@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Property, Rule, Scenario, World};
+use raftworks_sim::{Property, Rule, Scenario, ScenarioWorld};
 
 use crate::core_adapter::behind_adapter;
 
@@ -28,9 +28,9 @@ fn scenario_text(rule: &str) -> String {
 }
 
 /// Runs `text` through the adapter. Returns the final world and everything that failed.
-fn run(text: &str) -> (World, Vec<String>) {
+fn run(text: &str) -> (ScenarioWorld, Vec<String>) {
     let scenario = Arc::new(behind_adapter(Scenario::parse(text).unwrap()));
-    let mut world = World::new(Arc::clone(&scenario), scenario.seed);
+    let mut world = ScenarioWorld::new(Arc::clone(&scenario), scenario.seed);
     let mut expectations = ExpectationChecker::new(Arc::clone(&scenario));
     expectations.observe(&world);
     while world.next_event_by(scenario.until).is_some() {
@@ -50,7 +50,7 @@ fn run(text: &str) -> (World, Vec<String>) {
     (world, failures)
 }
 
-fn warns_about_progress(world: &World) -> bool {
+fn warns_about_progress(world: &ScenarioWorld) -> bool {
     let mut warnings = world.warnings().iter();
     warnings.any(|warning| warning.property == Property::MatchTruthful)
 }

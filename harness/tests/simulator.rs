@@ -4,13 +4,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use raftworks_harness::{Adapter, RaftNode};
+use raftworks_sim::check::safety::Requirement;
 use raftworks_sim::external::{
     Capabilities, EntryInfo, EntryKind, External, Implementation, Input, LogChange, Membership,
     MessageInfo, Node, NodeError, NodeErrorKind, NodeRole, Opaque, Output, Setup, StepResult,
 };
 use raftworks_sim::{
     AbortReason, Action, EventKind, FailedPrecondition, PROPERTIES, Property, Run, Scenario,
-    Selector, SkipReason, Time, ViolationDetail, World,
+    ScenarioWorld, Selector, SkipReason, Time, ViolationDetail,
 };
 
 use crate::core_adapter::CoreNode;
@@ -90,25 +91,25 @@ fn unaltered(text: &str) -> Arc<Scenario> {
     scenario(text, CoreNode::CAPABILITIES, |_, _| {})
 }
 
-fn finish(mut world: World) -> World {
+fn finish(mut world: ScenarioWorld) -> ScenarioWorld {
     let until = world.scenario().until;
     while world.next_event_by(until).is_some() {}
     world
 }
 
-fn run_altered(edit: impl Fn(&Setup, &mut StepResult) + Send + Sync + 'static) -> World {
-    finish(World::new(
+fn run_altered(edit: impl Fn(&Setup, &mut StepResult) + Send + Sync + 'static) -> ScenarioWorld {
+    finish(ScenarioWorld::new(
         scenario(EVERYTHING, CoreNode::CAPABILITIES, edit),
         1,
     ))
 }
 
-fn assert_passes(world: &World) {
+fn assert_passes(world: &ScenarioWorld) {
     assert_eq!((world.node_error(), world.violations()), (None, &[][..]));
     assert!(world.evaluations(Property::Linearizability) > 20);
 }
 
-fn first_violation(world: &World) -> ViolationDetail {
+fn first_violation(world: &ScenarioWorld) -> ViolationDetail {
     world.violations().first().expect("a violation").detail
 }
 
@@ -141,14 +142,17 @@ fn exactly_the_properties_that_the_reports_allow_are_evaluated() {
             ..CoreNode::CAPABILITIES
         };
         let edit = move |_: &Setup, result: &mut StepResult| hide_undeclared(capabilities, result);
-        let world = finish(World::new(scenario(EVERYTHING, capabilities, edit), 1));
+        let world = finish(ScenarioWorld::new(
+            scenario(EVERYTHING, capabilities, edit),
+            1,
+        ));
         assert_passes(&world);
         // Only a truncation evaluates I12, and this run need not have one.
         for property in PROPERTIES
             .into_iter()
             .filter(|&property| property != Property::NoCommittedTruncation)
         {
-            let is_checkable = capabilities.missing_for(property).is_none();
+            let is_checkable = Requirement::missing_for(property, &capabilities).is_none();
             assert_eq!(
                 world.evaluations(property) > 0,
                 is_checkable,
@@ -176,8 +180,8 @@ fn seeking_replays_the_tape_without_running_the_node() {
 }
 
 /// Runs `scenario` for a second, lets a clone run ahead, and then takes a different turn.
-fn branch(scenario: Arc<Scenario>, clone_runs_ahead: bool) -> World {
-    let mut world = World::new(scenario, 1);
+fn branch(scenario: Arc<Scenario>, clone_runs_ahead: bool) -> ScenarioWorld {
+    let mut world = ScenarioWorld::new(scenario, 1);
     while world.next_event_by(Time(1_000_000)).is_some() {}
     if clone_runs_ahead {
         finish(world.clone());
@@ -229,7 +233,8 @@ fn a_sync_holds_back_later_output_and_a_crash_discards_it() {
         }
     };
     let first_send = |text: &str| {
-        let mut world = World::new(scenario(text, CoreNode::CAPABILITIES, send_after_sync), 1);
+        let mut world =
+            ScenarioWorld::new(scenario(text, CoreNode::CAPABILITIES, send_after_sync), 1);
         loop {
             let event = world.next_event_by(Time(1_000_000))?;
             if !event.sent.is_empty() {
@@ -320,7 +325,7 @@ fn a_commit_index_that_decreases_is_only_a_warning() {
 }
 
 /// Lets server 2 acknowledge `index` in term 1 only after a new leader has replaced its entry 2.
-fn acknowledge_late(index: u64) -> World {
+fn acknowledge_late(index: u64) -> ScenarioWorld {
     let text = "
         servers 5
         election-timeout 10s..11s
@@ -354,7 +359,10 @@ fn acknowledge_late(index: u64) -> World {
             }
         }
     };
-    finish(World::new(scenario(text, CoreNode::CAPABILITIES, edit), 1))
+    finish(ScenarioWorld::new(
+        scenario(text, CoreNode::CAPABILITIES, edit),
+        1,
+    ))
 }
 
 #[test]
@@ -488,7 +496,7 @@ fn a_panic_is_a_violation_with_its_message_and_location() {
         implementation: Some(External::new(adapter)),
         ..Scenario::parse(EVERYTHING).unwrap()
     };
-    let world = finish(World::new(Arc::new(scenario), 1));
+    let world = finish(ScenarioWorld::new(Arc::new(scenario), 1));
     assert_eq!(world.violations()[0].property, Property::RunsOn);
     let error = world.node_error().unwrap();
     assert_eq!(error.kind, NodeErrorKind::Panic);
@@ -506,7 +514,7 @@ fn an_action_that_needs_an_undeclared_feature_is_skipped() {
         forced_elections: false,
         ..CoreNode::CAPABILITIES
     };
-    let mut world = World::new(scenario("servers 3", capabilities, |_, _| {}), 1);
+    let mut world = ScenarioWorld::new(scenario("servers 3", capabilities, |_, _| {}), 1);
     let event = world.act(Time(0), Action::TimeOut(Selector::All));
     let unsupported = SkipReason::NotPossible(FailedPrecondition::Unsupported);
     assert!(matches!(
@@ -531,7 +539,7 @@ const LOST_VOTE: &str = "
     until 1s";
 
 fn violated_properties(scenario: Arc<Scenario>) -> Vec<Property> {
-    let world = finish(World::new(scenario, 1));
+    let world = finish(ScenarioWorld::new(scenario, 1));
     assert_eq!(world.node_error(), None);
     world
         .violations()
@@ -588,7 +596,7 @@ fn only_a_joint_change_may_follow_an_uncommitted_change() {
             until 1s"
         );
         let scenario = crate::core_adapter::behind_adapter(Scenario::parse(&text).unwrap());
-        let world = finish(World::new(Arc::new(scenario), 1));
+        let world = finish(ScenarioWorld::new(Arc::new(scenario), 1));
         let violated = world
             .violations()
             .iter()
@@ -644,7 +652,7 @@ fn reads_that_go_through_the_log_leave_concurrent_writes_intact() {
         ..CoreNode::CAPABILITIES
     };
     let text = "servers 3\nclient every 1ms..5ms outstanding 8 reads 50% index\nuntil 2s";
-    assert_passes(&finish(World::new(
+    assert_passes(&finish(ScenarioWorld::new(
         scenario(text, capabilities, |_, _| {}),
         1,
     )));

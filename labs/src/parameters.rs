@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::World;
+use raftworks_sim::ScenarioWorld;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange};
@@ -19,7 +19,7 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
 
     /// Parses the URL parameters and validates them against the cluster in `world`. Returns
     /// `None` to leave the lab as it is.
-    fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError>;
+    fn from_query(query: &Pairs, world: &ScenarioWorld) -> Result<Option<Self>, LinkError>;
 
     /// Returns the parameters stored in the application state, or the defaults if there are none.
     fn of(app: &AppState) -> Self {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use mimalloc::MiMalloc;
-use raftworks_sim::{Run, Scenario, Time, World};
+use raftworks_sim::{Run, Scenario, ScenarioWorld, Time};
 
 /// Uses the same allocator as the CLI.
 #[global_allocator]
@@ -33,7 +33,7 @@ fn median(mut values: Vec<f64>) -> f64 {
 /// Measures events per second with all checks and without recording.
 fn step_throughput(scenario: &Arc<Scenario>) -> f64 {
     let rates = (0..5).map(|seed| {
-        let mut world = World::new(Arc::clone(scenario), seed);
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
         world.omit_packets();
         let start = Instant::now();
         for _ in 0..EVENTS {
@@ -62,7 +62,7 @@ fn main() {
     let scenario = busy_cluster();
     if std::env::args().any(|word| word == "--count") {
         // Run a fixed amount of work, for tools that count instructions.
-        let mut world = World::new(scenario, 1);
+        let mut world = ScenarioWorld::new(scenario, 1);
         world.omit_packets();
         for _ in 0..EVENTS {
             assert!(world.step().is_some());

@@ -2,19 +2,27 @@
 //!
 //! A [`World`] holds the entire state of a cluster in one cloneable value: servers running the
 //! unmodified `raftworks-core`, their disks, the network, the clients and all pending timers. It
-//! advances in atomic steps, each described by an [`Event`]. A [`Run`] consists of a scenario, a
-//! seed and a list of actions, which together determine every event on every platform.
+//! advances in atomic steps, each described by an [`Event`], and reports their details to an
+//! [`Observer`]. A [`ScenarioWorld`] adds a scenario's script and the [`Checks`]. A [`Run`] consists
+//! of a scenario, a seed and a list of actions, which together determine every event on every
+//! platform.
 //!
 //! This crate provides fault injection, client workloads, property checking and the scenario
 //! language. Rendering, file I/O and threading are left to the caller. Time is virtual and measured
 //! in whole microseconds. The simulator never reads the system clock, uses OS randomness or depends
 //! on hash map iteration order.
 //!
-//! The simulation is in [`world`], [`node`], [`net`], [`client`], [`fault`] and [`security`].
-//! [`external`] runs other Raft implementations in it.
-//! [`scenario`] describes a run, [`check`] verifies it, and [`replay`] makes it seekable. These
-//! modules may import each other. [`analysis`], [`fuzz`] and `trace` build on them and are never
-//! imported by them. The most common types are re-exported here.
+//! The engine is [`world`] and the modules below it, such as [`host`], [`net`] and [`client`].
+//! [`external`] lets it run other Raft implementations. It knows nothing of the modules that build
+//! on it: [`check`] verifies a run, [`scenario`] describes it, [`replay`] makes it seekable, and
+//! [`analysis`], [`fuzz`] and `trace` use all of these. The most common types are re-exported here.
+//!
+//! # Features
+//!
+//! - `monitor`: compares each input and output of the core with its documentation (properties I25
+//!   to I30). Without it, those properties are never evaluated.
+//! - `report`: serializable reports of the cluster state.
+//! - `json`: recordings, and checking logs.
 //!
 //! # Examples
 //!
@@ -29,66 +37,79 @@
 //! assert!(run.world().violations().is_empty());
 //! ```
 
+pub mod action;
 pub mod analysis;
 pub mod check;
+pub mod chunked_vec;
 pub mod client;
+mod context;
+pub mod digest;
+mod driver;
+pub mod event;
 pub mod external;
-pub mod fault;
 pub mod fuzz;
+pub mod hash;
+pub mod host;
+pub mod kv;
+pub mod message;
 pub mod net;
-pub mod node;
+pub mod notation;
+mod observer;
+#[cfg(feature = "json")]
+pub mod recording;
 pub mod replay;
-mod rng;
+pub mod rng;
 pub mod scenario;
-pub mod security;
+pub mod settings;
 #[cfg(feature = "json")]
 pub mod trace;
 pub mod world;
 
+pub use action::{
+    Action, AdminRefusal, Attack, Author, ClockFault, DiskFault, DutyCycle, FailedPrecondition,
+    Fault, Forgery, MemberChange, MessageFilter, Selector, SkipReason, SurvivingWrites, Topology,
+};
+pub use check::Checks;
 pub use check::coverage::{Coverage, CoverageItem};
 pub use check::history::{History, KeyAnalysis, LinearizabilityResult, OperationRecord};
 pub use check::safety::{
-    ConfigurationRule, Linearizability, PROPERTIES, Promise, Property, Severity, SnapshotFault,
-    Suspicion, Violation, ViolationDetail,
+    ConfigurationRule, Linearizability, PROPERTIES, Promise, Property, Requirement, Severity,
+    SnapshotFault, Suspicion, Violation, ViolationDetail,
 };
-pub use client::workload::{ClientSettings, KeyDistribution};
-pub use client::{
-    Client, ClientId, Invocation, PendingOperation, ReadMode, Request, Response, ResponseBody,
-};
-pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, HealedQuorum, SurvivingWrites, Topology};
+pub use client::{Client, PendingOperation};
+pub use digest::Digest;
+pub use event::{AbortReason, Effect, Event, EventKind, LossReason, ReplyKind, RequestRefusal};
 pub use fuzz::swarm::SwarmProfile;
-pub use net::link::{Link, LinkChange, LinkSettings};
-pub use net::message::{
-    Address, DeliveryOutcome, InFlightMessage, MESSAGE_KINDS, MessageId, MessageKind, Packet,
+pub use host::{
+    Clock, Disk, DiskState, FollowerProgress, Host, LogView, PendingWrite, SimNode,
+    SnapshotProgress,
 };
-pub use node::clock::Clock;
-pub use node::command::{Command, CommandKind, CommandResult};
-pub use node::disk::{Disk, DiskState, PendingWrite};
-pub use node::host::Host;
-pub use node::kv_store::Store;
-pub use node::state::{FollowerProgress, LogView, SimNode, SnapshotProgress};
-pub use replay::digest::Digest;
-pub use rng::splitmix::SplitMix64;
+pub use kv::{
+    ClientId, Command, CommandKind, CommandResult, Invocation, ReadMode, Request, Response,
+    ResponseBody, Store,
+};
+pub use message::{
+    Address, DeliveryOutcome, InFlightMessage, MESSAGE_KINDS, MessageId, MessageKind, Packet, Seal,
+    Tampering,
+};
+pub use net::link::Link;
+pub use net::security::{Equivocation, EquivocationProof};
+pub use observer::Observer;
 pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
 };
-pub use replay::run::{MarkKind, Run, RunAction, RunCursor, RunMark};
-pub use replay::significant::{DataLoss, JoinStage, SignificantEvent};
-pub use scenario::{Caption, Invitation, Scenario};
-pub use security::attack::{Attack, Forgery, MessageFilter, Tampering};
-pub use security::equivocation::{Equivocation, EquivocationProof};
-pub use security::protection::{PROTECTIONS, Protection, Seal};
-pub use world::abort::AbortReason;
-pub use world::action::{
-    Action, AdminRefusal, Author, FailedPrecondition, MemberChange, Selector, SkipReason,
+pub use replay::run::{MarkKind, Run, RunCursor, RunMark};
+pub use rng::splitmix::SplitMix64;
+pub use rng::{DelayDistribution, DistributionShape};
+pub use scenario::RunAction;
+pub use scenario::significant::{DataLoss, JoinStage, SignificantEvent};
+pub use scenario::{Caption, Invitation, Scenario, ScenarioWorld, UpcomingStep};
+pub use settings::{
+    ApplyLatency, ClientSettings, ClusterSettings, InitialLog, KeyDistribution, LIMITS, LinkChange,
+    LinkSettings, MemberSettings, Options, PROTECTIONS, Protection, ResourceLimit, Rule, Rules,
+    ServerOverride, Setting,
 };
-pub use world::event::{Effect, Event, EventKind, LossReason, ReplyKind, RequestRefusal};
-pub use world::rule::{Rule, Rules};
-pub use world::settings::{
-    ApplyLatency, ClusterSettings, DelayDistribution, DistributionShape, InitialLog, LIMITS,
-    MemberSettings, Options, ResourceLimit, ServerOverride, Setting,
-};
-pub use world::{UpcomingEvent, UpcomingKind, World};
+pub use world::{HealedQuorum, UpcomingEvent, UpcomingKind, World};
 
 pub use raftworks_core::{
     AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, ConfigError, Configuration,

@@ -25,6 +25,7 @@ mod language;
 mod language_roundtrip;
 mod linearizability;
 mod liveness;
+mod network;
 mod properties_document;
 mod rare_faults;
 mod reported;

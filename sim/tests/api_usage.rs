@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{EventKind, Property, Scenario, Time, World};
+use raftworks_sim::{EventKind, Property, Scenario, ScenarioWorld, Time};
 
 const BUSY_CLUSTER: &str = "\
 servers 3
@@ -19,9 +19,9 @@ at 1600ms restart down
 ";
 
 /// Runs the busy cluster for two seconds, calling `observe` after each event.
-fn run(options: &str, seed: u64, mut observe: impl FnMut(&World)) -> World {
+fn run(options: &str, seed: u64, mut observe: impl FnMut(&ScenarioWorld)) -> ScenarioWorld {
     let scenario = Scenario::parse(&format!("{BUSY_CLUSTER}{options}")).expect("a scenario");
-    let mut world = World::new(Arc::new(scenario), seed);
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     while world.next_event_by(Time(2_000_000)).is_some() {
         observe(&world);
     }
@@ -92,13 +92,13 @@ fn server_recovers_from_a_crash_at_any_step_of_installing_a_snapshot() {
     let text = "servers 3\noption snapshots 10\nclient pause 5ms\n\
                 at 10ms timeout 1\nat 300ms crash 3\nat 1s restart 3\n";
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-    let act = |world: &mut World, text: &str| {
+    let act = |world: &mut ScenarioWorld, text: &str| {
         world.act(world.now(), parse_action(text).expect("an action"));
     };
     let mut outcomes = BTreeSet::new();
     for seed in 0..30 {
-        let mut world = World::new(Arc::clone(&scenario), seed);
-        let installs = |world: &World| {
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
+        let installs = |world: &ScenarioWorld| {
             let oldest = world.hosts()[2].disk().pending().next();
             world.now() > Time(1_000_000) && oldest.is_some_and(|it| it.compact.is_some())
         };

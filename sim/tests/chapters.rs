@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{CaptionTopic, Directive};
-use raftworks_sim::{Caption, EventKind, Host, Index, Run, Scenario, World};
+use raftworks_sim::{Caption, EventKind, Host, Index, Run, Scenario, ScenarioWorld};
 
 /// Maximum length of a caption's first sentence, which is shown as a headline.
 const MAX_HEADLINE_CHARS: usize = 60;
@@ -153,7 +153,7 @@ fn server_state(host: &Host) -> String {
 }
 
 /// Describes the leader's `nextIndex` and `matchIndex` for each follower.
-fn progress(world: &World) -> String {
+fn progress(world: &ScenarioWorld) -> String {
     let leader = world.leader().and_then(|id| world.host(id));
     let leader = leader.expect("a leader").node();
     let followers = world.hosts().iter().filter_map(|host| {

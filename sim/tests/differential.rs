@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use naive::NaiveChecker;
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
-use raftworks_sim::{Action, Property, Rule, Scenario, Setting, World};
+use raftworks_sim::{Action, Property, Rule, Scenario, ScenarioWorld, Setting};
 
 /// Enough events for elections, commits, snapshots and membership changes, while keeping logs
 /// short.
@@ -46,7 +46,7 @@ fn run_both_checkers(
     scenario
         .steps
         .retain(|step| !matches!(step.directive.action(), Some(Action::ForceMembers { .. })));
-    let mut world = World::new(Arc::new(scenario), seed);
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     let mut naive = NaiveChecker::new(&world);
     while world.events() < MAX_EVENTS && world.step().is_some() {
         naive.observe(&world);

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use raftworks_sim::fuzz::swarm;
-use raftworks_sim::{Event, EventKind, Run, Scenario, World};
+use raftworks_sim::{Event, EventKind, Run, Scenario, ScenarioWorld};
 
 const GOLDEN: &str = include_str!("../../labs/tests/digests.txt");
 
@@ -76,7 +76,7 @@ fn omitting_packets_does_not_change_the_run() {
     let profile = swarm::SwarmProfile::default();
     for seed in 0..5 {
         let scenario = Arc::new(swarm::scenario(seed, &profile));
-        let mut full = World::new(Arc::clone(&scenario), seed);
+        let mut full = ScenarioWorld::new(Arc::clone(&scenario), seed);
         let mut stripped = full.clone();
         stripped.omit_packets();
         for _ in 0..3_000 {

@@ -11,7 +11,10 @@ const FAULTS: &str = include_str!("../../docs/faults.md");
 const INTRODUCTION: &str = include_str!("../../docs/README.md");
 
 /// The source of the parser's keyword tables, which are private to the crate.
-const KEYWORD_TABLES: &str = include_str!("../src/scenario/keywords.rs");
+const KEYWORD_TABLES: &str = concat!(
+    include_str!("../src/scenario/keywords.rs"),
+    include_str!("../src/notation/keywords.rs"),
+);
 
 /// Returns the contents of every `raft` code block.
 fn examples(document: &str) -> Vec<&str> {

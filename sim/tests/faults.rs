@@ -395,7 +395,7 @@ fn rate_limit_does_not_depose_a_busy_leader() {
     for seed in 1..=5 {
         let text = format!("servers 3\nseed {seed}\n{limit}\n{clients}");
         let run = run_to(&text, 5_000_000);
-        let [.., too_many] = run.world().rejected_message_counts();
+        let [.., too_many] = run.world().coverage().rejected_message_counts();
         assert!(too_many > 100, "seed {seed}: {too_many}");
         assert!(run.world().leader().is_some());
         let terms = run.world().hosts().iter().map(|host| host.node().term());

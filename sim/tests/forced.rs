@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Property, Run, Scenario, ServerId, World};
+use raftworks_sim::{Property, Run, Scenario, ScenarioWorld, ServerId};
 
 const BASE_SCENARIO: &str = "\
 servers 6
@@ -29,7 +29,7 @@ fn run_to_end(extra_lines: &str, seed: u64) -> Run {
     run
 }
 
-fn violated(world: &World) -> Vec<Property> {
+fn violated(world: &ScenarioWorld) -> Vec<Property> {
     let found = world.violations().iter();
     found.map(|violation| violation.property).collect()
 }

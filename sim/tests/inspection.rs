@@ -29,13 +29,26 @@ fn first_upcoming_event_is_the_next_to_happen() {
         let mut seen = [0_u32; 5];
         while run.next_time().is_some_and(|time| time <= until) {
             let first = run.world().upcoming().remove(0);
+            let step = run.world().upcoming_steps().into_iter().next();
             let event = run.step_forward().expect("there is a next event").clone();
+            // A step runs before the events that are due at the same time.
+            if let Some(next) = step
+                && next
+                    .at
+                    .is_some_and(|at| first.at.is_none_or(|other| at <= other))
+            {
+                assert_eq!(next.at, Some(event.time), "{event:?} {next:?} {text}");
+                match event.kind {
+                    EventKind::Acted { action, .. } => {
+                        assert_eq!(next.step.directive, Directive::Act(action));
+                    }
+                    kind => assert!(matches!(kind, EventKind::Narrated), "{kind:?}"),
+                }
+                seen[0] += 1;
+                continue;
+            }
             assert_eq!(first.at, Some(event.time), "{event:?} {first:?} {text}");
             let (same, slot) = match (&first.kind, &event.kind) {
-                (UpcomingKind::Step(step), EventKind::Acted { action, .. }) => {
-                    (step.directive == Directive::Act(action.clone()), 0)
-                }
-                (UpcomingKind::Step(_), EventKind::Narrated) => (true, 0),
                 (
                     UpcomingKind::Write(server, write),
                     EventKind::Written {
@@ -167,7 +180,7 @@ fn since_finds_the_event_at_which_a_condition_became_true() {
     let mut run = run_of(SCENARIOS[0]);
     run.seek(5_500);
     run.seek(5_100);
-    let reached = |world: &raftworks_sim::World, slot: usize| {
+    let reached = |world: &raftworks_sim::ScenarioWorld, slot: usize| {
         let host = &world.hosts()[slot % 5];
         let index = [10, 150, 300][slot / 5];
         host.node().stable_index().0 >= index

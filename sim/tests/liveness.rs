@@ -7,7 +7,7 @@ use raftworks_sim::check::liveness::{
 };
 use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
 use raftworks_sim::fuzz::swarm;
-use raftworks_sim::{Action, Scenario, ServerId, SwarmProfile, Time, World};
+use raftworks_sim::{Action, Scenario, ScenarioWorld, ServerId, SwarmProfile, Time};
 
 const PROTECTED: &str = "option pre-vote on\noption check-quorum on\n";
 
@@ -66,7 +66,7 @@ fn losing_a_server_is_tolerated_if_the_rest_can_elect_a_leader() {
 
 /// Starts the check on an idle cluster, and then injects a fault that the check is not told about.
 fn failure_after_hidden(fault: &str) -> Option<LivenessFailure> {
-    let mut world = World::new(scenario(PROTECTED, fault), 1);
+    let mut world = ScenarioWorld::new(scenario(PROTECTED, fault), 1);
     while world.next_event_by(Time(1_700_000)).is_some() {}
     let mut checker = LivenessChecker::new(&world).expect("a healed cluster");
     while checker.observe(&world).is_none() {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Rule, Run, Scenario, World};
+use raftworks_sim::{Rule, Run, Scenario, ScenarioWorld};
 
 /// The result of running a scenario to its end.
 struct RunResult {
@@ -168,7 +168,7 @@ fn disabled_rules_never_cause_a_panic() {
             }
             let run = || {
                 let until = scenario.until;
-                let mut world = World::new(Arc::new(scenario), seed);
+                let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
                 while world.now() < until && world.events() < 60_000 && world.step().is_some() {}
                 world.events()
             };

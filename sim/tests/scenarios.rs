@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_core::Time;
 use raftworks_sim::scenario::{Directive, ExpectationChecker, ScenarioStep, parse_action};
-use raftworks_sim::{Action, Run, Scenario, World};
+use raftworks_sim::{Action, Run, Scenario, ScenarioWorld};
 
 use crate::files::scenario_files;
 
@@ -25,7 +25,7 @@ fn failures_of(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
     let mut run = Run::new(Arc::clone(scenario), seed);
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     let mut shown = BTreeSet::new();
-    let mut watch = |world: &World| {
+    let mut watch = |world: &ScenarioWorld| {
         checker.observe(world);
         shown.extend(world.caption().map(|caption| Arc::clone(&caption.text)));
     };

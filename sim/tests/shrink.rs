@@ -6,7 +6,7 @@ use raftworks_sim::check::liveness::LivenessRequirement;
 use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 use raftworks_sim::scenario::{Directive, ExpectationChecker, Schedule};
-use raftworks_sim::{Action, Rule, Scenario, Time, World};
+use raftworks_sim::{Action, Rule, Scenario, ScenarioWorld, Time};
 
 /// Wipes three of five disks, which Raft cannot survive, among many irrelevant steps and settings.
 const WIPED: &str = "\
@@ -175,7 +175,7 @@ fn generated_test_expects_the_violation() {
         let text = shrink_fully(text).as_test().to_string();
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
         assert_eq!(scenario.expectations.len(), 1, "{text}");
-        let mut world = World::new(Arc::clone(&scenario), scenario.seed);
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), scenario.seed);
         let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
         checker.observe(&world);
         while world.next_event_by(scenario.until).is_some() {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Scenario, World};
+use raftworks_sim::{Scenario, ScenarioWorld};
 
 const OPTIONS: [&str; 3] = [
     "option pre-vote on\n",
@@ -25,7 +25,7 @@ fn check(steps: &str) {
         let text =
             format!("servers 3\nuntil 20s\nclient pause 50ms\n{options}at 10ms timeout 1\n{steps}");
         let scenario = Arc::new(Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}")));
-        let mut world = World::new(Arc::clone(&scenario), subset);
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), subset);
         let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
         checker.observe(&world);
         while world.next_event_by(scenario.until).is_some() {

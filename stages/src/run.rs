@@ -5,10 +5,10 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::external::Recording;
 use raftworks_sim::fuzz::Verdict;
 use raftworks_sim::fuzz::shrink::{FailurePoint, Search};
-use raftworks_sim::{EventKind, Host, Property, Role, Scenario, ServerId, Time, World};
+use raftworks_sim::recording::Recording;
+use raftworks_sim::{EventKind, Host, Property, Role, Scenario, ScenarioWorld, ServerId, Time};
 
 use crate::api::{Call, Cluster, Rpc, Trigger};
 use crate::check::{Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker};
@@ -84,7 +84,7 @@ pub struct Outcome {
     pub failure: Option<Failure>,
     /// All calls, in order.
     pub calls: Vec<Call>,
-    pub(crate) world: World,
+    pub(crate) world: ScenarioWorld,
 }
 
 impl Plan {
@@ -171,7 +171,7 @@ fn failure_point(failure: &Failure) -> FailurePoint {
 struct Runner<'a> {
     plan: &'a Plan,
     cluster: Cluster,
-    world: World,
+    world: ScenarioWorld,
     calls: Vec<Call>,
     rules: RuleChecker,
     /// The number of the scenario's steps that have not run yet.
@@ -192,7 +192,7 @@ impl Runner<'_> {
             plan,
             cluster,
             steps_left: scenario.steps.len(),
-            world: World::new(Arc::clone(&scenario), scenario.seed),
+            world: ScenarioWorld::new(Arc::clone(&scenario), scenario.seed),
             calls: Vec::new(),
             rules: RuleChecker::new(plan),
             has_recovery: plan.recovery_at().is_some(),
@@ -468,7 +468,7 @@ impl Runner<'_> {
 }
 
 /// Returns whether `host` could win a vote that only the election restriction would deny it.
-fn can_reach_newer_log(world: &World, host: &Host) -> bool {
+fn can_reach_newer_log(world: &ScenarioWorld, host: &Host) -> bool {
     let last = |host: &Host| {
         let last = host.node().log().last();
         (last.term, last.index)

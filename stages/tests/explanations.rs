@@ -5,7 +5,7 @@ mod claims;
 use std::sync::LazyLock;
 
 use claims::{false_claims, pattern};
-use raftworks_sim::{Index, Property, ServerId, ViolationDetail, World};
+use raftworks_sim::{Index, Property, ScenarioWorld, ServerId, ViolationDetail};
 use raftworks_stages::api::{CallError, Crash};
 use raftworks_stages::check::{Failure, Problem, Unmet};
 use raftworks_stages::explain::{
@@ -471,7 +471,7 @@ fn a_call_that_does_not_return_has_no_state_after_it() {
 #[test]
 fn an_event_has_either_a_call_or_a_caption() {
     let replay = &Case::named("heartbeats-always-empty").replay;
-    let mut world = World::new(replay.recording.scenario(), replay.recording.seed());
+    let mut world = ScenarioWorld::new(replay.recording.scenario(), replay.recording.seed());
     let mut captions = Vec::new();
     while let Some(event) = world.step() {
         let moment = event.number + 1;

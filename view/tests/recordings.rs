@@ -8,10 +8,13 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_sim::external::{
     Capabilities, External, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Output,
-    Recording, RecordingError, ReportedFailure, Setup, StepResult,
+    Setup, StepResult,
 };
 use raftworks_sim::fuzz::external::{self, Filter};
-use raftworks_sim::{Action, Host, PROPERTIES, Property, Role, Run, Scenario, Time, World};
+use raftworks_sim::recording::{Recording, RecordingError, ReportedFailure};
+use raftworks_sim::{
+    Action, Host, PROPERTIES, Property, Requirement, Role, Run, Scenario, ScenarioWorld, Time,
+};
 use raftworks_view::app::commands::{UiCommand, all_commands, context_commands};
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions};
 use raftworks_view::cluster::{ClusterLayout, DrawOptions, ElectionTimers, Viewport, draw_cluster};
@@ -43,7 +46,7 @@ fn play_unverified(text: &str) -> Result<RecordedRun, RecordingError> {
     Ok(review.finish())
 }
 
-fn paused(world: &World) -> Playhead {
+fn paused(world: &ScenarioWorld) -> Playhead {
     Playhead {
         time_us: world.now().0,
         playing: false,
@@ -77,7 +80,7 @@ fn svg(recorded: &RecordedRun, subject: ImageSubject) -> String {
     recorded.animation(&options).to_svg(None)
 }
 
-fn drawing(world: &World) -> String {
+fn drawing(world: &ScenarioWorld) -> String {
     let layout = ClusterLayout::new(Viewport::default(), world.hosts().len(), 0..1);
     let parts = draw_cluster(world, &layout, &DrawOptions::default());
     let texts = parts
@@ -329,7 +332,10 @@ fn a_property_that_was_not_evaluated_never_counts_as_checked() {
             .filter(|property| view.checked.contains(&property.name()))
         {
             assert!(world.evaluations(property) > 0, "{property:?}");
-            assert_eq!(world.capabilities().unwrap().missing_for(property), None);
+            assert_eq!(
+                Requirement::missing_for(property, &world.capabilities().unwrap()),
+                None
+            );
             assert!(
                 world
                     .violations()
@@ -342,7 +348,7 @@ fn a_property_that_was_not_evaluated_never_counts_as_checked() {
 
 #[test]
 fn state_that_is_not_reported_is_not_shown() {
-    let field_names = |world: &World| {
+    let field_names = |world: &ScenarioWorld| {
         let server = Selection::Server(world.hosts()[0].id());
         let InspectorView::Server { fields, .. } = inspector(world, 0, server) else {
             panic!("no server");

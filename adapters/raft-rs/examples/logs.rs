@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex};
 use raft_rs_adapter::RaftRs;
 use raftworks_harness::Adapter;
 use raftworks_sim::external::External;
-use raftworks_sim::{Scenario, World};
+use raftworks_sim::{Scenario, ScenarioWorld};
 use slog::{Drain, Duplicate, FnValue, Level, Logger, Record, o};
 
 const SCENARIO: &str = "
@@ -50,10 +50,10 @@ fn main() -> Result<(), Box<dyn Error>> {
             RaftRs::with_logger(setup, disk, io, &loggers[setup.id as usize - 1])
         },
     )));
-    run(World::new(Arc::new(scenario), seed))
+    run(ScenarioWorld::new(Arc::new(scenario), seed))
 }
 
-fn run(mut world: World) -> Result<(), Box<dyn Error>> {
+fn run(mut world: ScenarioWorld) -> Result<(), Box<dyn Error>> {
     let mut last_term = 0;
     while let Some(time) = world
         .next_time()

@@ -191,7 +191,7 @@ pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
 
 /// Hashes a seed together with its digest.
 fn hash_seed_and_digest(seed: u64, digest: u64) -> u64 {
-    raftworks_sim::replay::digest::avalanche(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ digest)
+    raftworks_sim::digest::avalanche(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ digest)
 }
 
 fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {

@@ -7,12 +7,14 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use raftworks_harness::{Harness, Trial};
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
-use raftworks_sim::external::Requirement;
+use raftworks_sim::check::safety::Requirement;
 use raftworks_sim::fuzz::shrink::ShrinkTarget;
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
 use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
 use raftworks_sim::scenario::{Directive, ExpectationChecker};
-use raftworks_sim::{Action, Coverage, Property, Protection, Rule, Scenario, Setting, World};
+use raftworks_sim::{
+    Action, Coverage, Property, Protection, Rule, Scenario, ScenarioWorld, Setting,
+};
 use serde_json::{Value, json};
 
 use crate::shrink::parse_property;
@@ -138,7 +140,7 @@ impl FuzzSource {
         if let Some(target) = self.target {
             let capabilities = harness.implementation().capabilities();
             let missing = match self.property() {
-                Some(property) => capabilities.missing_for(property),
+                Some(property) => Requirement::missing_for(property, &capabilities),
                 None => (!capabilities.reports_status).then_some(Requirement::Status),
             };
             if let Some(reason) = missing {
@@ -308,7 +310,7 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
 
 /// Runs a scenario from a file, and also checks its expectations.
 fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
-    let mut world = World::new(Arc::clone(scenario), seed);
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
     world.omit_packets();
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     checker.observe(&world);

@@ -10,7 +10,7 @@ use raftworks_labs::crdt::comparison::{
     APPS, CrdtComparison, DisplayValue, ExampleApp, RequestCounts, SyncTraffic, SystemHistory,
     SystemReport, compare, compare_sync_protocols,
 };
-use raftworks_sim::{Run, Scenario, ServerId, World};
+use raftworks_sim::{Run, Scenario, ScenarioWorld, ServerId};
 use serde_json::{Value, json};
 
 use super::table::{cells, table};
@@ -80,7 +80,7 @@ pub(crate) fn run(arguments: &CrdtArguments) -> Result<u8, String> {
     let seed = arguments
         .seed
         .or(cluster.as_ref().map(|scenario| scenario.seed));
-    let cluster = cluster.map(|scenario| World::new(Arc::new(scenario), 1));
+    let cluster = cluster.map(|scenario| ScenarioWorld::new(Arc::new(scenario), 1));
     let mut exit_code = SUCCESS;
     let named = custom
         .as_ref()

@@ -1,7 +1,9 @@
 //! Serializes a simulator event as one JSON line. The field names are documented in `docs/json.md`.
 
 use raftworks_sim::check::coverage::decision_labels;
-use raftworks_sim::{Address, Author, Effect, Event, EventKind, LossReason, MessageId, World};
+use raftworks_sim::{
+    Address, Author, Effect, Event, EventKind, LossReason, MessageId, ScenarioWorld,
+};
 use serde_json::{Map, Value, json};
 
 /// Returns the JSON object for `event`. `caption` is the caption that the event showed, if any.
@@ -28,7 +30,7 @@ pub(super) fn json_line(event: &Event, caption: Option<&str>) -> Value {
 }
 
 /// Returns the number of captions shown so far.
-pub(super) fn caption_count(world: &World) -> u32 {
+pub(super) fn caption_count(world: &ScenarioWorld) -> u32 {
     world.caption().map_or(0, |caption| caption.number)
 }
 

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::{Run, Time, World};
+use raftworks_sim::{Run, ScenarioWorld, Time};
 use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
 use raftworks_view::explain::status::{Claim, cluster_status};
 use raftworks_view::i18n;
@@ -61,7 +61,7 @@ struct Status {
 }
 
 impl Status {
-    fn new(world: &World) -> Status {
+    fn new(world: &ScenarioWorld) -> Status {
         let status = cluster_status(world);
         let claims = status.claims.into_iter();
         let (line, details) = claims.partition(Claim::is_fault_or_leadership);

@@ -25,7 +25,7 @@ use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_sim::check::liveness::RecoveryMonitor;
 use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Run, Scenario, Time, World};
+use raftworks_sim::{Run, Scenario, ScenarioWorld, Time};
 
 use crate::input::{STANDARD_INPUT, io_error};
 use crate::output::{self, print, print_json, status, success_if};
@@ -263,7 +263,7 @@ impl<'a> EventLog<'a> {
     }
 
     /// Appends the latest event.
-    fn write(&mut self, world: &World, has_new_caption: bool) -> Result<(), String> {
+    fn write(&mut self, world: &ScenarioWorld, has_new_caption: bool) -> Result<(), String> {
         let Some(event) = world.last_event() else {
             return Ok(());
         };

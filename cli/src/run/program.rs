@@ -5,10 +5,11 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use raftworks_harness::{Harness, Report, Trial};
-use raftworks_sim::World;
-use raftworks_sim::external::{NodeErrorKind, Recording};
+use raftworks_sim::ScenarioWorld;
+use raftworks_sim::external::NodeErrorKind;
 use raftworks_sim::fuzz::InconclusiveReason;
 use raftworks_sim::fuzz::external::{Failure, Monitor};
+use raftworks_sim::recording::Recording;
 use raftworks_sim::scenario::ExpectationResult;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
@@ -21,7 +22,7 @@ pub(super) struct ProgramMonitor<'a> {
     harness: &'a Harness,
     monitor: Monitor<'a>,
     /// The cluster at that failure. The run itself continues, as it does with the core.
-    at_failure: Option<World>,
+    at_failure: Option<ScenarioWorld>,
 }
 
 /// The result of a program's run.
@@ -35,7 +36,7 @@ pub(crate) struct ProgramResult {
 }
 
 impl<'a> ProgramMonitor<'a> {
-    pub(super) fn new(harness: &'a Harness, world: &World) -> ProgramMonitor<'a> {
+    pub(super) fn new(harness: &'a Harness, world: &ScenarioWorld) -> ProgramMonitor<'a> {
         let mut monitor = ProgramMonitor {
             harness,
             monitor: Monitor::new(harness.filter(), u64::MAX),
@@ -45,7 +46,7 @@ impl<'a> ProgramMonitor<'a> {
         monitor
     }
 
-    pub(super) fn observe(&mut self, world: &World) {
+    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
         if self.at_failure.is_none() {
             self.monitor.observe(world);
             self.at_failure = self.monitor.is_over().then(|| world.clone());
@@ -55,7 +56,7 @@ impl<'a> ProgramMonitor<'a> {
     /// Confirms the failure, if there is one. Fails if the program broke the protocol.
     pub(super) fn finish(
         self,
-        world: &World,
+        world: &ScenarioWorld,
         expectations: &[ExpectationResult],
     ) -> Result<ProgramResult, String> {
         let last = self.at_failure.unwrap_or_else(|| world.clone());

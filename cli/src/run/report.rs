@@ -8,7 +8,7 @@ use raftworks_sim::analysis::report::{
 };
 use raftworks_sim::check::liveness::NAME;
 use raftworks_sim::fuzz::Verdict;
-use raftworks_sim::{Protection, Rule, World};
+use raftworks_sim::{Protection, Rule, ScenarioWorld};
 use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::i18n::time;
 use serde::Serialize;
@@ -67,8 +67,8 @@ struct AttackReport {
 }
 
 impl AttackReport {
-    fn from_world(world: &World) -> Option<AttackReport> {
-        let [forged, replayed, expired, rate_limited] = world.rejected_message_counts();
+    fn from_world(world: &ScenarioWorld) -> Option<AttackReport> {
+        let [forged, replayed, expired, rate_limited] = world.coverage().rejected_message_counts();
         let report = AttackReport {
             commands_read: world.commands_read(),
             commands_hidden: world.commands_hidden(),
@@ -408,7 +408,7 @@ fn add_recovery(out: &mut String, result: &RunResult) {
     }
 }
 
-fn add_attack(out: &mut String, world: &World) {
+fn add_attack(out: &mut String, world: &ScenarioWorld) {
     let (read, hidden) = (world.commands_read(), world.commands_hidden());
     if read + hidden > 0 {
         let read = counted(read as usize, "command");
@@ -417,7 +417,7 @@ fn add_attack(out: &mut String, world: &World) {
             "an eavesdropper read {read}; {hidden} stayed encrypted"
         );
     }
-    let rejected = world.rejected_message_counts().into_iter().zip([
+    let rejected = world.coverage().rejected_message_counts().into_iter().zip([
         "forged",
         "replayed",
         "expired",

@@ -2,8 +2,7 @@
 //! was due, or its time or trigger condition was never reached.
 
 use raftworks_sim::scenario::Schedule;
-use raftworks_sim::world::UpcomingKind;
-use raftworks_sim::{Action, Author, Event, EventKind, Scenario, World};
+use raftworks_sim::{Action, Author, Event, EventKind, Scenario, ScenarioWorld, UpcomingStep};
 use serde::Serialize;
 
 /// An action that could not be performed.
@@ -48,17 +47,14 @@ fn lines_of(action: &Action, scenario: &Scenario) -> Vec<u32> {
 
 /// Returns the sorted lines whose trigger never fired or is due after the end of the run. The
 /// `then` lines that depend on them are not included.
-pub(crate) fn untriggered_lines(world: &World) -> Vec<u32> {
+pub(crate) fn untriggered_lines(world: &ScenarioWorld) -> Vec<u32> {
     let scenario = world.scenario();
-    let upcoming = world.upcoming().into_iter();
-    let never = upcoming.filter(|next| next.at.is_none_or(|time| time > scenario.until));
-    let lines = never.filter_map(|next| match next.kind {
-        UpcomingKind::Step(step) if next.at.is_none() || !repeats(scenario, step.line) => {
-            Some(step.line)
-        }
-        _ => None,
-    });
-    let mut lines: Vec<u32> = lines.collect();
+    let is_untriggered = |next: &UpcomingStep| match next.at {
+        None => true,
+        Some(time) => time > scenario.until && !repeats(scenario, next.step.line),
+    };
+    let untriggered = world.upcoming_steps().into_iter().filter(is_untriggered);
+    let mut lines: Vec<u32> = untriggered.map(|next| next.step.line).collect();
     lines.sort_unstable();
     lines
 }

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use raftworks_sim::Scenario;
-use raftworks_sim::external::{NodeErrorKind, Recording};
+use raftworks_sim::external::NodeErrorKind;
 use raftworks_sim::fuzz::external::{self, FailureKind};
 use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
+use raftworks_sim::recording::Recording;
 
 use super::{Harness, environment};
 use crate::report::{Failure, Report, shorten};

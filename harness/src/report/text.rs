@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
 
 use raftworks_sim::check::liveness;
-use raftworks_sim::external::Requirement;
+use raftworks_sim::check::safety::Requirement;
 use raftworks_sim::fuzz::external::FailureKind;
 use raftworks_sim::{PROPERTIES, Property, Scenario};
 
@@ -165,7 +165,7 @@ impl Report {
 
     fn reason_not_checked(&self, property: Option<Property>) -> Option<String> {
         let missing = match property {
-            Some(property) => self.capabilities.missing_for(property),
+            Some(property) => Requirement::missing_for(property, &self.capabilities),
             None if self.capabilities.reports_status => None,
             None => Some(Requirement::Status),
         };

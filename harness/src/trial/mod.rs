@@ -4,10 +4,11 @@ mod servers;
 
 use std::sync::Arc;
 
-use raftworks_sim::external::{Output, Recording, Setup, TapeStep};
+use raftworks_sim::external::{Output, Setup, TapeStep};
 use raftworks_sim::fuzz::external::{self, Outcome};
 use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
-use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, Violation, World};
+use raftworks_sim::recording::Recording;
+use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, ScenarioWorld, Violation};
 
 /// The summary of one run. See [`Trial`].
 #[derive(Clone, Debug)]
@@ -116,7 +117,7 @@ impl Trial {
 }
 
 impl Life {
-    pub(crate) fn all(world: &World) -> Vec<Life> {
+    pub(crate) fn all(world: &ScenarioWorld) -> Vec<Life> {
         let lives = world.tapes().map(|tape| Life {
             setup: tape.setup().clone(),
             steps: tape.steps(),

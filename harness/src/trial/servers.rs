@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use raftworks_sim::external::Output;
-use raftworks_sim::{Host, ServerId, World};
+use raftworks_sim::{Host, ScenarioWorld, ServerId};
 
 use super::{Life, outputs};
 
@@ -12,7 +12,7 @@ use super::{Life, outputs};
 const RECENT_US: u64 = 1_000_000;
 
 /// Returns one line per server. A cluster that is stuck shows its cause in who still sends what.
-pub(super) fn describe(world: &World, lives: &[Life]) -> Vec<String> {
+pub(super) fn describe(world: &ScenarioWorld, lives: &[Life]) -> Vec<String> {
     let describe = |host: &Host| {
         let id = host.id();
         if !host.is_up() {
@@ -26,7 +26,7 @@ pub(super) fn describe(world: &World, lives: &[Life]) -> Vec<String> {
     world.hosts().iter().map(describe).collect()
 }
 
-fn state(world: &World, host: &Host) -> String {
+fn state(world: &ScenarioWorld, host: &Host) -> String {
     let node = host.node();
     let capabilities = world.capabilities().unwrap_or_default();
     let mut parts = Vec::new();

@@ -10,7 +10,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_sim::{
-    Address, Effect, Event, EventKind, Host, Index, MessageId, Scenario, ServerId, World,
+    Address, Effect, Event, EventKind, Host, Index, MessageId, Scenario, ScenarioWorld, ServerId,
 };
 
 use super::metric::Metric;
@@ -214,7 +214,7 @@ impl LatencyBreakdown {
 }
 
 /// Returns the total time in which clients had a request outstanding, and in which they had none.
-fn busy_and_idle_us(world: &World, end_us: u64) -> (u64, u64) {
+fn busy_and_idle_us(world: &ScenarioWorld, end_us: u64) -> (u64, u64) {
     let (mut busy_until_us, mut busy_us) = (BTreeMap::new(), 0);
     for record in world.history().records() {
         let until_us = record.ended().map_or(end_us, |ended| ended.time.0);
@@ -266,7 +266,7 @@ struct CausalGraph {
 }
 
 impl CausalGraph {
-    fn add_last_event(&mut self, world: &World) {
+    fn add_last_event(&mut self, world: &ScenarioWorld) {
         use DelaySource::{Bandwidth, Clients, Disks, LeaderDisk, Network, Stalls, StateMachine};
 
         let Some(event) = world.last_event() else {
@@ -322,7 +322,7 @@ impl CausalGraph {
         self.track_input(world, event);
     }
 
-    fn track_input(&mut self, world: &World, event: &Event) {
+    fn track_input(&mut self, world: &ScenarioWorld, event: &Event) {
         let (server, mut kind) = match event.kind {
             EventKind::Delivered {
                 message:
@@ -354,7 +354,7 @@ impl CausalGraph {
         inputs.cause = inputs.cause.max(Some((kind, event.number)));
     }
 
-    fn track_messages(&mut self, world: &World, sent: &[MessageId], now: u64) {
+    fn track_messages(&mut self, world: &ScenarioWorld, sent: &[MessageId], now: u64) {
         for id in sent {
             let Some(message) = world.in_flight_message(*id) else {
                 continue;
@@ -369,7 +369,7 @@ impl CausalGraph {
         }
     }
 
-    fn track_commits(&mut self, world: &World, event: u64) {
+    fn track_commits(&mut self, world: &ScenarioWorld, event: u64) {
         self.commits.resize(world.hosts().len(), Vec::new());
         for (host, commits) in world.hosts().iter().zip(&mut self.commits) {
             let current = host.committed();
@@ -385,7 +385,7 @@ impl CausalGraph {
     }
 
     /// Returns the event in which a server learned that its last applied entry is committed.
-    fn commit_of_last_applied(&self, world: &World, server: ServerId) -> Option<u64> {
+    fn commit_of_last_applied(&self, world: &ScenarioWorld, server: ServerId) -> Option<u64> {
         let applied = world.host(server)?.node().last_applied();
         let host_index = world.hosts().iter().position(|host| host.id() == server)?;
         let commits = self.commits.get(host_index)?;

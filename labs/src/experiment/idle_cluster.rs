@@ -4,7 +4,9 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Action, ElectionReason, Note, Scenario, Selector, ServerId, Time, World};
+use raftworks_sim::{
+    Action, ElectionReason, Note, Scenario, ScenarioWorld, Selector, ServerId, Time,
+};
 
 use super::outage::{can_commit, heartbeat_phase};
 
@@ -78,13 +80,13 @@ pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool,
 }
 
 struct IdleRun {
-    world: World,
+    world: ScenarioWorld,
     until: Time,
 }
 
 impl IdleRun {
     fn new(scenario: &Arc<Scenario>, seed: u64) -> IdleRun {
-        let mut world = World::new(Arc::clone(scenario), seed);
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
         world.omit_packets();
         world.record_downtime();
         IdleRun {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{Effect, Note, OperationRecord, Scenario, Time, World};
+use raftworks_sim::{Effect, Note, OperationRecord, Scenario, ScenarioWorld, Time};
 use serde::{Deserialize, Serialize};
 
 use super::outage::{outages, run_to_end, with_heartbeat_phase};
@@ -76,7 +76,7 @@ impl Metric {
     pub fn measure(self, scenario: &Scenario, seed: u64) -> Vec<f64> {
         let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
         // Returns a total over all events, and the length of the run in seconds.
-        let count = |count_in: fn(&World) -> Option<usize>| {
+        let count = |count_in: fn(&ScenarioWorld) -> Option<usize>| {
             let mut total = 0;
             let world = run_to_end(&scenario, seed, |world| {
                 total += count_in(world).unwrap_or(0);
@@ -98,7 +98,7 @@ impl Metric {
 }
 
 /// Returns the time at which a finished run ended, which is early if it was cut short.
-fn end_of(world: &World) -> Time {
+fn end_of(world: &ScenarioWorld) -> Time {
     let until = world.scenario().until;
     let is_cut_short =
         world.abort_reason().is_some() || world.next_time().is_some_and(|time| time <= until);
@@ -107,7 +107,7 @@ fn end_of(world: &World) -> Time {
 
 /// Returns the latency of each request. A request that is still pending is left out, unless it has
 /// already waited more than twice as long as any that succeeded.
-fn latencies_ms(world: &World) -> Vec<f64> {
+fn latencies_ms(world: &ScenarioWorld) -> Vec<f64> {
     let since = |record: &OperationRecord, end: Time| end.0.saturating_sub(record.invoked.time.0);
     let latency_us = |record: &OperationRecord| match record.status {
         OperationStatus::Completed { at, .. } => Some(since(record, at.time)),
@@ -137,7 +137,7 @@ pub(super) fn success_share(scenario: &Scenario, seed: u64) -> Option<f64> {
     Some(successes_ms.len() as f64 / due.count() as f64)
 }
 
-fn requests_completed(world: &World) -> Option<usize> {
+fn requests_completed(world: &ScenarioWorld) -> Option<usize> {
     let effects = world.last_event()?.effects.iter();
     Some(
         effects
@@ -146,7 +146,7 @@ fn requests_completed(world: &World) -> Option<usize> {
     )
 }
 
-fn elections_started(world: &World) -> Option<usize> {
+fn elections_started(world: &ScenarioWorld) -> Option<usize> {
     let notes = world.last_event()?.notes.iter();
     Some(
         notes
@@ -155,7 +155,7 @@ fn elections_started(world: &World) -> Option<usize> {
     )
 }
 
-fn messages_sent(world: &World) -> Option<usize> {
+fn messages_sent(world: &ScenarioWorld) -> Option<usize> {
     Some(world.last_event()?.sent.len())
 }
 

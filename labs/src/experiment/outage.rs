@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::check::downtime::Downtime;
-use raftworks_sim::{Host, Scenario, ServerId, World};
+use raftworks_sim::{Host, Scenario, ScenarioWorld, ServerId};
 use serde::{Deserialize, Serialize};
 
 /// The number of events after which a run is cut short.
@@ -84,8 +84,8 @@ pub(super) fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
 pub(crate) fn run_to_end(
     scenario: &Arc<Scenario>,
     seed: u64,
-    mut observe: impl FnMut(&World),
-) -> World {
+    mut observe: impl FnMut(&ScenarioWorld),
+) -> ScenarioWorld {
     let mut world = new_world(scenario, seed);
     world.record_downtime();
     while has_next_event(&world, scenario) {
@@ -96,18 +96,18 @@ pub(crate) fn run_to_end(
 }
 
 /// Returns whether a leader is completing writes. `world` must record its downtime.
-pub(crate) fn can_commit(world: &World) -> bool {
+pub(crate) fn can_commit(world: &ScenarioWorld) -> bool {
     let downtime = world.downtime();
     downtime.is_some_and(|downtime| downtime.unavailable_since().is_none())
 }
 
-fn new_world(scenario: &Arc<Scenario>, seed: u64) -> World {
-    let mut world = World::new(Arc::clone(scenario), seed);
+fn new_world(scenario: &Arc<Scenario>, seed: u64) -> ScenarioWorld {
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
     world.omit_packets();
     world
 }
 
-fn has_next_event(world: &World, scenario: &Scenario) -> bool {
+fn has_next_event(world: &ScenarioWorld, scenario: &Scenario) -> bool {
     world.next_time().is_some_and(|time| time <= scenario.until) && world.events() < MAX_EVENTS
 }
 
@@ -115,14 +115,14 @@ fn is_running(host: &Host) -> bool {
     host.is_up() && !host.is_paused()
 }
 
-fn running_leader(world: &World) -> Option<ServerId> {
+fn running_leader(world: &ScenarioWorld) -> Option<ServerId> {
     let leader = world.host(world.leader()?)?;
     is_running(leader).then(|| leader.id())
 }
 
 /// Returns whether all running members know the leader. Removed servers never hear from it, and
 /// are ignored.
-fn all_follow_leader(world: &World) -> bool {
+fn all_follow_leader(world: &ScenarioWorld) -> bool {
     let Some(leader) = running_leader(world) else {
         return false;
     };

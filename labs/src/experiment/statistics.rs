@@ -5,8 +5,8 @@
 //! bootstrap). Samples that are compared come from the same seeds and are resampled together (a
 //! paired bootstrap), which detects differences much smaller than the variation between runs.
 
-use raftworks_sim::SplitMix64;
-use raftworks_sim::world::settings::{DelayDistribution, DistributionShape};
+use raftworks_sim::DelayDistribution;
+use raftworks_sim::{DistributionShape, SplitMix64};
 
 /// Number of seconds in an average year of 365.25 days.
 pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;

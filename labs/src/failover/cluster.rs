@@ -5,10 +5,10 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{InitialLink, ScenarioStep};
-use raftworks_sim::world::settings::DistributionShape;
 use raftworks_sim::{
-    Action, ClusterSettings, DelayDistribution, DiskFault, Fault, Host, LinkChange, LinkSettings,
-    MemberSettings, Quorums, Scenario, Selector, ServerId, ServerOverride, Setting, Time, World,
+    Action, ClusterSettings, DelayDistribution, DiskFault, DistributionShape, Fault, Host,
+    LinkChange, LinkSettings, MemberSettings, Quorums, Scenario, ScenarioWorld, Selector, ServerId,
+    ServerOverride, Setting, Time,
 };
 
 use super::leader_crash::TimeoutRange;
@@ -42,7 +42,7 @@ pub struct Cluster {
 impl Cluster {
     /// Takes the current settings from a world. During a membership change, it takes the new
     /// members.
-    pub fn of(world: &World) -> Cluster {
+    pub fn of(world: &ScenarioWorld) -> Cluster {
         let mut settings = ClusterSettings {
             clients: Vec::new(),
             logs: Vec::new(),
@@ -72,7 +72,7 @@ impl Cluster {
     /// Takes the settings that a scenario has after its steps at time zero.
     pub fn at_start(scenario: Arc<Scenario>) -> Cluster {
         let seed = scenario.seed;
-        let mut world = World::new(scenario, seed);
+        let mut world = ScenarioWorld::new(scenario, seed);
         while world.next_event_by(Time(0)).is_some() {}
         Cluster::of(&world)
     }
@@ -349,7 +349,7 @@ impl Cluster {
 }
 
 /// Returns the members according to the leader, or else the server with the most recent log.
-fn current_members(world: &World) -> Option<MemberSettings> {
+fn current_members(world: &ScenarioWorld) -> Option<MemberSettings> {
     let members_of = |host: &Host| host.node().configuration().members().cloned();
     let informed = world
         .hosts()

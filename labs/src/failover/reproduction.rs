@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use raftworks_sim::{Run, World};
+use raftworks_sim::{Run, ScenarioWorld};
 use raftworks_view::app::share_link::{LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 
@@ -62,7 +62,7 @@ impl LabParameters for Figure16Parameters {
         Vec::new()
     }
 
-    fn from_query(_: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+    fn from_query(_: &Pairs, _: &ScenarioWorld) -> Result<Option<Self>, LinkError> {
         Ok(None)
     }
 }

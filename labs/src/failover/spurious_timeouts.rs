@@ -5,8 +5,7 @@
 //! timeout of 180 ms and 1% loss, three heartbeats must be lost, so each heartbeat starts such a
 //! streak with a probability of one in a million. That is 630 timeouts per follower and year.
 
-use raftworks_sim::world::settings::DistributionShape;
-use raftworks_sim::{DelayDistribution, LinkSettings};
+use raftworks_sim::{DelayDistribution, DistributionShape, LinkSettings};
 
 use super::cluster::Cluster;
 use crate::experiment::statistics::{SECONDS_PER_YEAR, median_delay_us};

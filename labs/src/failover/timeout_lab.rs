@@ -1,10 +1,10 @@
 //! The timeout lab, a playground page that recommends election timeouts for the user's cluster. The
 //! user can replace its network and disk latencies with their own measurements.
 
-use raftworks_sim::scenario::{DisplayMicros, parse_time};
-use raftworks_sim::{Action, Run, World};
-use raftworks_view::app::share_link;
-use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
+use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::scenario::parse_time;
+use raftworks_sim::{Action, Run, ScenarioWorld};
+use raftworks_view::app::share_link::{self, ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::markup;
 
@@ -133,7 +133,7 @@ impl LabParameters for TimeoutParameters {
         vec![(CONDITIONS_PARAM, words.join(" "))]
     }
 
-    fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs, _: &ScenarioWorld) -> Result<Option<Self>, LinkError> {
         parse_parameter(query, CONDITIONS_PARAM, TimeoutParameters::parse)
     }
 }

@@ -1,6 +1,6 @@
 //! Lists the playground's labs and their sections, each with the example on which it opens.
 
-use raftworks_sim::World;
+use raftworks_sim::ScenarioWorld;
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{LinkError, Pairs};
@@ -37,7 +37,7 @@ pub struct Section {
     /// The scenario on which the section opens. `None` if the section brings its own runs.
     pub example: Option<&'static str>,
     /// Converts URL parameters to the UI change that sets them.
-    restore: fn(Tab, &Pairs, &World) -> Result<Option<UiChange>, LinkError>,
+    restore: fn(Tab, &Pairs, &ScenarioWorld) -> Result<Option<UiChange>, LinkError>,
 }
 
 /// The texts of a [`Section`].
@@ -208,7 +208,7 @@ pub fn commands() -> Vec<CommandItem> {
 
 /// Returns the UI change that restores the lab parameters in a URL fragment. Fails if the fragment
 /// is malformed, or a parameter is invalid for the cluster in `world`.
-pub fn restore_from_url(fragment: &str, world: &World) -> Result<UiChange, LinkError> {
+pub fn restore_from_url(fragment: &str, world: &ScenarioWorld) -> Result<UiChange, LinkError> {
     let query = share_link::pairs(fragment)?;
     let change = match share_link::tab(fragment, &LAB_TABS).and_then(find) {
         Some((_, section)) => (section.restore)(section.tab, &query, world)?,
@@ -220,12 +220,16 @@ pub fn restore_from_url(fragment: &str, world: &World) -> Result<UiChange, LinkE
 fn restore<P: LabParameters>(
     _: Tab,
     query: &Pairs,
-    world: &World,
+    world: &ScenarioWorld,
 ) -> Result<Option<UiChange>, LinkError> {
     Ok(P::from_query(query, world)?.map(P::into_change))
 }
 
-fn restore_question(tab: Tab, query: &Pairs, world: &World) -> Result<Option<UiChange>, LinkError> {
+fn restore_question(
+    tab: Tab,
+    query: &Pairs,
+    world: &ScenarioWorld,
+) -> Result<Option<UiChange>, LinkError> {
     let question = QuorumQuestion::initial(tab, world).unwrap_or_default();
     Ok(question
         .with_query(query, world)?

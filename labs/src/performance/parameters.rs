@@ -1,7 +1,7 @@
 //! Defines what the user can choose in the performance lab, such as the metric to measure and the
 //! settings to compare. These choices are stored as URL parameters.
 
-use raftworks_sim::World;
+use raftworks_sim::ScenarioWorld;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
@@ -88,7 +88,7 @@ impl LabParameters for PerformanceParameters {
         query
     }
 
-    fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs, _: &ScenarioWorld) -> Result<Option<Self>, LinkError> {
         let goal = parse_parameter(query, METRIC_PARAM, |name| {
             let goal = PerformanceGoal::all().find(|goal| goal.name() == name);
             goal.ok_or((

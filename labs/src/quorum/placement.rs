@@ -3,9 +3,11 @@
 //! A write commits as soon as the fastest quorum has stored it, so in a cluster that spans several
 //! sites, the latency depends on where the leader is.
 
-use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::world::settings::DistributionShape;
-use raftworks_sim::{Backoff, Configuration, DelayDistribution, Host, Index, ServerId, World};
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::{
+    Backoff, Configuration, DelayDistribution, DistributionShape, Host, Index, ScenarioWorld,
+    ServerId,
+};
 
 use crate::experiment::statistics::median_delay_us;
 
@@ -19,7 +21,7 @@ const APPEND_BYTES: u64 = 80;
 /// The estimate uses median link, disk and poll delays, and the time to transmit a small write.
 /// Apart from the current leader, a server is suitable only if it would win the election that a
 /// leadership transfer starts.
-pub fn rank_leaders(world: &World, configuration: &Configuration) -> Vec<(ServerId, u64)> {
+pub fn rank_leaders(world: &ScenarioWorld, configuration: &Configuration) -> Vec<(ServerId, u64)> {
     let estimate = |host: &Host| {
         let id = host.id();
         ack_latency_us(world, id, id)?;
@@ -40,7 +42,7 @@ pub fn rank_leaders(world: &World, configuration: &Configuration) -> Vec<(Server
 }
 
 /// Returns whether `host` could be elected, through a transfer if there is a working leader.
-fn could_take_over(world: &World, configuration: &Configuration, host: &Host) -> bool {
+fn could_take_over(world: &ScenarioWorld, configuration: &Configuration, host: &Host) -> bool {
     let (analysis, id, node) = (QuorumAnalysis::new(world), host.id(), host.node());
     let may_lead = configuration.is_voter(id) && node.config().campaigns;
     let leader = world.leader().and_then(|leader| world.host(leader));
@@ -57,7 +59,7 @@ fn could_take_over(world: &World, configuration: &Configuration, host: &Host) ->
 }
 
 /// Returns whether `candidate` is certain to start another election before it has `voter`'s vote.
-fn is_vote_always_late(world: &World, candidate: &Host, voter: ServerId) -> bool {
+fn is_vote_always_late(world: &ScenarioWorld, candidate: &Host, voter: ServerId) -> bool {
     let (id, config) = (candidate.id(), candidate.node().config());
     let shortest_us = |delay: DelayDistribution| match delay.shape {
         DistributionShape::Uniform => delay.min_us,
@@ -78,7 +80,7 @@ fn is_vote_always_late(world: &World, candidate: &Host, voter: ServerId) -> bool
 
 /// Returns the time from the leader receiving a write until it knows that `server` has stored it,
 /// or `None` if `server` cannot store it.
-fn ack_latency_us(world: &World, leader: ServerId, server: ServerId) -> Option<u64> {
+fn ack_latency_us(world: &ScenarioWorld, leader: ServerId, server: ServerId) -> Option<u64> {
     let can_store = QuorumAnalysis::new(world).can_contribute(leader, server, Contribution::Store);
     let host = world.host(server).filter(|_| can_store)?;
     // Each write and each message waits for a poll.
@@ -121,12 +123,12 @@ mod tests {
         link 1 <-> 4 latency 30ms\nlink 1 <-> 5 latency 30ms\nlink 2 <-> 3 latency 30ms\n\
         link 2 <-> 4 latency 30ms\nlink 2 <-> 5 latency 30ms\nuntil 3s\n";
 
-    fn world(more: &str) -> World {
+    fn world(more: &str) -> ScenarioWorld {
         let scenario = Scenario::parse(&[SITES, more].concat()).unwrap();
-        World::new(Arc::new(scenario), 1)
+        ScenarioWorld::new(Arc::new(scenario), 1)
     }
 
-    fn ranking(world: &World) -> Vec<(ServerId, u64)> {
+    fn ranking(world: &ScenarioWorld) -> Vec<(ServerId, u64)> {
         rank_leaders(world, world.hosts()[0].node().configuration())
     }
 

@@ -5,8 +5,10 @@
 //! its own replacement: if it can send but not receive, its heartbeats keep resetting the election
 //! timers, and only CheckQuorum makes it step down (dissertation §6.2).
 
-use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{Backoff, Body, DeliveryOutcome, Host, Packet, Position, ServerId, World};
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::{
+    Backoff, Body, DeliveryOutcome, Host, Packet, Position, ScenarioWorld, ServerId,
+};
 
 use super::timers;
 use super::tolerance::{QuorumSystem, VoterMask, singletons};
@@ -70,7 +72,7 @@ impl ClusterState {
 
     /// Captures the state of `world`. Servers that the leader replicates to are assumed to have
     /// caught up with it.
-    pub fn of(world: &World) -> ClusterState {
+    pub fn of(world: &ScenarioWorld) -> ClusterState {
         let analysis = QuorumAnalysis::new(world);
         let servers = |predicate: &dyn Fn(&Host) -> bool| -> Vec<ServerId> {
             let hosts = world.hosts().iter();
@@ -168,7 +170,7 @@ impl ClusterState {
 }
 
 /// Returns the last entry that `host` will have once the messages in flight to it have arrived.
-fn last_entry_after_delivery(world: &World, host: &Host) -> Position {
+fn last_entry_after_delivery(world: &ScenarioWorld, host: &Host) -> Position {
     let arriving = world.in_flight_messages().filter_map(|in_flight| {
         let (_, to) = in_flight.id.servers()?;
         let arrives = in_flight.outcome == DeliveryOutcome::Arrives && !in_flight.clogged;
@@ -320,7 +322,7 @@ pub struct ElectionObstacles {
 
 impl ElectionObstacles {
     /// Examines the given voters of `world`. Skips leaders and servers that cannot vote.
-    pub fn of(world: &World, voters: &[ServerId]) -> ElectionObstacles {
+    pub fn of(world: &ScenarioWorld, voters: &[ServerId]) -> ElectionObstacles {
         let analysis = QuorumAnalysis::new(world);
         let mut obstacles = ElectionObstacles::default();
         for host in voters.iter().filter_map(|&id| world.host(id)) {
@@ -344,7 +346,7 @@ impl ElectionObstacles {
 
 /// Returns whether chance can change the outcome that a [`ClusterState`] predicts, because links
 /// are unreliable or the election timeout is tight.
-pub fn depends_on_chance(world: &World) -> bool {
+pub fn depends_on_chance(world: &ScenarioWorld) -> bool {
     let is_unreliable = |link: &raftworks_sim::Link| {
         let settings = &link.settings;
         let is_limited = settings.bandwidth > 0 || settings.capacity > 0;
@@ -362,7 +364,7 @@ pub fn depends_on_chance(world: &World) -> bool {
 
 /// Returns whether some servers time out sooner than others. A candidate that cannot win may then
 /// keep resetting the timer of the only server that could, by collecting its vote.
-fn has_unequal_timeouts(world: &World) -> bool {
+fn has_unequal_timeouts(world: &ScenarioWorld) -> bool {
     let common = world.settings().election_timeout;
     world.hosts().iter().any(|host| {
         let config = host.node().config();
@@ -377,7 +379,7 @@ fn has_unequal_timeouts(world: &World) -> bool {
 ///
 /// Normally, the server with the newest log can replace the leader. That server may be unable to if
 /// links are cut or it may not lead, and while clients write, any follower can have the newest log.
-pub fn assumes_equal_logs(world: &World) -> bool {
+pub fn assumes_equal_logs(world: &ScenarioWorld) -> bool {
     let state = ClusterState::of(world);
     let is_restricted = state.has_cut_links() || !state.cannot_lead.is_empty();
     is_restricted && state.leader.is_some() && !world.settings().clients.is_empty()

@@ -1,10 +1,10 @@
 //! Detects timer settings under which elections may fail by chance (§5.6:
 //! `broadcastTime ≪ electionTimeout`).
 
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, World};
+use raftworks_sim::{DelayDistribution, DistributionShape, Host, ScenarioWorld};
 
 /// Returns whether the timers leave so little room that elections may repeat.
-pub(super) fn are_tight(world: &World) -> bool {
+pub(super) fn are_tight(world: &ScenarioWorld) -> bool {
     let settings = world.settings();
     let configs = world.hosts().iter().map(|host| host.node().config());
     let timeouts_us = configs.map(|config| config.election_timeout_min_us);
@@ -24,12 +24,12 @@ pub(super) fn are_tight(world: &World) -> bool {
 
 /// Returns a practical upper bound for collecting a vote. The candidate persists its term before it
 /// asks, and the voter persists its vote before it replies.
-fn vote_us(world: &World) -> u64 {
+fn vote_us(world: &ScenarioWorld) -> u64 {
     max_round_trip_us(world) + 2 * max_disk_latency_us(world)
 }
 
 /// Returns the longest round trip between two servers, including jitter and processing delays.
-fn max_round_trip_us(world: &World) -> u64 {
+fn max_round_trip_us(world: &ScenarioWorld) -> u64 {
     let one_way_us = |from: &Host, to: &Host| {
         let link = world.link(from.id(), to.id())?.settings;
         Some(upper_bound_us(link.latency) + link.jitter_us + to.slow_us())
@@ -40,7 +40,7 @@ fn max_round_trip_us(world: &World) -> u64 {
     all.max().unwrap_or(0)
 }
 
-fn max_disk_latency_us(world: &World) -> u64 {
+fn max_disk_latency_us(world: &ScenarioWorld) -> u64 {
     let latencies = world
         .hosts()
         .iter()

@@ -7,7 +7,7 @@
 //!   joint consensus.
 //! - `quorums=2 2`: are these election and commit quorum sizes safe?
 
-use raftworks_sim::{Quorums, ServerId, World};
+use raftworks_sim::{Quorums, ScenarioWorld, ServerId};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::i18n::join;
 
@@ -56,7 +56,7 @@ impl QuorumQuestion {
     pub(crate) fn with_query(
         &self,
         query: &Pairs,
-        world: &World,
+        world: &ScenarioWorld,
     ) -> Result<Option<Self>, LinkError> {
         let servers = world.hosts().len() as u64;
         match self {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{
     Action, Attack, Event, EventKind, FailedPrecondition, Fault, Host, LossReason, Protection,
-    Scenario, SkipReason, SwarmProfile, World,
+    Scenario, ScenarioWorld, SkipReason, SwarmProfile,
 };
 
 use super::{LEADERLESS_LIMIT_US, THREATS, with_protection};
@@ -121,7 +121,7 @@ fn record_alerts(scenario: &Arc<Scenario>, seed: u64) -> AlertTimes {
     times
 }
 
-fn current_alert(world: &World, without_leader_us: u64) -> Option<Alert> {
+fn current_alert(world: &ScenarioWorld, without_leader_us: u64) -> Option<Alert> {
     let event = world.last_event()?;
     let rejected = match &event.kind {
         EventKind::Lost { reason, .. } => match reason {
@@ -144,7 +144,7 @@ fn current_alert(world: &World, without_leader_us: u64) -> Option<Alert> {
 }
 
 /// Returns whether a majority of the voters is running and follows the current leader.
-fn majority_follows_leader(world: &World) -> bool {
+fn majority_follows_leader(world: &ScenarioWorld) -> bool {
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return false;
     };

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 use raftworks_sim::{
     Action, Attack, Client, Digest, EquivocationProof, Event, EventKind, FailedPrecondition, Fault,
-    Host, Index, LossReason, MessageId, Property, Scenario, SkipReason, Time, World,
+    Host, Index, LossReason, MessageId, Property, Scenario, ScenarioWorld, SkipReason, Time,
 };
 
 use crate::experiment::outage::run_to_end;
@@ -139,7 +139,7 @@ pub fn run_attack(scenario: &Arc<Scenario>, seed: u64) -> AttackResult {
 }
 
 /// Runs a scenario to its end, and collects the evidence.
-fn observe(scenario: &Arc<Scenario>, seed: u64) -> (World, Observations) {
+fn observe(scenario: &Arc<Scenario>, seed: u64) -> (ScenarioWorld, Observations) {
     let mut seen = Observations::default();
     let world = run_to_end(scenario, seed, |world| {
         if let Some(event) = world.last_event() {
@@ -190,7 +190,7 @@ impl Observations {
 
     /// Returns whether the run ended during an outage that is longer than a normal election, or
     /// with a client that has been waiting for longer than an election and a retry.
-    fn ends_in_outage(&self, world: &World) -> bool {
+    fn ends_in_outage(&self, world: &ScenarioWorld) -> bool {
         let timeout_us = world.settings().election_timeout.max_us;
         let outage_us = world.now().0.saturating_sub(self.available_at.0);
         let is_overdue = self.wait.is_some_and(|(completed, since)| {
@@ -200,7 +200,7 @@ impl Observations {
         outage_us > 2 * timeout_us || !self.was_available || is_overdue
     }
 
-    fn track_attack(&mut self, world: &World, event: &Event) {
+    fn track_attack(&mut self, world: &ScenarioWorld, event: &Event) {
         match &event.kind {
             EventKind::Acted {
                 action, skipped, ..
@@ -243,7 +243,12 @@ impl Observations {
         }
     }
 
-    fn track_action(&mut self, world: &World, action: &Action, skipped: Option<&SkipReason>) {
+    fn track_action(
+        &mut self,
+        world: &ScenarioWorld,
+        action: &Action,
+        skipped: Option<&SkipReason>,
+    ) {
         match (action, skipped) {
             (_, Some(SkipReason::NotPossible(FailedPrecondition::NotSigned))) => {
                 self.is_change_refused = true;
@@ -267,7 +272,7 @@ impl Observations {
         }
     }
 
-    fn track_availability(&mut self, world: &World) {
+    fn track_availability(&mut self, world: &ScenarioWorld) {
         let now = world.now();
         // An overloaded cluster can keep its leader and still answer nothing.
         let (client, mut waiting_since) = (&world.clients()[0], now);
@@ -304,7 +309,7 @@ impl Observations {
 }
 
 /// Returns whether a commit quorum is running, follows a leader and is connected to it.
-fn quorum_follows_leader(world: &World) -> bool {
+fn quorum_follows_leader(world: &ScenarioWorld) -> bool {
     let is_open = |from, to| from == to || world.link(from, to).is_some_and(|link| !link.cut);
     let mut leaders = world.hosts().iter();
     leaders.any(|leader| {

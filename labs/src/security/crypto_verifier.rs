@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 
 use raftworks_sim::{
     Action, Attack, Command, EquivocationProof, Event, EventKind, FailedPrecondition,
-    InFlightMessage, LossReason, Message, MessageId, Packet, Protection, Seal, SkipReason, World,
+    InFlightMessage, LossReason, Message, MessageId, Packet, Protection, ScenarioWorld, Seal,
+    SkipReason,
 };
 
 use super::cryptography::Keyring;
@@ -62,7 +63,7 @@ impl CryptoVerifier {
     }
 
     /// Processes an event. Call this after every step of `world`.
-    pub fn observe(&mut self, world: &World, event: &Event) {
+    pub fn observe(&mut self, world: &ScenarioWorld, event: &Event) {
         match &event.kind {
             EventKind::Delivered { message, .. } => self.on_arrival(world, *message, None),
             EventKind::Lost {
@@ -82,7 +83,7 @@ impl CryptoVerifier {
         }
     }
 
-    fn on_send(&mut self, world: &World, sent: &InFlightMessage) {
+    fn on_send(&mut self, world: &ScenarioWorld, sent: &InFlightMessage) {
         let protection = world.settings().options.protection;
         let (Packet::Raft(message), Some(endpoints)) = (&sent.packet, sent.id.servers()) else {
             return;
@@ -117,7 +118,7 @@ impl CryptoVerifier {
         self.in_flight.insert(sent.id, sealed);
     }
 
-    fn on_arrival(&mut self, world: &World, id: MessageId, lost: Option<LossReason>) {
+    fn on_arrival(&mut self, world: &ScenarioWorld, id: MessageId, lost: Option<LossReason>) {
         let Some(sealed) = self.in_flight.remove(&id) else {
             return;
         };
@@ -159,7 +160,7 @@ impl CryptoVerifier {
     /// attacker's key instead of the administrator's.
     fn on_membership_change(
         &mut self,
-        world: &World,
+        world: &ScenarioWorld,
         action: &Action,
         skipped: Option<&SkipReason>,
     ) {

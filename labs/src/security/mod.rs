@@ -32,12 +32,12 @@ pub use attacks::{Attacker, THREATS, Threat, with_protection};
 pub use crypto_verifier::CryptoVerifier;
 pub use cryptography::Keyring;
 pub use equivocation_proof::{Evidence, EvidenceError, SignedClaim, SignedMessage};
-use raftworks_sim::{Scenario, World};
+use raftworks_sim::{Scenario, ScenarioWorld};
 
 /// Runs a scenario while applying real cryptography to every message. Returns the final world and
 /// the verifier, which can export evidence.
-pub fn run_with_crypto(scenario: &Arc<Scenario>, seed: u64) -> (World, CryptoVerifier) {
-    let mut world = World::new(Arc::clone(scenario), seed);
+pub fn run_with_crypto(scenario: &Arc<Scenario>, seed: u64) -> (ScenarioWorld, CryptoVerifier) {
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
     let mut verifier = CryptoVerifier::new(seed);
     while world.next_time().is_some_and(|time| time <= scenario.until) {
         let Some(event) = world.step().cloned() else {

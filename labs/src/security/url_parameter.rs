@@ -1,7 +1,7 @@
 //! Reads and writes the URL parameters that select an attack and a protection level in the security
 //! lab, as in `attack=forge-votes&protection=signatures`.
 
-use raftworks_sim::{PROTECTIONS, World};
+use raftworks_sim::{PROTECTIONS, ScenarioWorld};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 
@@ -22,7 +22,7 @@ impl LabParameters for AttackCase {
         ]
     }
 
-    fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs, _: &ScenarioWorld) -> Result<Option<Self>, LinkError> {
         let threat = parse_parameter(query, ATTACK_PARAM, |name| {
             let threat = THREATS.iter().copied().find(|threat| threat.name() == name);
             threat.ok_or((

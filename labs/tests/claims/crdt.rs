@@ -7,7 +7,7 @@ use raftworks_labs::crdt::comparison::{
     APPS, CrdtComparison, DisplayValue, ExampleApp, RequestRecord, compare,
 };
 use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{CommandKind, Invocation, OperationRecord, Run, Scenario, Time, World};
+use raftworks_sim::{CommandKind, Invocation, OperationRecord, Run, Scenario, ScenarioWorld, Time};
 
 use crate::clusters::{cluster_seeds, random_cluster};
 
@@ -58,7 +58,7 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
     let end = times
         .chain(executed.map(|execution| execution.at))
         .fold(until, Time::max);
-    let mut world = World::new(scenario, seed);
+    let mut world = ScenarioWorld::new(scenario, seed);
     while world.next_event_by(end).is_some() {}
     let is_write = |record: &&OperationRecord| {
         matches!(&record.invocation, Invocation::Command(command)
@@ -140,7 +140,7 @@ fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: 
 }
 
 /// Servers that have applied every write of the comparison must be reported as equal.
-fn check_convergence(comparison: &CrdtComparison, world: &World, case: &str) {
+fn check_convergence(comparison: &CrdtComparison, world: &ScenarioWorld, case: &str) {
     let (requests, report) = (&comparison.histories[0].requests, &comparison.reports[0]);
     let executions = requests
         .iter()
@@ -162,7 +162,7 @@ fn the_raft_side_equals_the_client_history() {
         let (name, app) = APPS[usize::try_from(seed).unwrap() % APPS.len()];
         let case = format!("cluster {seed}");
         // As with `--cluster`.
-        let world = World::new(Arc::new(cluster.clone()), 1);
+        let world = ScenarioWorld::new(Arc::new(cluster.clone()), 1);
         for app in [ExampleApp::Bank, app] {
             if let Some(scenario) = app.adapt_to(&world) {
                 requests += check(scenario, app, &case);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use raftworks_labs::experiment::Runner;
 use raftworks_labs::failover::cluster::Cluster;
 use raftworks_labs::failover::timeout_advice::{TimeoutAdvice, TimeoutAssessment, TimeoutSearch};
-use raftworks_sim::{Action, EventKind, Host, Note, Scenario, Selector, Time, World};
+use raftworks_sim::{Action, EventKind, Host, Note, Scenario, ScenarioWorld, Selector, Time};
 
 use crate::clusters::{Rng, cluster_seeds, random_cluster_text};
 
@@ -23,8 +23,8 @@ struct Oracle<'a> {
 
 impl Oracle<'_> {
     /// Runs until a leader has applied an entry, or returns `None` after 60 election timeouts.
-    fn settled(&self, seed: u64) -> Option<World> {
-        let mut world = World::new(Arc::clone(self.scenario), FRESH_SEED + seed);
+    fn settled(&self, seed: u64) -> Option<ScenarioWorld> {
+        let mut world = ScenarioWorld::new(Arc::clone(self.scenario), FRESH_SEED + seed);
         for action in &self.actions {
             let event = world.act(Time(0), action.clone());
             let is_accepted = matches!(event.kind, EventKind::Acted { skipped: None, .. });
@@ -114,7 +114,7 @@ impl Oracle<'_> {
     }
 }
 
-fn all_follow_leader(world: &World) -> bool {
+fn all_follow_leader(world: &ScenarioWorld) -> bool {
     let leader = world.leader().and_then(|id| world.host(id));
     leader.is_some_and(|leader| {
         let hosts = world.hosts().iter();
@@ -123,7 +123,7 @@ fn all_follow_leader(world: &World) -> bool {
     })
 }
 
-fn longest_timeout_us(world: &World) -> u64 {
+fn longest_timeout_us(world: &ScenarioWorld) -> u64 {
     let configs = world.hosts().iter().map(|host| host.node().config());
     configs
         .map(|config| config.election_timeout_max_us)
@@ -132,7 +132,7 @@ fn longest_timeout_us(world: &World) -> u64 {
 }
 
 /// Runs until the leader of a term after `term` has applied its whole log.
-fn await_new_leader(world: &mut World, term: u64) -> Option<Time> {
+fn await_new_leader(world: &mut ScenarioWorld, term: u64) -> Option<Time> {
     let limit = world.now().after_us(60 * longest_timeout_us(world));
     let serves = |host: &Host| {
         let (node, last) = (host.node(), host.node().log().last());

@@ -12,7 +12,7 @@ use raftworks_labs::experiment::{Experiment, Runner};
 use raftworks_labs::performance::benchmark::{Benchmark, BottleneckScope};
 use raftworks_labs::performance::load_test::LoadTest;
 use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{Note, Scenario, World};
+use raftworks_sim::{Note, Scenario, ScenarioWorld};
 
 use crate::clusters::{cluster_seeds, random_cluster, random_cluster_text};
 
@@ -32,7 +32,7 @@ struct Observed {
 fn observe(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Observed {
     let mut seen = Observed::default();
     for seed in seeds {
-        let mut world = World::new(Arc::clone(scenario), seed);
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
         while let Some(event) = world.next_event_by(scenario.until) {
             for (_, note) in &event.notes {
                 seen.committed |= matches!(note, Note::CommitAdvanced { .. });

@@ -17,8 +17,8 @@ use raftworks_labs::quorum::view::{
 };
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Action, Configuration, DiskState, EventKind, Host, Note, Quorums, Role, ServerId, VoteRefusal,
-    World,
+    Action, Configuration, DiskState, EventKind, Host, Note, Quorums, Role, ScenarioWorld,
+    ServerId, VoteRefusal,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;
@@ -29,7 +29,7 @@ use crate::clusters::{Rng, cluster_seeds, random_cluster, random_cluster_text};
 /// A copy of a cluster, with the commands that reproduce it.
 #[derive(Clone)]
 struct Fork {
-    world: World,
+    world: ScenarioWorld,
     history: String,
 }
 
@@ -60,7 +60,11 @@ impl Fork {
     }
 
     /// Runs until `condition` holds, for at most this many election timeouts.
-    fn wait_for(&mut self, timeouts: u64, mut condition: impl FnMut(&World) -> bool) -> bool {
+    fn wait_for(
+        &mut self,
+        timeouts: u64,
+        mut condition: impl FnMut(&ScenarioWorld) -> bool,
+    ) -> bool {
         let until = self.world.now().after_us(timeouts * self.timeout_us());
         while !condition(&self.world) {
             if self.world.next_event_by(until).is_none() {
@@ -123,7 +127,8 @@ impl Fork {
     /// Returns whether the cluster has a leader and is not expected to lose it.
     fn is_steady(&self) -> bool {
         let mut fork = self.clone();
-        let terms = |world: &World| world.hosts().iter().map(|host| host.node().term()).max();
+        let terms =
+            |world: &ScenarioWorld| world.hosts().iter().map(|host| host.node().term()).max();
         let (leader, term) = (self.world.leader(), terms(&self.world));
         leader.is_some()
             && !depends_on_chance(&self.world)
@@ -135,7 +140,7 @@ impl Fork {
         let id = self.world.leader()?;
         let mut latencies = Vec::new();
         for _ in 0..41 {
-            let node = |world: &World| {
+            let node = |world: &ScenarioWorld| {
                 let node = host(world, id).node();
                 (node.log().last().index, node.commit_index())
             };
@@ -154,12 +159,12 @@ impl Fork {
     }
 }
 
-fn host(world: &World, id: ServerId) -> &Host {
+fn host(world: &ScenarioWorld, id: ServerId) -> &Host {
     world.host(id).unwrap()
 }
 
 /// Returns whether every working server that is connected to the leader has the leader's log.
-fn have_followers_caught_up(world: &World) -> bool {
+fn have_followers_caught_up(world: &ScenarioWorld) -> bool {
     let last = |host: &Host| host.node().log().last();
     let is_open = |from, to| world.link(from, to).is_none_or(|link| !link.cut);
     world.leader().is_none_or(|leader| {
@@ -206,7 +211,7 @@ fn for_random_moments(kinds: &[&str], check: impl Fn(&mut Tally, &Fork, &mut Rng
     for seed in cluster_seeds(16) {
         let (scenario, rng) = (Arc::new(random_cluster(seed)), &mut Rng::new(!seed));
         let mut fork = Fork {
-            world: World::new(Arc::clone(&scenario), scenario.seed),
+            world: ScenarioWorld::new(Arc::clone(&scenario), scenario.seed),
             history: random_cluster_text(seed),
         };
         for _ in 0..4 {
@@ -315,7 +320,7 @@ fn reasons_for_not_winning_match_an_election() {
             for action in ["clock all rate 0%", &format!("timeout {id}")] {
                 election.act(action);
             }
-            let last = |world: &World| host(world, id).node().log().last();
+            let last = |world: &ScenarioWorld| host(world, id).node().log().last();
             let (mut has_won, mut is_refused, mut has_caught_up) = (false, false, false);
             let mut has_other_reason = false;
             election.wait_for(5, |world| {

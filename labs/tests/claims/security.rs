@@ -9,7 +9,7 @@ use raftworks_labs::security::{
 };
 use raftworks_sim::{
     Action, Attack, Body, Command, EventKind, LossReason, Message, Note, PROTECTIONS, Packet,
-    Protection, Scenario, ServerId, Time, World,
+    Protection, Scenario, ScenarioWorld, ServerId, Time,
 };
 
 use crate::clusters::{Rng, cluster_seeds};
@@ -56,7 +56,7 @@ impl Evidence {
 }
 
 fn collect_evidence(scenario: &Arc<Scenario>, seed: u64) -> Evidence {
-    let mut world = World::new(Arc::clone(scenario), seed);
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
     let (mut evidence, mut is_tapped, mut is_altering) = (Evidence::default(), false, false);
     let mut hostile = BTreeSet::new();
     while let Some(event) = world.next_event_by(scenario.until).cloned() {

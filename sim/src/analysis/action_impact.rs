@@ -3,7 +3,7 @@
 
 use super::replicas::ReplicaComparison;
 use crate::check::downtime::Downtime;
-use crate::{Action, Event, EventKind, Run, Time, World};
+use crate::{Action, Event, EventKind, Run, ScenarioWorld, Time};
 
 /// The start of the period that an [`ImpactReport`] covers.
 #[derive(Clone, Copy, Debug)]
@@ -16,7 +16,7 @@ pub struct ReportStart {
 
 impl ReportStart {
     /// Starts a period at the event of an action. `before` is the cluster just before that event.
-    pub fn new(before: &World, action: &Event) -> ReportStart {
+    pub fn new(before: &ScenarioWorld, action: &Event) -> ReportStart {
         ReportStart {
             event: action.number,
             time: action.time,
@@ -56,7 +56,7 @@ pub struct ImpactReport {
 impl ImpactReport {
     /// Measures the period from `action` to `until`. `world` must be the state of a
     /// [`Run`] at `until`.
-    pub fn measure(world: &World, action: ReportStart, until: Time) -> ImpactReport {
+    pub fn measure(world: &ScenarioWorld, action: ReportStart, until: Time) -> ImpactReport {
         let downtime = world.downtime();
         let caught_up_at = downtime.and_then(Downtime::caught_up_at);
         let violations = world.violations().iter();
@@ -124,7 +124,7 @@ impl ImpactRecorder {
         self.open = Some((action.to_string(), ReportStart::new(&before, event)));
     }
 
-    fn close(&mut self, world: &World, until: Time) {
+    fn close(&mut self, world: &ScenarioWorld, until: Time) {
         if let Some((text, at)) = self.open.take() {
             let report = ImpactReport::measure(world, at, until);
             self.completed.push((text, report));

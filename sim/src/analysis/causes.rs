@@ -9,12 +9,12 @@
 
 use raftworks_core::{Note, Role, ServerId, TimerReason, VoteRefusal};
 
-use crate::net::message::MessageKind;
-use crate::node::host::Host;
+use crate::event::{EventKind, LossReason};
+use crate::host::Host;
+use crate::message::MessageKind;
 use crate::replay::event_index::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange};
 use crate::replay::run::Run;
-use crate::world::World;
-use crate::world::event::{EventKind, LossReason};
+use crate::scenario::ScenarioWorld;
 
 /// Maximum number of causes in an answer.
 const MAX_CAUSES: usize = 8;
@@ -209,7 +209,7 @@ impl<'a> Search<'a> {
 
     /// Replays event `number`, and returns whether it resets the election timer of `server`.
     fn resets_timer(&self, number: u64, server: ServerId) -> bool {
-        let incarnation = |world: &World| world.host(server).map(Host::incarnation);
+        let incarnation = |world: &ScenarioWorld| world.host(server).map(Host::incarnation);
         let mut cursor = self.run.cursor_at(number);
         let before = incarnation(cursor.world());
         let Some(world) = cursor.step(self.run) else {
@@ -219,7 +219,7 @@ impl<'a> Search<'a> {
             return true;
         }
         // The note about a server's start only appears in its next event.
-        world.event.notes.iter().any(|&(id, note)| {
+        world.event().notes.iter().any(|&(id, note)| {
             id == server
                 && matches!(note, Note::TimerReset { reason, .. } if reason != TimerReason::Started)
         })
@@ -274,7 +274,7 @@ impl<'a> Search<'a> {
             } => Some((term, for_candidate)),
             _ => None,
         })?;
-        let vote = |world: &World| {
+        let vote = |world: &ScenarioWorld| {
             let node = world.host(voter)?.node();
             Some((node.term(), node.voted_for()?))
         };
@@ -317,7 +317,7 @@ impl<'a> Search<'a> {
             return None;
         };
         let sent = event.cause?;
-        let is_cut = |world: &World| world.link(from, to).is_some_and(|link| link.cut);
+        let is_cut = |world: &ScenarioWorld| world.link(from, to).is_some_and(|link| link.cut);
         // A flapping link loses messages for the same reason, without being cut.
         if !is_cut(&self.run.world_at(sent)) {
             return None;
@@ -334,7 +334,7 @@ impl<'a> Search<'a> {
     }
 
     /// Replays event `number`, and returns the result of `read` before and after it.
-    fn compare<T>(&self, number: u64, read: impl Fn(&World) -> T) -> Option<(T, T)> {
+    fn compare<T>(&self, number: u64, read: impl Fn(&ScenarioWorld) -> T) -> Option<(T, T)> {
         let mut cursor = self.run.cursor_at(number);
         let before = read(cursor.world());
         let after = read(cursor.step(self.run)?);

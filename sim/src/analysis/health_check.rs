@@ -21,9 +21,9 @@
 use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
 
 use super::replicas::{first_conflict, known_committed};
-use crate::check::availability::{Contribution, QuorumAnalysis};
 use crate::rng::MILLION;
-use crate::{Action, DiskFault, Fault, Host, MemberChange, World};
+use crate::world::availability::{Contribution, QuorumAnalysis};
+use crate::{Action, DiskFault, Fault, Host, MemberChange, ScenarioWorld};
 
 /// The smallest lag that is worth a note. Under load, healthy followers lack a few entries too.
 const MIN_LAG_ENTRIES: u64 = 10;
@@ -61,7 +61,7 @@ pub enum QuorumKind {
 ///
 /// Returns `None` if there is nothing to note, or if the effect of an action is not a matter of
 /// counting, such as that of a slow link. The absence of a note therefore promises nothing.
-pub fn health_check(world: &World, actions: &[Action]) -> Option<HealthNote> {
+pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthNote> {
     // Other implementations need not report their configurations and logs.
     if world.capabilities().is_some() {
         return None;
@@ -104,7 +104,11 @@ pub fn health_check(world: &World, actions: &[Action]) -> Option<HealthNote> {
 }
 
 /// Checks a forced reconfiguration to `members`, which continues from the log of `server`.
-fn check_forced(world: &World, server: ServerId, members: &[ServerId]) -> Option<HealthNote> {
+fn check_forced(
+    world: &ScenarioWorld,
+    server: ServerId,
+    members: &[ServerId],
+) -> Option<HealthNote> {
     // No leader will send these entries, so even one matters.
     let entries = entries_behind(world, server);
     if entries > 0 {
@@ -119,7 +123,7 @@ fn check_forced(world: &World, server: ServerId, members: &[ServerId]) -> Option
 }
 
 /// Returns the server that `action` acts on, if there is exactly one.
-fn target_of(world: &World, action: &Action) -> Option<ServerId> {
+fn target_of(world: &ScenarioWorld, action: &Action) -> Option<ServerId> {
     match world.resolve_action(action).ok()?.first()?[..] {
         [server] => Some(server),
         _ => None,
@@ -127,7 +131,7 @@ fn target_of(world: &World, action: &Action) -> Option<ServerId> {
 }
 
 /// Returns the number of committed entries that the log of server `id` lacks.
-fn entries_behind(world: &World, id: ServerId) -> u64 {
+fn entries_behind(world: &ScenarioWorld, id: ServerId) -> u64 {
     let Some(host) = world.host(id) else {
         return 0;
     };
@@ -149,7 +153,7 @@ fn entries_behind(world: &World, id: ServerId) -> u64 {
 /// The configurations in use, and the servers and links that some actions take away from them.
 #[derive(Clone)]
 struct Voters<'a> {
-    world: &'a World,
+    world: &'a ScenarioWorld,
     /// There are several while a membership change is uncommitted, because any of them can prevail.
     configurations: Vec<Configuration>,
     stopped: Vec<ServerId>,
@@ -159,7 +163,7 @@ struct Voters<'a> {
 }
 
 impl<'a> Voters<'a> {
-    fn new(world: &'a World) -> Voters<'a> {
+    fn new(world: &'a ScenarioWorld) -> Voters<'a> {
         let mut last_committed = Index::ZERO;
         for host in world.hosts() {
             if host.node().configuration_index() <= known_committed(host) {

@@ -3,9 +3,9 @@
 use raftworks_core::{Entry, Index, ServerId};
 
 use crate::client::Client;
-use crate::net::message::{Address, MessageKind};
-use crate::node::host::Host;
-use crate::world::World;
+use crate::host::Host;
+use crate::message::{Address, MessageKind};
+use crate::scenario::ScenarioWorld;
 
 /// The location of a client's pending request.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -30,7 +30,7 @@ pub enum RequestLocation {
 }
 
 /// Locates the client's oldest pending request. Returns `None` if it has none.
-pub fn locate_request(world: &World, client: &Client) -> Option<RequestLocation> {
+pub fn locate_request(world: &ScenarioWorld, client: &Client) -> Option<RequestLocation> {
     let (id, sequence) = (client.id(), client.current()?.invocation.sequence());
     // If several servers hold the request, the one with the highest term is most likely to complete
     // it.

@@ -2,9 +2,9 @@
 
 use raftworks_core::{Index, ServerId};
 
-use crate::check::availability::QuorumAnalysis;
-use crate::node::host::Host;
-use crate::world::World;
+use crate::host::Host;
+use crate::scenario::ScenarioWorld;
+use crate::world::availability::QuorumAnalysis;
 
 /// The members that differ from a reference server. Each is in at most one list.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -29,7 +29,7 @@ pub struct ReplicaComparison {
 
 impl ReplicaComparison {
     /// Compares the members of the reference server's configuration.
-    pub fn new(world: &World) -> ReplicaComparison {
+    pub fn new(world: &ScenarioWorld) -> ReplicaComparison {
         let reference = QuorumAnalysis::new(world).authority();
         let members = reference.node().configuration().all();
         let members = || members.iter().filter_map(|&id| world.host(id));

@@ -20,9 +20,9 @@
 use raftworks_core::{Note, ReadKind, Role};
 
 use crate::check::safety::PROPERTIES;
-use crate::net::message::{MESSAGE_KINDS, MessageId};
-use crate::scenario::{ACTION_VERBS, kind_keyword, verb_index};
-use crate::world::event::{Effect, Event, EventKind, LossReason};
+use crate::event::{Effect, Event, EventKind, LossReason};
+use crate::message::{MESSAGE_KINDS, MessageId};
+use crate::notation::{VERBS, kind_keyword, verb_index};
 
 /// Labels of the per-message counters. A duplicated message counts as sent once per copy.
 const DELIVERY_OUTCOMES: [&str; 12] = [
@@ -80,7 +80,7 @@ const MESSAGES_OFFSET: usize = 0;
 const DECISIONS_OFFSET: usize = MESSAGES_OFFSET + MESSAGE_KINDS.len() * DELIVERY_OUTCOMES.len();
 const ROLES_OFFSET: usize = DECISIONS_OFFSET + DECISIONS.len();
 const ACTIONS_OFFSET: usize = ROLES_OFFSET + ROLES.len() * ROLES.len();
-const EVENTS_OFFSET: usize = ACTIONS_OFFSET + ACTION_VERBS.len() * 2;
+const EVENTS_OFFSET: usize = ACTIONS_OFFSET + VERBS.len() * 2;
 const EFFECTS_OFFSET: usize = EVENTS_OFFSET + EVENTS.len();
 const PROPERTIES_OFFSET: usize = EFFECTS_OFFSET + EFFECTS.len();
 const NEAR_MISSES_OFFSET: usize = PROPERTIES_OFFSET + PROPERTIES.len();
@@ -209,6 +209,22 @@ impl Coverage {
         })
     }
 
+    /// Returns the number of messages between servers that were rejected, by reason:
+    /// `[forged, replayed, too old, rate-limited]`.
+    pub fn rejected_message_counts(&self) -> [u64; 4] {
+        let reasons = [
+            LossReason::Forged,
+            LossReason::Replayed,
+            LossReason::TooOld,
+            LossReason::RateLimited,
+        ];
+        reasons.map(|reason| {
+            let messages = self.items().filter(|item| item.group == "message");
+            let rejected = messages.filter(|item| item.qualifier == reason.name());
+            rejected.map(|item| item.count).sum()
+        })
+    }
+
     /// Returns the value of a counter, or `None` if no counter has that name.
     pub fn get(&self, group: &str, name: &str, qualifier: &str) -> Option<u64> {
         let mut items = self.items();
@@ -246,7 +262,7 @@ fn counter_name(index: usize) -> (&'static str, &'static str, &'static str) {
         } else {
             "done"
         };
-        ("action", ACTION_VERBS[index / 2], qualifier)
+        ("action", VERBS[index / 2], qualifier)
     } else if index < EFFECTS_OFFSET {
         ("event", EVENTS[index - EVENTS_OFFSET], "")
     } else if index < PROPERTIES_OFFSET {

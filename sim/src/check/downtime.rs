@@ -30,12 +30,12 @@
 
 use raftworks_core::{CommitReason, Index, Note, Round, ServerId, Term, Time};
 
-use crate::check::availability::{Contribution, QuorumAnalysis};
-use crate::node::host::Host;
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::action::Action;
+use crate::chunked_vec::ChunkedVec;
+use crate::event::EventKind;
+use crate::host::{Host, host_index};
 use crate::world::World;
-use crate::world::action::Action;
-use crate::world::event::EventKind;
+use crate::world::availability::{Contribution, QuorumAnalysis};
 
 /// A period in which no leader completed writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -145,7 +145,7 @@ impl Downtime {
     pub(crate) fn observe(&mut self, world: &World) {
         let now = world.now();
         let intervened = matches!(
-            &world.event.kind,
+            &world.event().kind,
             EventKind::Acted { action, skipped: None, .. }
                 if !action.is_request() && *action != Action::TakeOver
         );
@@ -173,12 +173,12 @@ impl Downtime {
                 }
             )
         };
-        if world.event.notes.iter().any(is_commit) {
+        if world.event().notes.iter().any(is_commit) {
             self.last_commit = now;
         }
         let has_changed = std::mem::replace(&mut self.epoch, epoch) != epoch || intervened;
         if let Some((id, last_progress)) = self.serving {
-            let leader = &world.hosts[World::host_index(id)];
+            let leader = &world.hosts()[host_index(id)];
             self.observe_serving(world, leader, last_progress, has_changed);
         }
         if world.hosts().iter().any(Host::is_leader) {
@@ -197,7 +197,7 @@ impl Downtime {
             (self.catch_up_target, self.caught_up_at) = (None, None);
         }
         if let Some(leader) = leader {
-            self.observe_catch_up(world, &world.hosts[World::host_index(leader)]);
+            self.observe_catch_up(world, &world.hosts()[host_index(leader)]);
         }
     }
 
@@ -226,7 +226,7 @@ impl Downtime {
         if !is_open_for_writes(leader) || (has_changed && !is_able(world, leader)) {
             // A crash can remove entries from the leader's log that its followers still have.
             let last = leader.is_leader().then(|| leader.node().log().last().index);
-            let term = self.progress[World::host_index(leader.id)].term;
+            let term = self.progress[host_index(leader.id)].term;
             self.start_outage(now, (term, last.unwrap_or(Index(u64::MAX))));
         }
     }
@@ -243,7 +243,7 @@ impl Downtime {
             applied: node.last_applied(),
             round: node.confirmed_round(),
         };
-        let old = std::mem::replace(&mut self.progress[World::host_index(leader.id)], new);
+        let old = std::mem::replace(&mut self.progress[host_index(leader.id)], new);
         if old.is_idle && !new.is_idle && self.serving.is_some_and(|(id, _)| id == leader.id) {
             self.busy_since = now;
         }

@@ -1,17 +1,19 @@
 //! Correctness checks on a run. They observe the cluster and never affect it.
 //!
+//! - [`Checks`]: the observer that runs the safety checks and counts coverage.
 //! - [`safety`]: the invariants that are checked after every event.
 //! - [`history`]: the recorded client operations.
 //! - [`linearizability`]: the search for a valid order of those operations.
 //! - [`liveness`]: recovery within a time limit once a quorum is healed.
-//! - [`availability`]: whether the cluster can elect a leader or commit in its current state.
 //! - [`downtime`]: the periods in which the cluster completed no writes.
 //! - [`coverage`]: counters of the situations that a run has exercised.
 
-pub mod availability;
+mod checks;
 pub mod coverage;
 pub mod downtime;
 pub mod history;
 pub mod linearizability;
 pub mod liveness;
 pub mod safety;
+
+pub use checks::Checks;

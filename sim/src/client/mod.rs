@@ -1,37 +1,24 @@
-//! Simulated clients, and the requests and responses that they exchange with servers.
+//! Simulated clients.
 //!
 //! A client sends each request to the server it believes to be the leader, follows redirects, and
 //! retries on another server after a timeout.
 //!
-//! - [`workload`]: the request rate, mix of operations and key distribution.
-//! - `protocol`: the request and response types.
+//! - `workload`: the random choice of operations and keys.
 //! - `requests`: sending requests, following redirects, timing out and retrying.
-//!
-//! The server's side of a request is in [`node`](crate::node).
 
-mod protocol;
-pub(crate) mod requests;
-pub mod workload;
+mod requests;
+pub(crate) mod workload;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use protocol::{Invocation, ReadMode, Request, Response, ResponseBody};
 use raftworks_core::{ServerId, Time};
 
-use crate::client::workload::{ClientSettings, key_name};
-use crate::node::command::{CommandKind, CommandResult};
+use crate::client::workload::key_name;
+use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
+use crate::settings::ClientSettings;
 
-/// Identifier of a client. Client 0 is the interactive user, and the scenario's clients are
-/// numbered from 1.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize))]
-pub struct ClientId(pub u32);
-
-impl ClientId {
-    /// The client controlled by the interactive user.
-    pub const USER: ClientId = ClientId(0);
-}
+pub(crate) use requests::{ClientDriver, create_clients};
 
 /// Maximum number of writes that the user's client can queue.
 pub(crate) const MAX_QUEUED_WRITES: usize = 16;
@@ -41,8 +28,8 @@ pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 pub struct PendingOperation {
     /// Requested operation.
     pub invocation: Invocation,
-    /// Number of the operation in the history, assigned when it is first sent.
-    pub(crate) history_number: u64,
+    /// Position among the operations of all clients, assigned when it is first sent.
+    pub(crate) number: u64,
     /// Time of the first attempt, or `None` if the operation has not been sent yet.
     pub first_sent_at: Option<Time>,
     /// Server that received the latest attempt.
@@ -66,7 +53,7 @@ impl PendingOperation {
     pub(crate) fn new(invocation: Invocation, to: ServerId) -> PendingOperation {
         PendingOperation {
             invocation,
-            history_number: 0,
+            number: 0,
             first_sent_at: None,
             target: to,
             last_chosen: to,
@@ -221,6 +208,14 @@ impl Client {
         if let Some(known) = key_index.and_then(|key_index| self.known_values.get_mut(key_index)) {
             *known = value;
         }
+    }
+
+    /// Discards the client's operations, starts no further ones, and sets its timeout.
+    pub(crate) fn stop(&mut self, timeout_us: u64) {
+        self.automatic = false;
+        self.queued.clear();
+        self.in_flight.clear();
+        self.settings.timeout_us = timeout_us;
     }
 
     /// Recomputes `wakes_at` from the client's timers.

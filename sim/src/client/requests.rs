@@ -7,18 +7,21 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 
-use crate::client::workload::{ClientSettings, NextOperation, OperationSampler, unique_value};
-use crate::client::{
-    Client, ClientId, Invocation, MAX_QUEUED_WRITES, PendingOperation, ReadMode, Request, Response,
-    ResponseBody,
+use crate::action::Action;
+use crate::client::workload::{NextOperation, OperationSampler, unique_value};
+use crate::client::{Client, MAX_QUEUED_WRITES, PendingOperation};
+use crate::context::Context;
+use crate::event::{Effect, EventKind};
+use crate::external::Capabilities;
+use crate::host::Host;
+use crate::kv::{
+    ClientId, Command, CommandKind, Invocation, ReadMode, Request, Response, ResponseBody,
 };
-use crate::net::message::{Address, Packet};
-use crate::node::command::{Command, CommandKind};
-use crate::rng::{KeyedRng, Purpose};
-use crate::world::World;
-use crate::world::action::Action;
-use crate::world::event::{Effect, EventKind};
-use crate::world::settings::DelayDistribution;
+use crate::message::{Address, Packet};
+use crate::net::Network;
+use crate::observer::Observer;
+use crate::rng::{DelayDistribution, KeyedRng, Purpose};
+use crate::settings::ClientSettings;
 
 /// The number of consecutive redirects that a client follows before it backs off.
 const MAX_REDIRECTS: u32 = 4;
@@ -58,25 +61,38 @@ pub(super) fn next_start_time(rng: KeyedRng, client: &Client, now: Time) -> Time
     ))
 }
 
-impl World {
+/// Runs one client for the duration of an event.
+pub(crate) struct ClientDriver<'a> {
+    pub(crate) client: &'a mut Client,
+    /// The number of operations that all clients have started.
+    pub(crate) operations: &'a mut u64,
+    /// The features of the servers, unless they run the core.
+    pub(crate) capabilities: Option<Capabilities>,
+    pub(crate) cx: &'a mut Context,
+    pub(crate) hosts: &'a [Host],
+    pub(crate) network: &'a mut Network,
+    pub(crate) observer: &'a mut dyn Observer,
+}
+
+impl ClientDriver<'_> {
     /// Handles a client's timer by timing out a pending operation or starting a new one.
-    pub(crate) fn wake_client(&mut self, client_index: usize) {
-        let now = self.now;
-        let client = &mut self.clients[client_index];
-        self.event.kind = EventKind::ClientActed { client: client.id };
+    pub(crate) fn wake(&mut self) {
+        let now = self.cx.now;
+        let client = &mut *self.client;
+        self.cx.event.kind = EventKind::ClientActed { client: client.id };
         let timed_out =
             |operation: &PendingOperation| operation.wakes_at.is_some_and(|at| at <= now);
         match client.in_flight.iter().position(timed_out) {
-            Some(operation_index) => self.on_request_timeout(client_index, operation_index),
-            None => self.begin_operation(client_index),
+            Some(operation_index) => self.on_request_timeout(operation_index),
+            None => self.begin_operation(),
         }
-        self.clients[client_index].update_wake_time();
+        self.client.update_wake_time();
     }
 
-    fn on_request_timeout(&mut self, client_index: usize, operation_index: usize) {
-        let now = self.now;
+    fn on_request_timeout(&mut self, operation_index: usize) {
+        let now = self.cx.now;
         let servers = self.hosts.len() as u64;
-        let client = &mut self.clients[client_index];
+        let client = &mut *self.client;
         let retry = client.settings.retry;
         let operation = &mut client.in_flight[operation_index];
         let expired = operation.abandon_at.is_some_and(|at| at <= now);
@@ -87,35 +103,35 @@ impl World {
             if !expired {
                 client.leader_hint = to;
             }
-            return self.abandon_operation(client_index, operation_index);
+            return self.abandon_operation(operation_index);
         }
         operation.redirects = 0;
-        self.event.effects.push(Effect::Retried {
+        self.cx.event.effects.push(Effect::Retried {
             client: client.id,
             sequence: operation.invocation.sequence(),
             to,
         });
-        self.send_request(client_index, operation_index, to);
+        self.send_request(operation_index, to);
     }
 
     /// Abandons an operation, leaving its outcome unknown.
-    fn abandon_operation(&mut self, client_index: usize, operation_index: usize) {
-        let client = &mut self.clients[client_index];
+    fn abandon_operation(&mut self, operation_index: usize) {
+        let client = &mut *self.client;
         let operation = client.in_flight.remove(operation_index);
         client.abandoned += 1;
-        self.checker.on_abandon(operation.history_number);
-        self.event.effects.push(Effect::Abandoned {
+        self.observer.on_abandon(operation.number);
+        self.cx.event.effects.push(Effect::Abandoned {
             client: client.id,
             sequence: operation.invocation.sequence(),
         });
-        self.advance_client(client_index);
+        self.advance_client();
     }
 
     /// Starts an automatic client's next operation, or skips it if an open-loop client is at its
     /// concurrency limit.
-    fn begin_operation(&mut self, client_index: usize) {
-        let (rng, now) = (self.rng, self.now);
-        let client = &mut self.clients[client_index];
+    fn begin_operation(&mut self) {
+        let (rng, now) = (self.cx.rng, self.cx.now);
+        let client = &mut *self.client;
         client.next_operation_at = None;
         if !client.automatic {
             return;
@@ -135,17 +151,17 @@ impl World {
         if full {
             return;
         }
-        let client = &self.clients[client_index];
+        let client = &*self.client;
         let read_mode = self.supported_read_mode(client.settings.read_mode);
         let invocation = next_invocation(client, read_mode, rng);
         let to = client.leader_hint;
-        self.start_operation(client_index, PendingOperation::new(invocation, to));
+        self.start_operation(PendingOperation::new(invocation, to));
     }
 
     /// Submits a write, read or compare-and-set from the user's client. Returns `false` if the
     /// client's queue is full.
     pub(crate) fn submit_user_request(&mut self, action: &Action, to: Option<ServerId>) -> bool {
-        if self.clients[0].queued.len() >= MAX_QUEUED_WRITES {
+        if self.client.queued.len() >= MAX_QUEUED_WRITES {
             return false;
         }
         let (key, op) = match action {
@@ -171,13 +187,13 @@ impl World {
             }
             _ => return false,
         };
-        let client = &mut self.clients[0];
+        let client = &mut *self.client;
         client.sequence += 1;
         let sequence = client.sequence;
         let invocation = build_invocation(client.id, sequence, sequence, key.as_str().into(), op);
         let operation = PendingOperation::new(invocation, to.unwrap_or(client.leader_hint));
         if client.in_flight.is_empty() {
-            self.start_operation(0, operation);
+            self.start_operation(operation);
         } else {
             client.queued.push_back(operation);
         }
@@ -186,7 +202,7 @@ impl World {
 
     /// Resends the last request of the user's client. Returns `false` if there is none.
     pub(crate) fn resend_user_request(&mut self, to: Option<ServerId>) -> bool {
-        let client = &self.clients[0];
+        let client = &*self.client;
         let Some(request) = client.last_request.clone() else {
             return false;
         };
@@ -197,44 +213,47 @@ impl World {
 
     /// Abandons the pending operation of the user's client. Returns `false` if there is none.
     pub(crate) fn abandon_user_request(&mut self) -> bool {
-        let has_pending = !self.clients[0].in_flight.is_empty();
+        let has_pending = !self.client.in_flight.is_empty();
         if has_pending {
-            self.abandon_operation(0, 0);
-            self.clients[0].update_wake_time();
+            self.abandon_operation(0);
+            self.client.update_wake_time();
         }
         has_pending
     }
 
-    fn start_operation(&mut self, client_index: usize, mut operation: PendingOperation) {
-        let (rng, now) = (self.rng, self.now);
+    fn start_operation(&mut self, mut operation: PendingOperation) {
+        let (rng, now) = (self.cx.rng, self.cx.now);
         let to = operation.target;
         operation.first_sent_at = Some(now);
-        let client = &mut self.clients[client_index];
+        let client = &mut *self.client;
         let sequence = operation.invocation.sequence();
-        operation.history_number = self.checker.on_invoke(client.id, &operation.invocation);
+        operation.number = *self.operations;
+        *self.operations += 1;
+        self.observer
+            .on_invoke(operation.number, client.id, &operation.invocation);
         if client.automatic {
             let sampler = sampler_for(client, sequence, rng);
             let after = sampler.abandon_after_us(&client.settings);
             operation.abandon_at = after.map(|us| now.after_us(us));
         }
-        self.event.effects.push(Effect::Invoked {
+        self.cx.event.effects.push(Effect::Invoked {
             client: client.id,
             sequence,
             to,
         });
         client.in_flight.push(operation);
         let operation_index = client.in_flight.len() - 1;
-        self.send_request(client_index, operation_index, to);
+        self.send_request(operation_index, to);
     }
 
-    fn send_request(&mut self, client_index: usize, operation_index: usize, to: ServerId) {
-        let (rng, now) = (self.rng, self.now);
-        let client = &mut self.clients[client_index];
+    fn send_request(&mut self, operation_index: usize, to: ServerId) {
+        let (rng, now) = (self.cx.rng, self.cx.now);
+        let client = &mut *self.client;
         let settings = client.settings;
         let Some(operation) = client.in_flight.get_mut(operation_index) else {
             return;
         };
-        self.checker.on_request_sent(operation.history_number, to);
+        self.observer.on_request_sent(operation.number, to);
         operation.target = to;
         operation.attempts += 1;
         operation.refused = false;
@@ -258,7 +277,8 @@ impl World {
         }
         let copy = duplicate.then(|| request.clone());
         let (from, address) = (Address::Client(client.id), Address::Server(to));
-        self.send_packet(from, address, Packet::Request(request));
+        self.network
+            .send_packet(self.cx, self.hosts, from, address, Packet::Request(request));
         if let Some(request) = copy {
             self.resend_request(request, to);
         }
@@ -266,22 +286,20 @@ impl World {
 
     fn resend_request(&mut self, request: Request, to: ServerId) {
         let (client, sequence) = (request.client, request.invocation.sequence());
-        self.event.effects.push(Effect::Resent {
+        self.cx.event.effects.push(Effect::Resent {
             client,
             sequence,
             to,
         });
         let (from, to) = (Address::Client(client), Address::Server(to));
-        self.send_packet(from, to, Packet::Request(request));
+        self.network
+            .send_packet(self.cx, self.hosts, from, to, Packet::Request(request));
     }
 
     /// Handles a server's response at a client.
-    pub(crate) fn on_response(&mut self, by: ServerId, client: ClientId, response: &Response) {
-        let now = self.now;
-        let client_index = client.0 as usize;
-        let Some(client) = self.clients.get_mut(client_index) else {
-            return;
-        };
+    pub(crate) fn on_response(&mut self, by: ServerId, response: &Response) {
+        let now = self.cx.now;
+        let client = &mut *self.client;
         let has_sequence =
             |operation: &PendingOperation| operation.invocation.sequence() == response.sequence;
         let Some(operation_index) = client.in_flight.iter().position(has_sequence) else {
@@ -291,25 +309,20 @@ impl World {
         let operation = &mut client.in_flight[operation_index];
         match &response.body {
             ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
-                self.complete_operation(client_index, operation_index, by, &response.body);
+                self.complete_operation(operation_index, by, &response.body);
             }
             &ResponseBody::NotLeader {
                 leader: Some(leader),
             } if operation.redirects < MAX_REDIRECTS => {
                 operation.redirects += 1;
                 client.leader_hint = leader;
-                if client.id == ClientId::USER
-                    && let Some(significant) = &mut self.significant
-                {
-                    significant.on_redirect(by, leader);
-                }
-                self.send_request(client_index, operation_index, leader);
+                self.send_request(operation_index, leader);
             }
             ResponseBody::Overwritten => {
                 let to = client.leader_hint;
-                self.send_request(client_index, operation_index, to);
+                self.send_request(operation_index, to);
             }
-            ResponseBody::Failed => self.fail_operation(client_index, operation_index, by),
+            ResponseBody::Failed => self.fail_operation(operation_index, by),
             // There is no stable leader, or the server is busy. Back off, then try another server.
             ResponseBody::NotLeader { .. } | ResponseBody::Busy => {
                 let retry_at = now.after_us(client.settings.timeout_us / 4);
@@ -321,17 +334,11 @@ impl World {
         }
     }
 
-    fn complete_operation(
-        &mut self,
-        client_index: usize,
-        operation_index: usize,
-        by: ServerId,
-        body: &ResponseBody,
-    ) {
-        let client = &mut self.clients[client_index];
+    fn complete_operation(&mut self, operation_index: usize, by: ServerId, body: &ResponseBody) {
+        let client = &mut *self.client;
         let operation = client.in_flight.remove(operation_index);
         let (id, sequence) = (client.id, operation.invocation.sequence());
-        self.checker.on_response(operation.history_number, by, body);
+        self.observer.on_response(operation.number, by, body);
         if matches!(&operation.invocation, Invocation::Command(_)) {
             // Only a command identifies the leader, because followers can serve reads.
             client.leader_hint = operation.target;
@@ -341,35 +348,51 @@ impl World {
             client.update_known_value(&operation.invocation, body);
         }
         client.last_completed = Some((operation.invocation, body.clone()));
-        self.event.effects.push(Effect::Completed {
+        self.cx.event.effects.push(Effect::Completed {
             client: id,
             sequence,
             reply: body.into(),
         });
-        self.advance_client(client_index);
+        self.advance_client();
     }
 
     /// Records an operation as definitely failed: the client assumes that it never takes effect.
-    fn fail_operation(&mut self, client_index: usize, operation_index: usize, by: ServerId) {
-        let client = &mut self.clients[client_index];
+    fn fail_operation(&mut self, operation_index: usize, by: ServerId) {
+        let client = &mut *self.client;
         let operation = client.in_flight.remove(operation_index);
-        self.checker
-            .on_failure_response(operation.history_number, by);
-        self.advance_client(client_index);
+        self.observer.on_failure_response(operation.number, by);
+        self.advance_client();
+    }
+
+    /// Returns `mode`, or the closest mode that the external implementation supports.
+    ///
+    /// The client must make this choice, because a read through the log is part of its session.
+    fn supported_read_mode(&self, mode: ReadMode) -> ReadMode {
+        let Some(capabilities) = self.capabilities else {
+            return mode;
+        };
+        let has_lease =
+            capabilities.lease_reads && self.cx.settings.options.lease_drift_ppm.is_some();
+        match mode {
+            ReadMode::Stale => mode,
+            ReadMode::Lease if has_lease => mode,
+            ReadMode::Lease | ReadMode::Index if capabilities.reads => ReadMode::Index,
+            _ => ReadMode::Log,
+        }
     }
 
     /// Starts or schedules the client's next operation after one has ended.
-    fn advance_client(&mut self, client_index: usize) {
-        let (rng, now) = (self.rng, self.now);
-        let client = &mut self.clients[client_index];
+    fn advance_client(&mut self) {
+        let (rng, now) = (self.cx.rng, self.cx.now);
+        let client = &mut *self.client;
         if let Some(mut next) = client.queued.pop_front() {
             next.target = client.leader_hint;
             next.last_chosen = client.leader_hint;
-            self.start_operation(client_index, next);
+            self.start_operation(next);
         } else if client.automatic && client.settings.open_loop_limit.is_none() {
             client.next_operation_at = Some(next_start_time(rng, client, now));
         }
-        self.clients[client_index].update_wake_time();
+        self.client.update_wake_time();
     }
 }
 

@@ -1,14 +1,7 @@
-//! The features that an external implementation declares, and the checks that they enable.
-//!
-//! The fuzzer uses only the declared features. A property is checked only if the implementation
-//! reports what the check needs, and never counts as passed otherwise.
+//! The features that an external implementation declares. The simulator uses no others.
 
-use std::fmt;
-
-use crate::check::safety::Property;
-use crate::fault::{DiskFault, Fault};
-use crate::world::action::{Action, MemberChange};
-use crate::world::settings::{ClusterSettings, MemberSettings, Setting};
+use crate::action::{Action, DiskFault, Fault, MemberChange};
+use crate::settings::{ClusterSettings, MemberSettings, Setting};
 use crate::{Protection, Rules};
 
 /// The features of an implementation and its adapter. Start from [`Capabilities::NONE`], so that
@@ -65,29 +58,6 @@ pub enum MembershipModel {
     OnApply,
 }
 
-/// Something that a check needs and an implementation does not provide.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Requirement {
-    /// [`Capabilities::reports_status`].
-    Status,
-    /// [`Capabilities::reports_log`].
-    Log,
-    /// [`Capabilities::reports_messages`].
-    Messages,
-    /// [`Capabilities::reports_progress`].
-    Progress,
-    /// [`Capabilities::persistence`].
-    Persistence,
-    /// [`Capabilities::snapshots`].
-    Snapshots,
-    /// Any membership changes.
-    MembershipChanges,
-    /// [`MembershipModel::OnAppend`].
-    MembershipOnAppend,
-    /// The property describes the API of `raftworks-core`, not Raft.
-    Core,
-}
-
 impl Capabilities {
     /// An implementation that only elects leaders and replicates commands, and reports nothing.
     pub const NONE: Capabilities = Capabilities {
@@ -108,26 +78,6 @@ impl Capabilities {
         joint_changes: false,
     };
 
-    /// Returns the first thing that is missing to check `property`, or `None` if it is checked.
-    pub fn missing_for(&self, property: Property) -> Option<Requirement> {
-        let mut requirements = requirements(property).iter().copied();
-        requirements.find(|&requirement| !self.provides(requirement))
-    }
-
-    fn provides(&self, requirement: Requirement) -> bool {
-        match requirement {
-            Requirement::Status => self.reports_status,
-            Requirement::Log => self.reports_status && self.reports_log,
-            Requirement::Messages => self.reports_messages,
-            Requirement::Progress => self.reports_progress,
-            Requirement::Persistence => self.persistence,
-            Requirement::Snapshots => self.snapshots,
-            Requirement::MembershipChanges => self.membership != MembershipModel::Fixed,
-            Requirement::MembershipOnAppend => self.membership == MembershipModel::OnAppend,
-            Requirement::Core => false,
-        }
-    }
-
     /// Returns whether `action` can be performed on this implementation. The simulator skips other
     /// actions.
     pub fn supports(&self, action: &Action) -> bool {
@@ -139,7 +89,7 @@ impl Capabilities {
             Action::Snapshot(_) | Action::Switch(Setting::Snapshots(_)) => self.snapshots,
             Action::Transfer { .. } => self.transfers,
             Action::Change { change, .. } => self.supports_change(change),
-            Action::AddServer => self.provides(Requirement::MembershipChanges) && self.learners,
+            Action::AddServer => self.membership != MembershipModel::Fixed && self.learners,
             Action::Fault(Fault::Disk { fault, .. }) => {
                 !matches!(fault, DiskFault::Truncate(_) | DiskFault::Corrupt)
             }
@@ -152,7 +102,7 @@ impl Capabilities {
     }
 
     fn supports_change(&self, change: &MemberChange) -> bool {
-        self.provides(Requirement::MembershipChanges)
+        self.membership != MembershipModel::Fixed
             && match change {
                 MemberChange::AddVoter(_) | MemberChange::Remove(_) => true,
                 MemberChange::AddLearner(_) => self.learners,
@@ -197,61 +147,5 @@ impl Capabilities {
         ];
         let mut unsupported = unsupported.into_iter();
         unsupported.find_map(|(is_unsupported, keyword)| is_unsupported.then_some(keyword))
-    }
-}
-
-fn requirements(property: Property) -> &'static [Requirement] {
-    use Requirement::{
-        Core, Log, MembershipChanges, MembershipOnAppend, Messages, Persistence, Progress,
-        Snapshots, Status,
-    };
-    match property {
-        Property::StateMachineSafety
-        | Property::ExactlyOnce
-        | Property::RealTimeOrder
-        | Property::Linearizability
-        | Property::RunsOn => &[],
-        Property::ElectionSafety | Property::TermMonotonicity | Property::IndexOrder => &[Status],
-        Property::LeaderAppendOnly
-        | Property::LogMatching
-        | Property::CommitJustified
-        | Property::CommitConsistent
-        | Property::LeaderCompleteness
-        | Property::NoCommittedTruncation => &[Status, Log],
-        Property::OneVotePerTerm | Property::LeadershipQuorum => &[Status, Messages],
-        Property::VoteDurable => &[Status, Messages, Persistence],
-        Property::UpToDateVote | Property::AckTruthful | Property::AppendsFromLeaders => {
-            &[Status, Log, Messages]
-        }
-        Property::MatchTruthful => &[Status, Log, Progress],
-        Property::SnapshotConsistency => &[Snapshots],
-        Property::ConfigurationRules | Property::OverlapHazard => {
-            &[MembershipChanges, MembershipOnAppend, Status, Log]
-        }
-        Property::ElectionRules
-        | Property::ReplicationRules
-        | Property::ReadRules
-        | Property::StorageRules
-        | Property::TimersAndLimits
-        | Property::ApiContract => &[Core],
-    }
-}
-
-/// Formats the reason why a property cannot be checked, as a sentence.
-impl fmt::Display for Requirement {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Requirement::Status => "The adapter does not report term, role and commit index.",
-            Requirement::Log => "The adapter does not report log entries.",
-            Requirement::Messages => "The adapter does not describe messages.",
-            Requirement::Progress => "The adapter does not report matchIndex.",
-            Requirement::Persistence => "The adapter does not write to the disk.",
-            Requirement::Snapshots => "The adapter does not declare snapshots.",
-            Requirement::MembershipChanges => "The adapter does not declare membership changes.",
-            Requirement::MembershipOnAppend => {
-                "Membership changes take effect when they are applied, not when they are appended."
-            }
-            Requirement::Core => "Specific to raftworks-core.",
-        })
     }
 }

@@ -1,54 +1,35 @@
 //! Runs another Raft implementation in place of the core.
 //!
-//! Set [`Scenario::implementation`](crate::Scenario::implementation), and every server of the
-//! cluster runs that implementation. The network, disks, clocks, clients, state machine and
-//! checkers stay the simulator's.
+//! Pass an [`External`] to [`World::new`](crate::World::new), and every server of the cluster runs
+//! that implementation. The network, disks, clocks, clients and state machine stay the simulator's.
 //!
 //! Only plain data crosses the boundary. The simulator passes one [`Input`] at a time to a
 //! [`Node`], which returns a [`StepResult`]: its state and the I/O to perform. A Rust library, a
 //! child process and a recording therefore all fit the same interface. Library authors implement
 //! the typed `RaftNode` trait of `raftworks-harness`, which builds on this module.
 //!
-//! - `capabilities`: what an implementation can do and report, and what can therefore be checked.
+//! - `capabilities`: what an implementation can do and report.
 //! - `protocol`: the inputs, outputs and state reports.
 //! - `tape`: the recorded steps of each node, which make a world cloneable and seekable.
-//! - `node` and `log`: the simulator's copy of the state that a node has reported.
-//! - `driver`: passes inputs to a node and performs its outputs. The world calls it through
-//!   `entry_points`.
-//! - `storage` and `requests`: the node's disk, and its clients, operator and state machine.
-//! - `notes`: derives the node's decisions from its reports.
-//! - `recording`: saves the tapes of a run to a file, and plays them (feature `json`).
 
 mod capabilities;
-mod driver;
-mod entry_points;
-pub(crate) mod log;
-pub(crate) mod node;
-mod notes;
 mod protocol;
-#[cfg(feature = "json")]
-mod recording;
-mod requests;
-mod storage;
 mod tape;
 
 use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
-pub use capabilities::{Capabilities, MembershipModel, Requirement};
-pub(crate) use driver::ExternalCluster;
-use entry_points::{ENTRY_POINTS, EntryPoints};
-pub use protocol::{
-    Change, EntryInfo, EntryKind, ExternalMessage, Input, LogChange, Membership, MessageInfo,
-    NodeRole, Opaque, Output, Progress, Setup, Status, StepResult,
-};
-#[cfg(feature = "json")]
-pub use recording::{Recording, RecordingError, ReportedFailure};
-pub use tape::{Tape, TapeStep};
+use crate::action::Action;
+use crate::digest::Digest;
 
-use crate::replay::digest::Digest;
-use crate::world::action::Action;
+pub use crate::message::{ExternalMessage, MessageInfo, Opaque};
+pub use capabilities::{Capabilities, MembershipModel};
+pub use protocol::{
+    Change, EntryInfo, EntryKind, Input, LogChange, Membership, NodeRole, Output, Progress, Setup,
+    Status, StepResult,
+};
+pub use tape::{Tape, TapeStep};
 
 /// A Raft implementation that can run in the simulator.
 pub trait Implementation: Any + Send + Sync {
@@ -65,8 +46,8 @@ pub trait Implementation: Any + Send + Sync {
 
     /// Returns whether the nodes can handle the next event of the world that has this `digest`.
     ///
-    /// Nodes whose results are computed elsewhere return `false` until those have arrived. A
-    /// [`Run`](crate::Run) and its forks then [wait](crate::Run::is_waiting) before that event.
+    /// Nodes whose results are computed elsewhere return `false` until those have arrived. See
+    /// [`World::is_ready`](crate::World::is_ready).
     fn is_ready(&self, _digest: Digest) -> bool {
         true
     }
@@ -111,7 +92,6 @@ pub trait Node: Send {
 #[derive(Clone)]
 pub struct External {
     implementation: Arc<dyn Implementation>,
-    pub(crate) entry_points: &'static EntryPoints,
 }
 
 // A panic in a node leaves nothing behind that the handle exposes.
@@ -123,7 +103,6 @@ impl External {
     pub fn new(implementation: impl Implementation + 'static) -> External {
         External {
             implementation: Arc::new(implementation),
-            entry_points: &ENTRY_POINTS,
         }
     }
 }
@@ -165,8 +144,7 @@ pub struct NodeError {
 #[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
 pub enum NodeErrorKind {
-    /// The implementation panicked or threw an exception. This is a finding: it violates
-    /// [`Property::RunsOn`](crate::Property::RunsOn).
+    /// The implementation panicked or threw an exception. This is a finding.
     Panic,
     /// The adapter broke its contract with the simulator, so the run says nothing about the
     /// library.

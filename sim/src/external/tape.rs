@@ -49,7 +49,7 @@ impl Tape {
     }
 
     /// Creates an empty tape. Its first step must have no input.
-    pub(super) fn new(implementation: External, setup: Setup, disk: Vec<Opaque>) -> Tape {
+    pub(crate) fn new(implementation: External, setup: Setup, disk: Vec<Opaque>) -> Tape {
         Tape {
             implementation,
             start: Arc::new((setup, disk)),
@@ -59,7 +59,7 @@ impl Tape {
     }
 
     /// Returns the node's result for the next input.
-    pub(super) fn step(
+    pub(crate) fn step(
         &mut self,
         now_us: u64,
         input: Option<Input<Opaque>>,
@@ -88,7 +88,7 @@ impl Tape {
     }
 
     /// Drops the node after a crash, which frees its resources. The steps are kept.
-    pub(super) fn stop(&self) {
+    pub(crate) fn stop(&self) {
         let mut shared = self.lock();
         if shared.steps.len() == self.position {
             shared.node = None;

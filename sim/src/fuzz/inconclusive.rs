@@ -4,10 +4,9 @@ use std::fmt;
 
 use super::Verdict;
 use super::shrink::ShrinkTarget;
+use crate::action::Action;
 use crate::check::liveness::RecoveryMonitor;
-use crate::scenario::{Directive, ExpectationResult};
-use crate::world::World;
-use crate::world::action::Action;
+use crate::scenario::{Directive, ExpectationResult, ScenarioWorld};
 
 /// The part of its test that a run left undone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -25,7 +24,7 @@ pub enum InconclusiveReason {
 impl InconclusiveReason {
     /// Returns what the finished run of a scenario has left undone, if anything.
     pub fn of_run(
-        world: &World,
+        world: &ScenarioWorld,
         recovery: &RecoveryMonitor,
         expectations: &[ExpectationResult],
     ) -> Option<InconclusiveReason> {

@@ -7,28 +7,27 @@
 //! Messages are large and each call that takes one by value copies it, so those functions are
 //! force-inlined. WebAssembly builds are the exception, because download size matters more there.
 
-use raftworks_core::Message;
+use raftworks_core::ServerId;
 
+use crate::context::Context;
+use crate::event::{AbortReason, EventKind, LossReason};
+use crate::host::{Host, host_index};
+use crate::message::{Address, DeliveryOutcome, InFlightMessage, MessageId, Packet};
+use crate::net::Network;
 use crate::net::link::{self, Transit};
-use crate::net::message::{Address, DeliveryOutcome, InFlightMessage, MessageId, Packet};
-use crate::node::command::Command;
-use crate::node::raft::NodeInput;
 use crate::rng::Purpose;
-use crate::world::World;
-use crate::world::abort::AbortReason;
-use crate::world::event::{EventKind, LossReason};
 
-impl World {
-    pub(crate) fn send_message(&mut self, message: Message<Command>) {
-        self.checker.on_sent(&message);
-        let from = Address::Server(message.from);
-        let to = Address::Server(message.to);
-        self.send_packet(from, to, Packet::Raft(message));
-    }
-
+impl Network {
     /// Assigns an ID to a packet and sends it. The link may duplicate it.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn send_packet(&mut self, from: Address, to: Address, packet: Packet) {
+    pub(crate) fn send_packet(
+        &mut self,
+        cx: &mut Context,
+        hosts: &[Host],
+        from: Address,
+        to: Address,
+        packet: Packet,
+    ) {
         let (kind, term) = (packet.kind(), packet.term());
         let link_index = self.link_index(from, to);
         let number = self.links[link_index].next_number(kind, term);
@@ -41,23 +40,29 @@ impl World {
         };
         let duplicate_ppm = self.links[link_index].settings.duplicate_ppm;
         let duplicate = duplicate_ppm > 0
-            && self.rng.chance(
+            && cx.rng.chance(
                 Purpose::Duplication,
                 self.message_rng_key(id),
                 duplicate_ppm,
             );
         let copy = duplicate.then(|| packet.clone());
-        let slot = self.enqueue_packet(link_index, id, packet, None);
+        let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, None);
         if self.security.is_some() {
-            self.apply_transport_security(slot, None);
+            self.apply_transport_security(cx, hosts, slot, None);
         }
         if let Some(packet) = copy {
-            self.send_duplicate(id, packet);
+            self.send_duplicate(cx, hosts, id, packet);
         }
     }
 
     /// Sends a duplicate of `original` under a new sequence number.
-    pub(crate) fn send_duplicate(&mut self, original: MessageId, packet: Packet) {
+    pub(crate) fn send_duplicate(
+        &mut self,
+        cx: &mut Context,
+        hosts: &[Host],
+        original: MessageId,
+        packet: Packet,
+    ) {
         let link_index = self.link_index(original.from, original.to);
         let id = loop {
             let link = &mut self.links[link_index];
@@ -68,9 +73,9 @@ impl World {
                 break id;
             }
         };
-        let slot = self.enqueue_packet(link_index, id, packet, Some(original.number));
+        let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, Some(original.number));
         if self.security.is_some() {
-            self.apply_transport_security(slot, Some(original));
+            self.apply_transport_security(cx, hosts, slot, Some(original));
         }
     }
 
@@ -78,12 +83,14 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn enqueue_packet(
         &mut self,
+        cx: &mut Context,
+        hosts: &[Host],
         link_index: usize,
         id: MessageId,
         packet: Packet,
         copy_of: Option<u32>,
     ) -> u32 {
-        let key = self.transit_rng_key(id);
+        let key = self.transit_rng_key(cx, id);
         let link = &mut self.links[link_index];
         let bytes = if link.fast_path {
             0
@@ -93,8 +100,8 @@ impl World {
         let Transit {
             latency_us,
             outcome: mut delivery,
-        } = link.sample_transit(self.rng, key, self.now, bytes);
-        if self.is_client_partitioned(id.from, id.to) {
+        } = link.sample_transit(cx.rng, key, cx.now, bytes);
+        if self.is_client_partitioned(cx, id.from, id.to) {
             delivery = DeliveryOutcome::Cut;
         }
         let link = &mut self.links[link_index];
@@ -106,22 +113,22 @@ impl World {
         let (messages, fast_path) = (link.in_flight, link.fast_path);
         // A backlog caused by a fault is bounded by evicting messages, like any real queue. A
         // backlog without a fault is a message storm, which aborts the run.
-        let faulty = !fast_path || (messages > link::DEFAULT_CAPACITY && self.is_paused(id.to));
+        let faulty = !fast_path || (messages > link::DEFAULT_CAPACITY && is_paused(hosts, id.to));
         if messages > link::STORM_THRESHOLD && !faulty {
-            self.abort_reason = Some(AbortReason::LinkFlooded {
+            cx.abort_reason = Some(AbortReason::LinkFlooded {
                 from: id.from,
                 to: id.to,
                 messages,
             });
         }
-        self.event.sent.push(id);
+        cx.event.sent.push(id);
         let slot = self.queue.insert(InFlightMessage {
             id,
             packet,
-            sent_in: self.events,
-            sent_at: self.now,
-            arrives_at: self.now.after_us(latency_us),
-            ends_at: self.now.after_us(ends_after_us),
+            sent_in: cx.events,
+            sent_at: cx.now,
+            arrives_at: cx.now.after_us(latency_us),
+            ends_at: cx.now.after_us(ends_after_us),
             outcome: delivery,
             held_at: None,
             clogged: false,
@@ -132,7 +139,7 @@ impl World {
             ticket: 0,
         });
         if faulty {
-            self.apply_link_faults(link_index, slot);
+            self.apply_link_faults(cx, link_index, slot);
         }
         slot
     }
@@ -146,115 +153,118 @@ impl World {
 
     /// Buffers an arriving message if its receiver is paused or slow. Returns whether it did, in
     /// which case no event occurs.
-    pub(crate) fn buffer_if_paused_or_slow(&mut self, slot: u32) -> bool {
-        if self.queue_if_slow(slot) {
-            return true;
-        }
-        let buffered = self.arrives_at_paused_server(slot);
-        if buffered && let Some(message) = self.queue.get(slot) {
-            let host_index = self.endpoint_index(message.id.to);
-            self.hosts[host_index].backlog.push(slot);
-            self.queue.suspend(slot);
-        }
-        buffered
-    }
-
-    pub(crate) fn arrives_at_paused_server(&self, slot: u32) -> bool {
+    #[inline]
+    pub(crate) fn buffer_if_paused_or_slow(
+        &mut self,
+        cx: &Context,
+        hosts: &mut [Host],
+        slot: u32,
+    ) -> bool {
         let Some(message) = self.queue.get(slot) else {
             return false;
         };
-        message.outcome == DeliveryOutcome::Arrives && self.is_paused(message.id.to)
-    }
-
-    fn is_paused(&self, address: Address) -> bool {
-        match address {
-            Address::Server(id) => self.hosts[World::host_index(id)].paused,
-            Address::Client(_) => false,
+        let Address::Server(to) = message.id.to else {
+            return false;
+        };
+        let host = &mut hosts[host_index(to)];
+        if message.outcome != DeliveryOutcome::Arrives || !host.up {
+            return false;
         }
+        if host.paused {
+            self.buffered.push(slot);
+            self.queue.suspend(slot);
+            return true;
+        }
+        // A slow server spends no time on a message that transport security rejects.
+        if host.slow_us == 0 || message.was_queued || self.rejection_reason(cx, slot).is_some() {
+            return false;
+        }
+        // The message waits until it and all earlier ones have been processed.
+        host.busy_until = host.busy_until.max(cx.now).after_us(host.slow_us);
+        if let Some(message) = self.queue.get_mut(slot) {
+            message.was_queued = true;
+            message.ends_at = host.busy_until;
+        }
+        self.queue.reschedule(slot);
+        true
     }
 
-    /// Delivers or drops a message that is due, according to its outcome and the receiver's state.
-    pub(crate) fn deliver_or_drop(&mut self, slot: u32) {
-        let Some(message) = self.queue.get(slot) else {
-            return;
-        };
-        let receiver_down = match message.id.to {
-            Address::Server(id) => !self.hosts[id.0 as usize - 1].up,
-            Address::Client(_) => false,
-        };
-        match message.outcome {
-            DeliveryOutcome::Arrives if receiver_down => {
-                self.record_loss(slot, LossReason::ReceiverDown);
+    /// Schedules the messages that were buffered while `server` was paused, in order of arrival.
+    pub(crate) fn release_buffered(&mut self, cx: &Context, server: ServerId) {
+        for slot in std::mem::take(&mut self.buffered) {
+            let message = self
+                .queue
+                .get_mut(slot)
+                .expect("a buffered message is in flight");
+            if message.id.to == Address::Server(server) {
+                message.ends_at = cx.now;
+                self.queue.reschedule(slot);
+            } else {
+                self.buffered.push(slot);
             }
-            DeliveryOutcome::Arrives => match self.rejection_reason(slot) {
-                Some(reason) => self.record_loss(slot, reason),
-                None => self.deliver(slot),
-            },
-            outcome => self.record_loss(slot, outcome.into()),
         }
     }
 
-    /// Removes a message from its link and records the loss as the current event.
-    pub(super) fn record_loss(&mut self, slot: u32, reason: LossReason) {
-        if let Some((message, packet)) = self.take_message(slot) {
-            self.event.kind = EventKind::Lost {
-                message,
-                packet,
-                reason,
-            };
-        }
+    pub(crate) fn arrives_at_paused_server(&self, hosts: &[Host], slot: u32) -> bool {
+        let Some(message) = self.queue.get(slot) else {
+            return false;
+        };
+        message.outcome == DeliveryOutcome::Arrives && is_paused(hosts, message.id.to)
+    }
+
+    /// Removes a message that is due, and returns it if it reaches its receiver. Otherwise, records
+    /// the loss as the current event.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn receive(
+        &mut self,
+        cx: &mut Context,
+        hosts: &[Host],
+        slot: u32,
+    ) -> Option<(MessageId, Packet)> {
+        let message = self.queue.get(slot)?;
+        let is_receiver_down = match message.id.to {
+            Address::Server(id) => !hosts[host_index(id)].up,
+            Address::Client(_) => false,
+        };
+        let loss = match message.outcome {
+            DeliveryOutcome::Arrives if is_receiver_down => Some(LossReason::ReceiverDown),
+            DeliveryOutcome::Arrives => self.rejection_reason(cx, slot),
+            outcome => Some(outcome.into()),
+        };
+        let Some(reason) = loss else {
+            return self.take_message(cx, slot);
+        };
+        let (message, packet) = self.take_message(cx, slot)?;
+        cx.event.kind = EventKind::Lost {
+            message,
+            packet,
+            reason,
+        };
+        None
     }
 
     /// Removes a message from its link and records its sending as the cause of the current event.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn take_message(&mut self, slot: u32) -> Option<(MessageId, Packet)> {
+    pub(crate) fn take_message(
+        &mut self,
+        cx: &mut Context,
+        slot: u32,
+    ) -> Option<(MessageId, Packet)> {
         let InFlightMessage {
             id,
             packet,
             sent_in,
             ..
         } = self.queue.remove(slot)?;
-        self.event.cause = Some(sent_in);
+        cx.event.cause = Some(sent_in);
         self.link_mut(id.from, id.to).in_flight -= 1;
         Some((id, packet))
     }
+}
 
-    fn deliver(&mut self, slot: u32) {
-        let Some((message, packet)) = self.take_message(slot) else {
-            return;
-        };
-        self.hash_delivery(message, &packet);
-        // Separate branches avoid copying a packet-sized value when the packet is omitted.
-        if self.records_packets {
-            let packet = Some(packet.clone());
-            self.event.kind = EventKind::Delivered { message, packet };
-        } else {
-            let packet = None;
-            self.event.kind = EventKind::Delivered { message, packet };
-        }
-        match (message.to, packet) {
-            (Address::Server(to), Packet::Raft(message)) => {
-                let host_index = to.0 as usize - 1;
-                self.checker.on_delivered(&message);
-                // An error leaves the server unchanged. Only a faulty sender can cause one, and the
-                // property checker reports that.
-                self.drive(host_index, NodeInput::Message(message));
-            }
-            (Address::Server(to), Packet::External(sent)) => {
-                if let Address::Server(from) = message.from
-                    && let Some(driver) = self.external_driver()
-                {
-                    (driver.deliver)(self, from, to, &sent);
-                }
-            }
-            (Address::Server(to), Packet::Request(request)) => self.serve(to, &request),
-            (Address::Client(client), Packet::Response(response)) => {
-                if let Address::Server(by) = message.from {
-                    self.on_response(by, client, &response);
-                }
-            }
-            (_, Packet::Key { is_reply }) => self.on_handshake_message(message, is_reply),
-            (_, packet) => debug_assert!(false, "{packet:?} went to the wrong kind of end"),
-        }
+fn is_paused(hosts: &[Host], address: Address) -> bool {
+    match address {
+        Address::Server(id) => hosts[host_index(id)].paused,
+        Address::Client(_) => false,
     }
 }

@@ -1,17 +1,177 @@
 //! The simulated network between servers and clients.
 //!
-//! - [`message`]: addresses, message IDs, payloads and in-flight state.
 //! - [`link`]: directed links and their latency, loss rate and bandwidth.
-//! - `delivery`: sends messages and delivers or loses them.
 //! - `queue`: the in-flight messages, ordered by time.
+//! - `delivery`: sends messages and delivers or loses them.
+//! - `link_faults` and `message_faults`: partitions, and faults that affect a single message.
+//! - `recovery`: heals the links of a quorum, so that liveness can be checked.
+//! - `security`: attacks, and the defenses against them.
 //! - `colocated`: clients and processes that share a server's side of a partition.
-//!
-//! Partitions and other link faults are injected by [`fault`](crate::fault).
 
 mod colocated;
 mod delivery;
 pub mod link;
-pub mod message;
+mod link_faults;
+mod message_faults;
 pub(crate) mod queue;
+mod recovery;
+pub mod security;
 
-pub use colocated::APPLICATIONS;
+use std::cmp::Reverse;
+
+use raftworks_core::ServerId;
+
+use crate::context::Context;
+use crate::host::host_index;
+use crate::message::Address;
+use crate::net::link::Link;
+use crate::net::queue::MessageQueue;
+use crate::net::security::TransportSecurity;
+use crate::settings::LinkSettings;
+
+pub(crate) use colocated::NO_MESSAGE;
+pub(crate) use recovery::Isolation;
+
+/// The links between all servers and clients, and the messages on them.
+#[derive(Clone, Debug)]
+pub(crate) struct Network {
+    servers: usize,
+    /// The number of clients, including the user's.
+    clients: usize,
+    /// A square matrix with one row per sender. Servers come before clients.
+    links: Vec<Link>,
+    pub(crate) queue: MessageQueue,
+    /// The queue slots of messages that arrived at a paused server, in order of arrival.
+    buffered: Vec<u32>,
+    /// Key material and attacker state. `None` until protection, a rate limit or an attack needs
+    /// it.
+    security: Option<Box<TransportSecurity>>,
+}
+
+impl Network {
+    /// Creates a network without faults for the servers and clients in the settings.
+    pub(crate) fn new(cx: &Context) -> Network {
+        let servers = cx.settings.servers as usize;
+        let clients = cx.settings.clients.len() + 1;
+        let mut links = Vec::new();
+        for from in 0..servers + clients {
+            for to in 0..servers + clients {
+                links.push(Link::new(if from.max(to) < servers {
+                    cx.settings.link
+                } else {
+                    cx.settings.link.for_clients()
+                }));
+            }
+        }
+        let mut network = Network {
+            servers,
+            clients,
+            links,
+            queue: MessageQueue::default(),
+            buffered: Vec::new(),
+            security: None,
+        };
+        network.init_transport_security(cx);
+        network
+    }
+
+    /// Returns the directed link between two servers, or `None` if they are equal or either is
+    /// unknown.
+    pub(crate) fn link(&self, from: ServerId, to: ServerId) -> Option<&Link> {
+        let known = 1..=self.servers as u64;
+        if from == to || !known.contains(&from.0) || !known.contains(&to.0) {
+            return None;
+        }
+        Some(&self.links[self.link_index(Address::Server(from), Address::Server(to))])
+    }
+
+    pub(crate) fn links(&self) -> &[Link] {
+        &self.links
+    }
+
+    /// Connects one more server. During a partition, it joins the largest side, preferring that of
+    /// the `leader`, so that it does not bridge the sides.
+    pub(crate) fn add_server(&mut self, cx: &Context, leader: Option<ServerId>) {
+        let reachable = self.largest_side(leader);
+        let others = self.server_ids();
+        self.insert_links(cx);
+        let new = Address::Server(ServerId(self.servers as u64));
+        for other in others {
+            let is_cut = !reachable.contains(&other);
+            self.link_mut(new, Address::Server(other)).cut = is_cut;
+            self.link_mut(Address::Server(other), new).cut = is_cut;
+        }
+    }
+
+    /// Inserts a row and a column for the next server into the matrix of links.
+    fn insert_links(&mut self, cx: &Context) {
+        let new = self.servers;
+        let count = self.servers + self.clients + 1;
+        let to_server = Link::new(self.common_link_settings().unwrap_or(cx.settings.link));
+        let to_client = Link::new(cx.settings.link.for_clients());
+        let mut existing = std::mem::take(&mut self.links).into_iter();
+        let cells = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
+        let links = cells.filter_map(|(from, to)| {
+            if from != new && to != new {
+                existing.next()
+            } else if from.max(to) > new {
+                Some(to_client.clone())
+            } else {
+                Some(to_server.clone())
+            }
+        });
+        self.links = links.collect();
+        self.servers += 1;
+    }
+
+    /// Returns the settings of the links between servers, if they are all equal.
+    fn common_link_settings(&self) -> Option<LinkSettings> {
+        let ids = || self.server_ids();
+        let links = ids().flat_map(|from| ids().filter_map(move |to| self.link(from, to)));
+        let mut settings = links.map(|link| link.settings);
+        let first = settings.next()?;
+        settings.all(|other| other == first).then_some(first)
+    }
+
+    /// Returns the largest side of the network partition, preferring the leader's, or all servers
+    /// if there is no partition.
+    fn largest_side(&self, leader: Option<ServerId>) -> Vec<ServerId> {
+        let is_open = |from, to| self.link(from, to).is_some_and(|link| !link.cut);
+        let mut rest: Vec<ServerId> = self.server_ids().collect();
+        let mut sides = Vec::new();
+        while let Some(first) = rest.pop() {
+            let (mut side, mut visited) = (vec![first], 0);
+            while let Some(&id) = side.get(visited) {
+                side.extend(
+                    rest.extract_if(.., |&mut peer| is_open(id, peer) || is_open(peer, id)),
+                );
+                visited += 1;
+            }
+            sides.push(side);
+        }
+        let has_leader = |side: &[ServerId]| leader.is_some_and(|id| side.contains(&id));
+        let sides = sides.into_iter();
+        let largest = sides.min_by_key(|side| Reverse((side.len(), has_leader(side))));
+        largest.unwrap_or_default()
+    }
+
+    fn server_ids(&self) -> impl Iterator<Item = ServerId> + use<> {
+        (1..=self.servers as u64).map(ServerId)
+    }
+
+    fn endpoint_index(&self, address: Address) -> usize {
+        match address {
+            Address::Server(server) => host_index(server),
+            Address::Client(client) => self.servers + client.0 as usize,
+        }
+    }
+
+    fn link_index(&self, from: Address, to: Address) -> usize {
+        self.endpoint_index(from) * (self.servers + self.clients) + self.endpoint_index(to)
+    }
+
+    fn link_mut(&mut self, from: Address, to: Address) -> &mut Link {
+        let index = self.link_index(from, to);
+        &mut self.links[index]
+    }
+}

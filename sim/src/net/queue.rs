@@ -11,7 +11,7 @@ use std::collections::BinaryHeap;
 
 use raftworks_core::Time;
 
-use crate::net::message::{Address, InFlightMessage, MessageId};
+use crate::message::{Address, InFlightMessage, MessageId};
 
 /// A heap entry for one in-flight message. Ties in time are broken by message ID rather than by
 /// insertion order.

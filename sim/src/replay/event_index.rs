@@ -8,16 +8,14 @@ use std::ops::{BitOr, BitOrAssign};
 
 use raftworks_core::{Body, CommitReason, Index, Note, Role, ServerId, Term, Time};
 
-use crate::client::{Invocation, ResponseBody};
+use crate::action::{Action, Fault};
+use crate::chunked_vec::ChunkedVec;
+use crate::event::{Effect, Event, EventKind, LossReason};
 use crate::external::MessageInfo;
-use crate::fault::Fault;
-use crate::net::message::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet};
-use crate::node::command::CommandKind;
-use crate::node::host::Host;
-use crate::replay::chunked_vec::ChunkedVec;
-use crate::world::World;
-use crate::world::action::Action;
-use crate::world::event::{Effect, Event, EventKind, LossReason};
+use crate::host::Host;
+use crate::kv::{CommandKind, Invocation, ResponseBody};
+use crate::message::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet};
+use crate::scenario::ScenarioWorld;
 
 /// Sentinels for an absent lane, message kind or cause.
 const NONE_8: u8 = u8::MAX;
@@ -234,7 +232,7 @@ pub struct EventIndex {
 
 impl EventIndex {
     /// Creates the index for a run that has no events yet.
-    pub(crate) fn new(world: &World) -> EventIndex {
+    pub(crate) fn new(world: &ScenarioWorld) -> EventIndex {
         let mut event_index = EventIndex {
             initial_servers: world.hosts().len(),
             ..EventIndex::default()
@@ -276,7 +274,12 @@ impl EventIndex {
 
     /// Records the latest event. `violations` and `caption` are the violation count and the caption
     /// number before that event.
-    pub(crate) fn observe(&mut self, world: &World, violations: usize, caption: Option<u32>) {
+    pub(crate) fn observe(
+        &mut self,
+        world: &ScenarioWorld,
+        violations: usize,
+        caption: Option<u32>,
+    ) {
         let Some(event) = world.last_event() else {
             return;
         };
@@ -330,7 +333,7 @@ impl EventIndex {
     }
 
     /// Discards all events after those of `world`.
-    pub(crate) fn truncate(&mut self, world: &World) {
+    pub(crate) fn truncate(&mut self, world: &ScenarioWorld) {
         let moment = world.events();
         self.summaries.truncate(moment as usize);
         let commits = self
@@ -361,7 +364,7 @@ fn role_change_of(host: &Host, number: u64, time: Time) -> RoleChange {
     }
 }
 
-fn summarize(event: &Event, world: &World) -> EventSummary {
+fn summarize(event: &Event, world: &ScenarioWorld) -> EventSummary {
     let mut summary = EventSummary {
         time: event.time,
         cause: event.cause.map_or(NONE_32, |cause| cause as u32),
@@ -432,7 +435,7 @@ fn summarize(event: &Event, world: &World) -> EventSummary {
     summary
 }
 
-fn lane_of(world: &World, address: Address) -> u8 {
+fn lane_of(world: &ScenarioWorld, address: Address) -> u8 {
     let lane = match address {
         Address::Server(server) => server.0 - 1,
         Address::Client(client) => world.hosts().len() as u64 + u64::from(client.0),
@@ -441,7 +444,12 @@ fn lane_of(world: &World, address: Address) -> u8 {
 }
 
 /// Fills in the endpoints and payload summary of a message.
-fn summarize_message(summary: &mut EventSummary, world: &World, id: MessageId, packet: &Packet) {
+fn summarize_message(
+    summary: &mut EventSummary,
+    world: &ScenarioWorld,
+    id: MessageId,
+    packet: &Packet,
+) {
     summary.lane = lane_of(world, id.to);
     summary.sender_lane = lane_of(world, id.from);
     summary.message = id.kind as u8;
@@ -513,7 +521,7 @@ fn summarize_message(summary: &mut EventSummary, world: &World, id: MessageId, p
 /// Fills in the tag and targets of an action.
 fn summarize_action(
     summary: &mut EventSummary,
-    world: &World,
+    world: &ScenarioWorld,
     action: &Action,
     targets: &[ServerId],
 ) {

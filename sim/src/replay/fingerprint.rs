@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::digest::Digest;
 use super::run::Run;
+use crate::digest::Digest;
 use crate::scenario::Scenario;
 
 /// A scenario that exercises many features.

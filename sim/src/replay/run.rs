@@ -28,29 +28,15 @@ use std::sync::Arc;
 
 use raftworks_core::{Note, ServerId, Term, Time};
 
+use crate::action::{Action, Fault};
 use crate::check::downtime::Downtime;
-use crate::fault::Fault;
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::chunked_vec::ChunkedVec;
+use crate::event::{Effect, Event, EventKind};
 use crate::replay::event_index::EventIndex;
-use crate::replay::significant::SignificantEvents;
-use crate::scenario::Scenario;
-use crate::world::World;
-use crate::world::action::Action;
-use crate::world::event::{Effect, Event, EventKind};
+use crate::scenario::{RunAction, Scenario, ScenarioWorld};
 
 /// Number of events between checkpoints. Replaying this many takes a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
-
-/// A user action and its position in a run.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct RunAction {
-    /// Event index that the action occupies.
-    pub number: u64,
-    /// Time of the action.
-    pub time: Time,
-    /// The action to perform.
-    pub action: Action,
-}
 
 /// The kind of event that a [`RunMark`] records.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -105,10 +91,10 @@ pub struct Run {
     seed: u64,
     actions: Vec<RunAction>,
     /// Cluster states after 0, `CHECKPOINT_EVENTS`, 2 × `CHECKPOINT_EVENTS`, … events.
-    checkpoints: Vec<Arc<World>>,
-    world: World,
+    checkpoints: Vec<Arc<ScenarioWorld>>,
+    world: ScenarioWorld,
     /// Cluster state at the frontier, saved when the playhead moves away from it.
-    latest: Option<Arc<World>>,
+    latest: Option<Arc<ScenarioWorld>>,
     frontier: u64,
     frontier_time: Time,
     marks: ChunkedVec<RunMark>,
@@ -133,7 +119,7 @@ impl Run {
             next = next.max(action.number.saturating_add(1));
             in_order
         });
-        let mut world = World::new(Arc::clone(&scenario), seed);
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         world.record_downtime();
         Run {
             scenario,
@@ -158,13 +144,13 @@ impl Run {
         self.clone()
     }
 
-    /// Enables the [`EventIndex`] and [`World::significant_events`]. Call this before simulating
+    /// Enables the [`EventIndex`] and [`ScenarioWorld::significant_events`]. Call this before simulating
     /// any event.
     #[must_use]
     pub fn with_event_index(mut self) -> Run {
         debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
         self.event_index = Some(EventIndex::new(&self.world));
-        self.world.significant = Some(Box::new(SignificantEvents::new(&self.world)));
+        self.world.record_significant_events();
         self.checkpoints = vec![Arc::new(self.world.clone())];
         self
     }
@@ -190,7 +176,7 @@ impl Run {
     }
 
     /// Returns the cluster state at the frontier.
-    pub fn latest(&self) -> &World {
+    pub fn latest(&self) -> &ScenarioWorld {
         self.latest.as_deref().unwrap_or(&self.world)
     }
 
@@ -201,12 +187,12 @@ impl Run {
     }
 
     /// Returns the cluster state at the playhead.
-    pub fn world(&self) -> &World {
+    pub fn world(&self) -> &ScenarioWorld {
         &self.world
     }
 
     /// Returns the outages up to the frontier. For those up to the playhead, use
-    /// [`World::downtime`].
+    /// [`ScenarioWorld::downtime`].
     #[expect(clippy::missing_panics_doc, reason = "every run records its downtime")]
     pub fn downtime(&self) -> &Downtime {
         self.latest().downtime().expect("enabled in `Run::replay`")
@@ -327,7 +313,7 @@ impl Run {
 
     /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
     fn restore_checkpoint(&mut self, index: usize) {
-        let checkpoint = World::clone(&self.checkpoints[index]);
+        let checkpoint = ScenarioWorld::clone(&self.checkpoints[index]);
         let previous = std::mem::replace(&mut self.world, checkpoint);
         if previous.events() == self.frontier {
             self.latest = Some(Arc::new(previous));
@@ -379,7 +365,7 @@ impl Run {
 
     /// Returns the cluster state after `moment` events, clamped to the frontier. Does not move the
     /// playhead.
-    pub fn world_at(&self, moment: u64) -> World {
+    pub fn world_at(&self, moment: u64) -> ScenarioWorld {
         self.cursor_at(moment).world().clone()
     }
 
@@ -475,7 +461,7 @@ fn kind_of(action: &Action) -> MarkKind {
 /// becomes invalid when the run's history changes, for example through a new user action.
 #[derive(Clone, Debug)]
 pub struct RunCursor {
-    world: World,
+    world: ScenarioWorld,
 }
 
 impl Run {
@@ -483,7 +469,7 @@ impl Run {
     pub fn cursor_at(&self, moment: u64) -> RunCursor {
         let moment = moment.min(self.frontier);
         let mut cursor = RunCursor {
-            world: World::clone(self.checkpoint(moment)),
+            world: ScenarioWorld::clone(self.checkpoint(moment)),
         };
         // Start from the playhead if it is closer than the checkpoint.
         if self.moment() <= moment && self.moment() > cursor.moment() {
@@ -501,10 +487,10 @@ impl Run {
     pub fn holds_since(
         &self,
         count: usize,
-        holds: impl Fn(&World, usize) -> bool,
+        holds: impl Fn(&ScenarioWorld, usize) -> bool,
     ) -> Vec<Option<u64>> {
         let moment = self.moment();
-        let before = |world: &World| world.events() <= moment;
+        let before = |world: &ScenarioWorld| world.events() <= moment;
         let reached = self.checkpoints.partition_point(|world| before(world));
         // For each condition, find the last checkpoint at which it was false.
         let bases = (0..count).map(|condition| {
@@ -537,7 +523,7 @@ impl Run {
     }
 
     /// Returns the last checkpoint at or before `moment`.
-    pub(super) fn checkpoint(&self, moment: u64) -> &World {
+    pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
         let index = (moment / CHECKPOINT_EVENTS) as usize;
         &self.checkpoints[index.min(self.checkpoints.len() - 1)]
     }
@@ -550,12 +536,12 @@ impl RunCursor {
     }
 
     /// Returns the cluster state at the cursor.
-    pub fn world(&self) -> &World {
+    pub fn world(&self) -> &ScenarioWorld {
         &self.world
     }
 
     /// Advances by one event and returns the new state, or `None` at the frontier of `run`.
-    pub fn step(&mut self, run: &Run) -> Option<&World> {
+    pub fn step(&mut self, run: &Run) -> Option<&ScenarioWorld> {
         let moment = self.moment();
         if moment >= run.frontier {
             return None;
@@ -575,7 +561,7 @@ impl RunCursor {
     pub fn skip_to_checkpoint(&mut self, run: &Run, moment: u64) {
         let checkpoint = run.checkpoint(moment.min(run.frontier));
         if checkpoint.events() > self.moment() {
-            self.world = World::clone(checkpoint);
+            self.world = ScenarioWorld::clone(checkpoint);
         }
     }
 }

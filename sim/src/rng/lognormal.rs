@@ -8,7 +8,7 @@
 //! only shifts and multiplications. Avoiding floating point keeps the samples identical on every
 //! platform.
 
-use crate::world::settings::DelayDistribution;
+use crate::rng::DelayDistribution;
 
 /// Standard normal quantiles for probabilities from 1/2 to 1 in steps of 1/128, scaled by 2^16. The
 /// last one would be infinite and is capped at four standard deviations.

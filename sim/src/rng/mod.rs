@@ -7,14 +7,16 @@
 //! A user action, a scenario edit or a shrinking step therefore changes only the events that it
 //! causes.
 //!
-//! [`lognormal`] samples latencies in fixed-point arithmetic.
+//! `lognormal` samples latencies in fixed-point arithmetic.
 
+mod distribution;
 pub(crate) mod lognormal;
 pub(crate) mod splitmix;
 
-use crate::replay::digest::{avalanche, mix};
+pub use distribution::{DelayDistribution, DistributionShape};
+
+use crate::digest::{avalanche, mix};
 use crate::rng::lognormal::LogNormalCache;
-use crate::world::settings::{DelayDistribution, DistributionShape};
 
 /// Domain separator for random values. The discriminants are inputs to the hash, so never change or
 /// reuse one.

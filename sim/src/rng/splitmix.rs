@@ -1,6 +1,6 @@
 //! A sequential generator for code outside a run, such as test generators and resampling.
 
-use crate::replay::digest::avalanche;
+use crate::digest::avalanche;
 
 /// The increment of the state: 2^64 divided by the golden ratio.
 const GAMMA: u64 = 0x9E37_79B9_7F4A_7C15;

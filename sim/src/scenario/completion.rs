@@ -4,9 +4,9 @@
 //! defined in the text.
 
 use super::error::ParseError;
-use super::keywords::SELECTORS;
 use super::lexer::{Token, TokenCursor};
 use super::syntax::{completions_after, lines};
+use crate::notation::SELECTORS;
 
 /// Completion candidates for the word at the cursor.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -8,10 +8,10 @@
 //! use std::sync::Arc;
 //!
 //! use raftworks_sim::scenario::ExpectationChecker;
-//! use raftworks_sim::{Scenario, World};
+//! use raftworks_sim::{Scenario, ScenarioWorld};
 //!
 //! let scenario = Arc::new(Scenario::parse("until 2s\nexpect leader by 2s").unwrap());
-//! let mut world = World::new(Arc::clone(&scenario), 1);
+//! let mut world = ScenarioWorld::new(Arc::clone(&scenario), 1);
 //! let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
 //! checker.observe(&world);
 //! while world.next_time().is_some_and(|time| time <= scenario.until) {
@@ -29,13 +29,14 @@ use raftworks_core::{Index, ServerId, Term, Time};
 use super::expectation_failure::{
     ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
 };
-use super::keywords::NOTHING;
 use super::scheduler::trigger_matches;
 use super::{Condition, CountBound, Expectation, Scenario, ServerScope, TimeConstraint};
 use crate::check::safety::Violation;
-use crate::client::{Client, ResponseBody};
-use crate::node::host::Host;
-use crate::world::World;
+use crate::client::Client;
+use crate::host::Host;
+use crate::kv::ResponseBody;
+use crate::notation::NOTHING;
+use crate::scenario::ScenarioWorld;
 
 /// The result of one expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -96,7 +97,7 @@ impl ExpectationChecker {
 
     /// Evaluates the undecided expectations against the state of `world`, which lasts until the
     /// next event.
-    pub fn observe(&mut self, world: &World) {
+    pub fn observe(&mut self, world: &ScenarioWorld) {
         if self.undecided == 0 {
             return;
         }
@@ -114,7 +115,7 @@ impl ExpectationChecker {
     }
 
     /// Returns the result of each expectation, given the final state of the run.
-    pub fn finish(self, world: &World) -> Vec<ExpectationResult> {
+    pub fn finish(self, world: &ScenarioWorld) -> Vec<ExpectationResult> {
         let expectations = self.scenario.expectations.iter();
         let all = expectations.zip(self.decisions.into_iter().zip(self.counts));
         all.map(|(expectation, (decision, count))| {
@@ -135,7 +136,7 @@ impl ExpectationChecker {
 /// Tries to decide an expectation from the state that lasts from `from` to `until`.
 fn decide(
     expectation: &Expectation,
-    world: &World,
+    world: &ScenarioWorld,
     count: u32,
     from: Time,
     until: Option<Time>,
@@ -174,7 +175,7 @@ fn decide(
 }
 
 /// Returns how many times the trigger counted by `expectation` fired in the latest event.
-fn count_in_latest_event(expectation: &Expectation, world: &World) -> u32 {
+fn count_in_latest_event(expectation: &Expectation, world: &ScenarioWorld) -> u32 {
     let Expectation {
         condition: Condition::EventCount { trigger, .. },
         timing: TimeConstraint::During { from, to },
@@ -216,7 +217,7 @@ fn compare_count(condition: &Condition, count: u32) -> Ordering {
 }
 
 /// Decides an expectation that was still undecided when the run ended.
-fn decide_at_end(expectation: &Expectation, world: &World, count: u32) -> Decision {
+fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -> Decision {
     let at = world.now();
     let decided = |failure: Option<ExpectationFailure>| Decision {
         at,
@@ -238,7 +239,7 @@ fn decide_at_end(expectation: &Expectation, world: &World, count: u32) -> Decisi
 }
 
 /// Returns whether `condition` holds in the current state. Always false for event counts.
-fn evaluate(condition: &Condition, world: &World) -> bool {
+fn evaluate(condition: &Condition, world: &ScenarioWorld) -> bool {
     match condition {
         Condition::Leader(selector) => {
             let leads = |id: &ServerId| world.host(*id).is_some_and(Host::is_leader);
@@ -283,7 +284,7 @@ fn evaluate(condition: &Condition, world: &World) -> bool {
     }
 }
 
-fn holds_at(at: &ServerScope, world: &World, predicate: impl Fn(&Host) -> bool) -> bool {
+fn holds_at(at: &ServerScope, world: &ScenarioWorld, predicate: impl Fn(&Host) -> bool) -> bool {
     let predicate = |host: &Host| host.is_up() && predicate(host);
     let at_server = |id: &ServerId| world.host(*id).is_some_and(&predicate);
     match at {
@@ -307,11 +308,11 @@ fn holds_at(at: &ServerScope, world: &World, predicate: impl Fn(&Host) -> bool) 
     }
 }
 
-fn leader_host(world: &World) -> Option<&Host> {
+fn leader_host(world: &ScenarioWorld) -> Option<&Host> {
     world.leader().and_then(|id| world.host(id))
 }
 
-fn converged(world: &World) -> bool {
+fn converged(world: &ScenarioWorld) -> bool {
     // Servers outside the leader's configuration do not receive the log.
     let is_member = |host: &&Host| {
         leader_host(world).is_none_or(|leader| leader.node().configuration().contains(host.id()))
@@ -340,7 +341,7 @@ fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
 }
 
 /// Captures the part of the cluster state that is relevant to a failed `condition`.
-fn actual_state(condition: &Condition, world: &World, count: u32) -> ActualState {
+fn actual_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> ActualState {
     let states =
         |state_of: &dyn Fn(&Host) -> ActualServerState| -> Vec<(ServerId, Option<ActualServerState>)> {
             let hosts = world.hosts().iter();

@@ -7,8 +7,8 @@ use std::fmt;
 
 use raftworks_core::{Index, Position, ServerId, Term, Time};
 
-use super::syntax::DisplayMicros;
 use crate::check::safety::Violation;
+use crate::notation::DisplayMicros;
 
 /// The point at which an expectation failed, and the cluster's state at that point.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -8,7 +8,7 @@ use std::fmt;
 
 use raftworks_core::{ConfigurationError, Time};
 
-use super::syntax::DisplayMicros;
+use crate::notation::DisplayMicros;
 
 /// The input that the parser expected at the position of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]

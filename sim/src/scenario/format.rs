@@ -8,7 +8,7 @@ use super::keywords::{CLIENT_CLAUSES, LINK_CLAUSES};
 use super::lexer::Token;
 use super::syntax::{Quoted, lines, parse_line};
 use super::{Scenario, ScenarioStep};
-use crate::world::action::Action;
+use crate::action::Action;
 
 /// Formats scenario text. Formatting is idempotent and does not change the scenario's meaning.
 ///

@@ -3,12 +3,7 @@
 use raftworks_core::Index;
 
 use super::{CaptionTopic, CountBound, TriggerKind};
-use crate::client::ReadMode;
-use crate::client::workload::KeyDistribution;
-use crate::net::message::MessageKind;
-use crate::world::action::{Action, Selector};
-use crate::world::event::ReplyKind;
-use crate::world::settings::ResourceLimit;
+use crate::event::ReplyKind;
 
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
 pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
@@ -46,91 +41,6 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
     ("mismatch", ReplyKind::Mismatch),
     ("value", ReplyKind::Value),
 ];
-
-/// Message kinds.
-pub(super) const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
-    ("vote-request", MessageKind::RequestVote),
-    ("vote-reply", MessageKind::RequestVoteReply),
-    ("append", MessageKind::AppendEntries),
-    ("append-reply", MessageKind::AppendEntriesReply),
-    ("pre-vote-request", MessageKind::RequestPreVote),
-    ("pre-vote-reply", MessageKind::RequestPreVoteReply),
-    ("snapshot-chunk", MessageKind::InstallSnapshot),
-    ("snapshot-reply", MessageKind::InstallSnapshotReply),
-    ("timeout-now", MessageKind::TimeoutNow),
-    ("read-index", MessageKind::ReadIndex),
-    ("read-index-reply", MessageKind::ReadIndexReply),
-    ("request", MessageKind::Request),
-    ("response", MessageKind::Response),
-    ("key-request", MessageKind::KeyRequest),
-    ("key-reply", MessageKind::KeyReply),
-    ("other", MessageKind::Other),
-];
-
-/// Keywords that start an action.
-pub(crate) const VERBS: [&str; 53] = [
-    "crash",
-    "restart",
-    "pause",
-    "resume",
-    "timeout",
-    "cut",
-    "restore",
-    "set",
-    "partition",
-    "isolate",
-    "heal",
-    "write",
-    "drop",
-    "duplicate",
-    "hold",
-    "release",
-    "read",
-    "cas",
-    "abandon",
-    "transfer",
-    "add",
-    "remove",
-    "reconfigure",
-    "leave",
-    "quorums",
-    "snapshot",
-    "wipe",
-    "readmit",
-    "switch",
-    "settle",
-    "clog",
-    "unclog",
-    "flap",
-    "bridge",
-    "ring",
-    "chain",
-    "delay",
-    "deliver",
-    "slow",
-    "backup",
-    "rollback",
-    "disk",
-    "clock",
-    "take-over",
-    "campaign",
-    "force",
-    "tap",
-    "replay",
-    "redirect",
-    "alter",
-    "forge",
-    "steal-keys",
-    "rotate-keys",
-];
-
-/// Returns the index of the action's keyword in [`VERBS`].
-pub(crate) fn verb_index(action: &Action) -> usize {
-    let verb = action.verb();
-    let index = VERBS.iter().position(|known| *known == verb);
-    debug_assert!(index.is_some(), "every action begins with one of them");
-    index.unwrap_or_default()
-}
 
 /// Keywords that start a [`Fault`](crate::fault::Fault). `crash` also does if it specifies which
 /// writes survive.
@@ -190,29 +100,6 @@ pub(super) const OVERRIDES: [&str; 9] = [
     "rule",
 ];
 
-/// Resource limits that `option limit` can set.
-pub(super) const LIMITS: [(&str, ResourceLimit); 11] = [
-    ("command-bytes", ResourceLimit::CommandBytes),
-    ("message-bytes", ResourceLimit::MessageBytes),
-    ("in-flight-bytes", ResourceLimit::InFlightBytes),
-    ("uncommitted-entries", ResourceLimit::UncommittedEntries),
-    ("uncommitted-bytes", ResourceLimit::UncommittedBytes),
-    ("log-entries", ResourceLimit::LogEntries),
-    ("reads", ResourceLimit::Reads),
-    ("snapshots", ResourceLimit::Snapshots),
-    ("snapshot-bytes", ResourceLimit::SnapshotBytes),
-    ("snapshot-chunks", ResourceLimit::SnapshotParts),
-    ("messages-per-second", ResourceLimit::MessagesPerSecond),
-];
-
-/// Read modes.
-pub(super) const READ_MODES: [(&str, ReadMode); 4] = [
-    ("index", ReadMode::Index),
-    ("lease", ReadMode::Lease),
-    ("stale", ReadMode::Stale),
-    ("log", ReadMode::Log),
-];
-
 /// Link property keywords in canonical order, each with the tag that the parser matches on.
 pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
     ("latency", 0),
@@ -223,13 +110,6 @@ pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
     ("stragglers", 5),
     ("bandwidth", 6),
     ("capacity", 7),
-];
-
-/// Key distributions of a client workload.
-pub(super) const KEY_DISTRIBUTIONS: [(&str, KeyDistribution); 3] = [
-    ("uniform", KeyDistribution::Uniform),
-    ("zipf", KeyDistribution::Zipf),
-    ("hot", KeyDistribution::Hot),
 ];
 
 /// Clauses of a `client` line, in canonical order.
@@ -246,9 +126,6 @@ pub(super) const CLIENT_CLAUSES: [&str; 11] = [
     "duplicate",
     "abandon",
 ];
-
-/// Keyword for an absent value.
-pub(super) const NOTHING: &str = "nothing";
 
 /// Keywords that start a directive other than an action.
 pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "name"];
@@ -325,25 +202,6 @@ pub(super) const CONDITIONS: [&str; 8] = [
     "response",
 ];
 
-/// Selector keywords. These cannot be used as names.
-pub(super) static SELECTORS: [(&str, Selector); 15] = [
-    ("leader", Selector::Leader),
-    ("follower", Selector::Follower),
-    ("followers", Selector::Followers),
-    ("candidates", Selector::Candidates),
-    ("up", Selector::Up),
-    ("down", Selector::Down),
-    ("paused", Selector::Paused),
-    ("all", Selector::All),
-    ("rest", Selector::Rest),
-    ("voters", Selector::Voters),
-    ("learners", Selector::Learners),
-    ("majority", Selector::Majority),
-    ("minority", Selector::Minority),
-    ("newest", Selector::Newest),
-    ("oldest", Selector::Oldest),
-];
-
 /// Other keywords that cannot be used as names, because they may appear in the same position.
 pub(super) const RESERVED: [&str; 17] = [
     "by", "at", "from", "to", "on", "as", "in", "after", "any", "every", "exactly", "of", "term",
@@ -356,14 +214,3 @@ pub(super) const COUNTS: [(&str, CountBound); 3] = [
     ("at-least", CountBound::AtLeast),
     ("at-most", CountBound::AtMost),
 ];
-
-/// Returns the keyword for a message kind.
-pub(crate) fn kind_keyword(kind: MessageKind) -> &'static str {
-    keyword_for(&MESSAGE_KEYWORDS, &kind)
-}
-
-/// Returns the keyword for `value` in the table `words`, or `?` if it has none.
-pub(super) fn keyword_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> &'static str {
-    let entry = words.iter().find(|(_, other)| other == value);
-    entry.map_or("?", |(word, _)| word)
-}

@@ -9,7 +9,9 @@
 //! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
 //! - `validate`, `error` and `expected_input`: checks across lines, and parse errors.
 //! - `format` and `completion`: the formatter and autocompletion.
-//! - `scheduler` and `step_runner`: decide when each step is due, and perform it.
+//! - `scheduler` and `script`: decide when each step is due, and perform it.
+//! - `scenario_world`: a cluster together with its script and its checks.
+//! - [`significant`]: the latest events that are worth reporting, such as a deposed leader.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
 //!
 //! # Examples
@@ -34,12 +36,15 @@ mod expected_input;
 mod format;
 mod keywords;
 mod lexer;
+mod scenario_world;
 mod scheduler;
-mod step_runner;
+mod script;
+pub mod significant;
 mod syntax;
 mod syntax_tree;
 mod validate;
 
+pub use crate::world::InitialLink;
 pub use completion::{Completion, complete};
 pub use error::ParseError;
 pub use expectation_checker::{ExpectationChecker, ExpectationResult};
@@ -48,13 +53,12 @@ pub use expectation_failure::{
 };
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use format::format;
-pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_keyword, verb_index};
+pub use scenario_world::ScenarioWorld;
 pub(crate) use scheduler::StepScheduler;
-pub use step_runner::{Caption, Invitation};
-pub use syntax::{
-    DisplayMicros, MAX_TEXT_BYTES, OrOff, Percent, parse_action, parse_run_action, parse_time,
-};
+pub use scheduler::UpcomingStep;
+pub use script::{Caption, Invitation, Script};
+pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
 pub use syntax_tree::{
-    Bet, CaptionTopic, Condition, CountBound, Directive, Expectation, InitialLink, QuizQuestion,
+    Bet, CaptionTopic, Condition, CountBound, Directive, Expectation, QuizQuestion, RunAction,
     Scenario, ScenarioStep, Schedule, ServerScope, TimeConstraint, Trigger, TriggerKind,
 };

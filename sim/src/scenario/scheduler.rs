@@ -5,16 +5,25 @@
 //! runs. A timed step then goes straight into the queue. A triggered step waits for a matching
 //! event first.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use raftworks_core::{CommitReason, ElectionReason, Note, ServerId, Time};
 
 use super::{Directive, Scenario, ScenarioStep, Schedule, Trigger, TriggerKind};
-use crate::world::action::{Action, Selector};
-use crate::world::event::{Effect, Event, RequestRefusal};
+use crate::action::{Action, Selector};
+use crate::event::{Effect, Event, RequestRefusal};
+use crate::world::World;
 
-/// The pending steps of a scenario and the server names bound so far.
+/// A step of a scenario that has not run yet.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct UpcomingStep {
+    /// The scheduled time, or `None` if the step is waiting for a trigger.
+    pub at: Option<Time>,
+    /// The step.
+    pub step: ScenarioStep,
+}
+
+/// The pending steps of a scenario.
 #[derive(Clone, Debug)]
 pub(crate) struct StepScheduler {
     scenario: Arc<Scenario>,
@@ -23,7 +32,6 @@ pub(crate) struct StepScheduler {
     due: Vec<(Time, usize)>,
     /// Indexes of the steps that are waiting for a trigger.
     armed: Vec<usize>,
-    names: BTreeMap<String, Vec<ServerId>>,
 }
 
 impl StepScheduler {
@@ -31,7 +39,6 @@ impl StepScheduler {
         let mut scheduler = StepScheduler {
             due: Vec::new(),
             armed: Vec::new(),
-            names: BTreeMap::new(),
             scenario,
         };
         let steps = scheduler.scenario.steps.iter().enumerate();
@@ -69,14 +76,19 @@ impl StepScheduler {
         self.due.last().copied()
     }
 
-    /// Returns the scheduled steps with their times and indexes, and the steps that are waiting for
-    /// a trigger.
-    pub(crate) fn upcoming(&self) -> (Vec<(Time, usize, ScenarioStep)>, Vec<ScenarioStep>) {
-        let step = |index: usize| self.scenario.steps.get(index).cloned();
-        let due = self.due.iter().rev();
-        let due = due.filter_map(|&(time, index)| Some((time, index, step(index)?)));
-        let armed = self.armed.iter().filter_map(|&index| step(index));
-        (due.collect(), armed.collect())
+    /// Returns the scheduled steps in order, followed by those that are waiting for a trigger.
+    pub(crate) fn upcoming(&self, now: Time) -> Vec<UpcomingStep> {
+        let due = self
+            .due
+            .iter()
+            .rev()
+            .map(|&(time, index)| (Some(time.max(now)), index));
+        let armed = self.armed.iter().map(|&index| (None, index));
+        let upcoming = due.chain(armed).map(|(at, index)| UpcomingStep {
+            at,
+            step: self.scenario.steps[index].clone(),
+        });
+        upcoming.collect()
     }
 
     /// Takes the next step's directive if it is due by `now`. Simultaneous steps run in source
@@ -171,67 +183,33 @@ impl StepScheduler {
         self.due.insert(before, step);
     }
 
-    /// Schedules the armed steps whose triggers match `event`. `resolve` evaluates selectors other
-    /// than names.
-    pub(crate) fn observe(
-        &mut self,
-        event: &Event,
-        now: Time,
-        resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
-    ) {
+    /// Schedules the armed steps whose triggers match the last event of `world`.
+    #[inline]
+    pub(crate) fn observe(&mut self, world: &World) {
         if self.armed.is_empty() {
             return;
         }
-        let scenario = Arc::clone(&self.scenario);
         for index in std::mem::take(&mut self.armed) {
-            let fires = match &scenario.steps[index].when {
-                Schedule::On(trigger) => self.matches(trigger, event, resolve),
+            let fires = match &self.scenario.steps[index].when {
+                Schedule::On(trigger) => is_triggered(trigger, world),
                 Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
             };
             if fires {
-                self.set_due(index, now);
+                self.set_due(index, world.now());
             } else {
                 self.armed.push(index);
             }
         }
     }
+}
 
-    fn matches(
-        &self,
-        trigger: &Trigger,
-        event: &Event,
-        resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
-    ) -> bool {
-        let at = trigger.at.as_ref();
-        let matches_server = |server| at.is_none_or(|target| self.selects(target, server, resolve));
-        trigger_matches(trigger, event, matches_server)
-            .next()
-            .is_some()
-    }
-
-    fn selects(
-        &self,
-        target: &Selector,
-        server: ServerId,
-        resolve: &dyn Fn(&Selector) -> Vec<ServerId>,
-    ) -> bool {
-        match target {
-            Selector::Named(name) => self.named(name).is_some_and(|s| s.contains(&server)),
-            Selector::Several(all) => all
-                .iter()
-                .any(|target| self.selects(target, server, resolve)),
-            target => resolve(target).contains(&server),
-        }
-    }
-
-    /// Returns the servers bound to `name`.
-    pub(crate) fn named(&self, name: &str) -> Option<&[ServerId]> {
-        self.names.get(name).map(Vec::as_slice)
-    }
-
-    pub(crate) fn set_name(&mut self, name: String, servers: Vec<ServerId>) {
-        self.names.insert(name, servers);
-    }
+/// Returns whether the last event of `world` matches `trigger`.
+fn is_triggered(trigger: &Trigger, world: &World) -> bool {
+    let at = trigger.at.as_ref();
+    let matches_server = |server| at.is_none_or(|target| world.resolve(target).contains(&server));
+    trigger_matches(trigger, world.event(), matches_server)
+        .next()
+        .is_some()
 }
 
 impl TriggerKind {

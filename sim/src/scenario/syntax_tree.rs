@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId, Term, Time};
 
+use crate::action::{Action, Selector};
 use crate::check::safety::{Property, Violation};
-use crate::client::ClientId;
+use crate::event::ReplyKind;
 use crate::external::External;
-use crate::net::link::LinkChange;
-use crate::world::action::{Action, Selector};
-use crate::world::event::ReplyKind;
-use crate::world::settings::ClusterSettings;
+use crate::kv::ClientId;
+use crate::settings::ClusterSettings;
+use crate::world::InitialLink;
 
 /// A parsed scenario: cluster settings, steps and expectations.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,17 +38,6 @@ pub struct Scenario {
     /// The implementation that the servers run, or `None` for the core. It is not part of the
     /// scenario's text.
     pub implementation: Option<External>,
-}
-
-/// An override of the initial settings of some links.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct InitialLink {
-    /// The sending servers.
-    pub from: Selector,
-    /// The receiving servers.
-    pub to: Selector,
-    /// The settings to override.
-    pub change: LinkChange,
 }
 
 /// A scheduled line of a scenario, such as `at 1s crash leader`.
@@ -472,4 +461,15 @@ impl Default for Scenario {
             implementation: None,
         }
     }
+}
+
+/// A user action and its position in a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RunAction {
+    /// Event index that the action occupies.
+    pub number: u64,
+    /// Time of the action.
+    pub time: Time,
+    /// The action to perform.
+    pub action: Action,
 }

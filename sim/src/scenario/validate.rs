@@ -8,12 +8,11 @@ use raftworks_core::{ServerId, Time};
 
 use super::error::{ParseError, nearest, shorten};
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
-use super::keywords::SELECTORS;
 use super::{Directive, Scenario, Schedule};
-use crate::client::ClientId;
-use crate::security::attack::Attack;
-use crate::world::action::{Action, Selector};
-use crate::world::settings::MAX_SERVERS;
+use crate::action::{Action, Attack, Selector};
+use crate::kv::ClientId;
+use crate::notation::SELECTORS;
+use crate::settings::MAX_SERVERS;
 
 /// Maximum number of messages per millisecond that a repeating attack may send.
 const MAX_MESSAGES_PER_MS: u64 = 100;

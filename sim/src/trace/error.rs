@@ -28,7 +28,7 @@ pub enum TraceError {
 /// A kind of file that is easily mistaken for a supported log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OtherFormat {
-    /// A [`Recording`](crate::external::Recording).
+    /// A [`Recording`](crate::recording::Recording).
     Recording,
     /// A compressed file.
     Compressed,

@@ -22,7 +22,7 @@ use super::{
     ImportedObservation, InvariantResult, InvariantStatus, OtherFormat, TraceError, TraceFile,
     TraceFiles, TraceFormat,
 };
-use crate::external::Recording;
+use crate::recording::Recording;
 
 /// Maximum number of Raft messages in all files.
 pub(super) const MAX_MESSAGES: u64 = 2_000_000;

@@ -3,17 +3,17 @@
 
 use raftworks_core::Time;
 
-use super::abort::{AbortReason, MAX_EVENTS_AT_ONE_INSTANT};
-use super::action::{Action, Author};
-use super::event::{Event, EventKind};
-use super::{World, selector};
-use crate::node::host::TimerKind;
+use crate::action::{Action, Author};
+use crate::event::{AbortReason, Event, EventKind, MAX_EVENTS_AT_ONE_INSTANT};
+use crate::hash::{add_delivery, add_event};
+use crate::host::{TimerKind, host_index};
+use crate::message::{Address, MessageId, Packet};
+use crate::observer::Observer;
+use crate::world::World;
 
 /// The source of the next event. Simultaneous events run in the order of these variants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum NextEvent {
-    /// The scenario's next step.
-    Script,
     /// The next membership change for a joining server.
     Operator,
     Host(TimerKind, usize),
@@ -24,63 +24,73 @@ enum NextEvent {
 impl World {
     /// Processes the next event and returns it. Returns `None` if the run was aborted or no event
     /// is pending.
-    pub fn step(&mut self) -> Option<&Event> {
-        self.step_before(None).then_some(&self.event)
+    pub fn step(&mut self, observer: &mut dyn Observer) -> Option<&Event> {
+        self.step_before(None, observer).then_some(&self.cx.event)
     }
 
-    /// Simulates the next event and returns it, unless it is due after `deadline`.
+    /// Processes the next event and returns it, unless it is due after `deadline`.
     #[inline]
-    pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
-        self.next_time().filter(|&time| time <= deadline)?;
-        self.step()
+    pub fn next_event_by(&mut self, deadline: Time, observer: &mut dyn Observer) -> Option<&Event> {
+        if self.next_time()? > deadline {
+            return None;
+        }
+        self.step(observer)
     }
 
     /// Processes the next event if it happens before `limit`, and returns whether it did.
     ///
-    /// Unlike [`World::next_event_by`], this never passes `limit`, so a step can still be scheduled
-    /// for it.
-    pub(crate) fn step_before(&mut self, limit: Option<Time>) -> bool {
-        while self.abort_reason.is_none()
+    /// Unlike [`World::next_event_by`], this never passes `limit`, so an action can still be
+    /// performed at that time.
+    pub fn step_before(&mut self, limit: Option<Time>, observer: &mut dyn Observer) -> bool {
+        while self.cx.abort_reason.is_none()
             && let Some((due, next)) = self.peek_next()
             && limit.is_none_or(|limit| due < limit)
         {
             self.set_now(due);
-            if self.dispatch(next) {
-                self.refresh_timers(next);
-                self.end_event();
-                return true;
+            // Buffering a message is not an event.
+            if let NextEvent::Message(slot) = next
+                && self
+                    .network
+                    .buffer_if_paused_or_slow(&self.cx, &mut self.hosts, slot)
+            {
+                continue;
             }
+            self.begin_event(observer);
+            self.dispatch(next, observer);
+            self.end_event(observer);
+            return true;
         }
         false
     }
 
-    /// Performs a user action and returns the resulting event.
-    ///
-    /// `at` is clamped to lie between the last event and the next one. If the action fulfills the
-    /// scenario's [`Invitation`], the scenario skips its default action and continues from here.
-    ///
-    /// [`Invitation`]: crate::Invitation
-    pub fn act(&mut self, at: Time, action: Action) -> &Event {
-        let latest = self.next_time().unwrap_or(at);
-        self.set_now(at.min(latest).max(self.now));
-        let invited = self.fulfills_invitation(&action);
-        self.begin_event();
-        if invited {
-            self.script.take_next(self.now);
-        } else if action == Action::TakeOver {
-            self.script.cancel_all();
-        }
-        self.perform_action(action, Author::User);
-        self.refresh_timers(NextEvent::Script);
-        self.end_event();
-        &self.event
+    /// Advances virtual time to `time`, but not beyond the next event.
+    pub fn wait_until(&mut self, time: Time) {
+        let latest = self.next_time().unwrap_or(time);
+        self.set_now(time.min(latest).max(self.cx.now));
+    }
+
+    /// Performs an action now, and returns the resulting event. An action that cannot be performed
+    /// is recorded as skipped and has no effect.
+    pub fn act(&mut self, action: Action, author: Author, observer: &mut dyn Observer) -> &Event {
+        self.begin_event(observer);
+        self.perform_action(action, author, observer);
+        self.timers.refresh_all(&self.hosts, &self.clients);
+        self.end_event(observer);
+        &self.cx.event
+    }
+
+    /// Records an [`EventKind::Narrated`] event now, which changes nothing in the cluster.
+    pub fn narrate(&mut self, observer: &mut dyn Observer) {
+        self.begin_event(observer);
+        self.cx.event.kind = EventKind::Narrated;
+        self.end_event(observer);
     }
 
     /// Returns the time of the next event, or `None` if the run was aborted or no event is pending.
     ///
     /// This is a lower bound if the next message is about to be queued at a slow server.
     pub fn next_time(&self) -> Option<Time> {
-        if self.abort_reason.is_some() {
+        if self.cx.abort_reason.is_some() {
             return None;
         }
         match self.peek_next()? {
@@ -91,29 +101,28 @@ impl World {
         }
     }
 
+    fn arrives_at_paused_server(&self, slot: u32) -> bool {
+        self.network.arrives_at_paused_server(&self.hosts, slot)
+    }
+
     /// Returns the time of the next event, ignoring messages to paused servers. Buffering those is
     /// not an event.
     fn next_time_skipping_paused(&self) -> Option<Time> {
-        let messages = self.queue.scheduled();
+        let messages = self.network.queue.scheduled();
         let messages = messages.filter(|(slot, _)| !self.arrives_at_paused_server(*slot));
         let times = [
-            self.script.next_time(),
             self.operator.next_time(),
             self.timers.first_host().map(|(time, ..)| time),
             self.timers.first_client().map(|(time, _)| time),
             messages.map(|(_, time)| time).min(),
         ];
         let next = times.into_iter().flatten().min();
-        next.map(|time| time.max(self.now))
+        next.map(|time| time.max(self.cx.now))
     }
 
     /// Returns the time and source of the earliest pending event.
+    #[inline]
     fn peek_next(&self) -> Option<(Time, NextEvent)> {
-        let script = self.script.next_time();
-        // A scenario step that is due runs before any work that a pause left overdue.
-        if script.is_some_and(|time| time <= self.now) {
-            return Some((self.now, NextEvent::Script));
-        }
         let mut next: Option<(Time, NextEvent)> = None;
         // The first candidate wins a tie, so they are considered in priority order.
         let mut consider = |time: Time, source: NextEvent| {
@@ -121,120 +130,153 @@ impl World {
                 next = Some((time, source));
             }
         };
-        if let Some(time) = script {
-            consider(time, NextEvent::Script);
-        }
         if let Some(time) = self.operator.next_time() {
             consider(time, NextEvent::Operator);
         }
         if let Some((time, kind, index)) = self.timers.first_host() {
             consider(time, NextEvent::Host(kind, index));
         }
-        if let Some((time, slot)) = self.queue.peek() {
+        if let Some((time, slot)) = self.network.queue.peek() {
             consider(time, NextEvent::Message(slot));
         }
         if let Some((time, index)) = self.timers.first_client() {
             consider(time, NextEvent::Client(index));
         }
         // Work that a pause left overdue runs now, not in the past.
-        next.map(|(time, source)| (time.max(self.now), source))
+        next.map(|(time, source)| (time.max(self.cx.now), source))
     }
 
-    /// Processes `next`. Returns `false` if it only buffered a message, which is not an event.
+    /// Processes `next`, and refreshes the cached timers that it may have changed.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn dispatch(&mut self, next: NextEvent) -> bool {
-        if let NextEvent::Message(slot) = next
-            && self.buffer_if_paused_or_slow(slot)
-        {
-            return false;
-        }
-        self.begin_event();
+    fn dispatch(&mut self, next: NextEvent, observer: &mut dyn Observer) {
         match next {
-            NextEvent::Script => self.run_script_step(),
-            NextEvent::Operator => self.run_operator_step(),
-            NextEvent::Host(TimerKind::Write, index) => self.finish_write(index),
-            NextEvent::Host(TimerKind::Deadline, index) => self.on_deadline(index),
-            NextEvent::Message(slot) => self.deliver_or_drop(slot),
-            NextEvent::Client(index) => self.wake_client(index),
+            NextEvent::Operator => {
+                self.run_operator_step(observer);
+                self.timers.refresh_all(&self.hosts, &self.clients);
+            }
+            NextEvent::Host(kind, index) => {
+                let mut driver = self.driver(self.hosts[index].id, observer);
+                match kind {
+                    TimerKind::Write => driver.finish_write(),
+                    TimerKind::Deadline => driver.on_deadline(),
+                }
+                self.timers.refresh_host(index, &self.hosts[index]);
+            }
+            NextEvent::Message(slot) => {
+                if let Some((id, packet)) = self.network.receive(&mut self.cx, &self.hosts, slot) {
+                    self.deliver(id, packet, observer);
+                    self.refresh_timer_of(id.to);
+                }
+            }
+            NextEvent::Client(index) => {
+                self.client_driver(self.clients[index].id, observer).wake();
+                self.timers.refresh_client(index, &self.clients[index]);
+            }
         }
-        true
     }
 
-    /// Refreshes the cached timers that the last event may have changed.
+    /// Hands a message that has arrived to its receiver.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn refresh_timers(&mut self, source: NextEvent) {
-        let endpoint = match source {
-            NextEvent::Script | NextEvent::Operator => {
-                return self.timers.refresh_all(&self.hosts, &self.clients);
+    fn deliver(&mut self, message: MessageId, packet: Packet, observer: &mut dyn Observer) {
+        add_delivery(&mut self.digest, self.cx.now, message, &packet);
+        // Separate branches avoid copying a packet-sized value when the packet is omitted.
+        if self.records_packets {
+            let packet = Some(packet.clone());
+            self.cx.event.kind = EventKind::Delivered { message, packet };
+        } else {
+            let packet = None;
+            self.cx.event.kind = EventKind::Delivered { message, packet };
+        }
+        match (message.from, message.to, packet) {
+            (_, Address::Server(to), Packet::Raft(message)) => {
+                self.driver(to, observer).deliver(message);
             }
-            NextEvent::Host(_, index) => index,
-            NextEvent::Client(index) => self.hosts.len() + index,
-            NextEvent::Message(_) => match &self.event.kind {
-                EventKind::Delivered { message, .. } => self.endpoint_index(message.to),
-                _ => return,
-            },
-        };
-        match endpoint.checked_sub(self.hosts.len()) {
-            None => self.timers.refresh_host(endpoint, &self.hosts[endpoint]),
-            Some(index) => self.timers.refresh_client(index, &self.clients[index]),
+            (Address::Server(from), Address::Server(to), Packet::External(sent)) => {
+                self.driver(to, observer).deliver_external(from, &sent);
+            }
+            (_, Address::Server(to), Packet::Request(request)) => {
+                self.driver(to, observer).serve(&request);
+            }
+            (Address::Server(from), Address::Client(to), Packet::Response(response)) => {
+                self.client_driver(to, observer)
+                    .on_response(from, &response);
+            }
+            (_, _, Packet::Key { is_reply }) => {
+                self.network
+                    .on_handshake_message(&mut self.cx, &self.hosts, message, is_reply);
+            }
+            (_, _, packet) => debug_assert!(false, "{packet:?} has the wrong kind of endpoint"),
+        }
+    }
+
+    #[inline]
+    fn refresh_timer_of(&mut self, endpoint: Address) {
+        match endpoint {
+            Address::Server(id) => {
+                let index = host_index(id);
+                self.timers.refresh_host(index, &self.hosts[index]);
+            }
+            Address::Client(id) => {
+                let index = id.0 as usize;
+                self.timers.refresh_client(index, &self.clients[index]);
+            }
         }
     }
 
     fn set_now(&mut self, time: Time) {
-        debug_assert!(time >= self.now, "time never runs backwards");
-        if time > self.now {
-            self.now = time;
+        debug_assert!(time >= self.cx.now, "time never runs backwards");
+        if time > self.cx.now {
+            self.cx.now = time;
             self.events_at_this_instant = 0;
         }
     }
 
-    fn begin_event(&mut self) {
-        let event = &mut self.event;
-        event.number = self.events;
+    #[inline]
+    fn begin_event(&mut self, observer: &mut dyn Observer) {
+        let event = &mut self.cx.event;
+        event.number = self.cx.events;
         event.cause = None;
-        event.time = self.now;
+        event.time = self.cx.now;
         event.notes.clear();
         event.sent.clear();
         event.effects.clear();
-        self.checker.begin_event(self.events, self.now);
+        event.dropped = None;
+        observer.on_event_started(self.cx.events, self.cx.now);
     }
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    fn end_event(&mut self) {
-        self.events += 1;
+    fn end_event(&mut self, observer: &mut dyn Observer) {
+        self.cx.events += 1;
         self.events_at_this_instant += 1;
-        self.hash_event();
+        add_event(&mut self.digest, &self.cx.event, &self.hosts);
         if self.events_at_this_instant > MAX_EVENTS_AT_ONE_INSTANT {
-            self.abort_reason = Some(AbortReason::TimeStalled {
-                time: self.now,
+            self.cx.abort_reason = Some(AbortReason::TimeStalled {
+                time: self.cx.now,
                 events: self.events_at_this_instant,
             });
         }
-        self.checker.end_event(self.abort_reason.as_ref());
-        self.coverage.record_event(&self.event);
-        if let Some(mut downtime) = self.downtime.take() {
-            downtime.observe(self);
-            self.downtime = Some(downtime);
-        }
-        if let Some(mut significant) = self.significant.take() {
-            significant.observe(self);
-            self.significant = Some(significant);
-        }
-        if self.external.is_some() {
-            self.end_external_event();
-        }
+        observer.on_event_finished(&self.cx.event, self.cx.abort_reason.as_ref());
+        self.end_recording_if_over();
         if !self.operator.is_idle() {
             self.plan_operator_step();
         }
-        if self.security.is_some() {
-            self.rotate_keys_on_membership_change();
-        }
-        let hosts = &self.hosts;
-        self.script.observe(&self.event, self.now, &|selector| {
-            selector::matching_servers(hosts, selector)
-        });
-        if self.script.next_time().is_some_and(|time| time <= self.now) {
-            self.bind_names();
+        self.network.rotate_keys_on_membership_change(&self.cx);
+    }
+
+    /// Ends the run if it plays a recording that has no more events.
+    #[inline]
+    pub(super) fn end_recording_if_over(&mut self) {
+        let Some(cluster) = &mut self.external else {
+            return;
+        };
+        cluster.events = self.cx.events;
+        if cluster
+            .recorded_events
+            .is_some_and(|events| self.cx.events >= events)
+        {
+            self.cx
+                .abort_reason
+                .get_or_insert(AbortReason::EndOfRecording);
         }
     }
 }

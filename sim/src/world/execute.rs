@@ -7,29 +7,46 @@
 
 use raftworks_core::ServerId;
 
-use crate::fault::Fault;
-use crate::net::link::Link;
-use crate::net::message::Address;
-use crate::node::host::Host;
-use crate::node::raft::{NodeInput, NodeReply};
-use crate::security::attack::Attack;
-use crate::world::World;
-use crate::world::action::{
-    Action, Author, FailedPrecondition, MemberChange, Selector, SkipReason,
+use crate::action::{
+    Action, Attack, Author, FailedPrecondition, Fault, MemberChange, MessageFilter, Selector,
+    SkipReason, Topology, require_change,
 };
-use crate::world::event::EventKind;
-use crate::world::settings::MemberSettings;
+use crate::driver::Driver;
+use crate::event::EventKind;
+use crate::host::{Host, NodeInput, host_index};
+use crate::kv::ClientId;
+use crate::message::MessageId;
+use crate::net::link::Link;
+use crate::observer::Observer;
+use crate::settings::MemberSettings;
+use crate::world::World;
 
 /// The servers that an action's selectors resolved to, one group per selector.
 type Groups = Vec<Vec<ServerId>>;
 
+#[expect(
+    clippy::redundant_closure_for_method_calls,
+    reason = "a method of `Driver` is not generic over the driver's lifetime"
+)]
 impl World {
-    /// Performs an action and records it in the current event. An action that cannot be performed
-    /// is recorded as skipped and has no effect.
-    pub(crate) fn perform_action(&mut self, action: Action, author: Author) {
+    /// Returns whether `action` would have an effect now. Tries it on a clone of the world, to avoid
+    /// duplicating each action's preconditions.
+    pub fn has_effect(&self, action: &Action) -> bool {
+        let mut trial = self.clone();
+        trial.perform_action(action.clone(), Author::User, &mut ());
+        matches!(trial.cx.event.kind, EventKind::Acted { skipped: None, .. })
+    }
+
+    /// Performs an action and records it in the current event.
+    pub(super) fn perform_action(
+        &mut self,
+        action: Action,
+        author: Author,
+        observer: &mut dyn Observer,
+    ) {
         let (groups, skipped) = match self.resolve_action(&action) {
             Ok(groups) => {
-                let outcome = self.execute_action(&action, &groups);
+                let outcome = self.execute_action(&action, &groups, observer);
                 let skipped = outcome.err().map(|skipped| match skipped {
                     SkipReason::NothingToDo => self.diagnose_skip(&action, &groups),
                     other => other,
@@ -38,7 +55,7 @@ impl World {
             }
             Err(skipped) => (Vec::new(), Some(skipped)),
         };
-        self.event.kind = EventKind::Acted {
+        self.cx.event.kind = EventKind::Acted {
             action,
             groups,
             author,
@@ -46,7 +63,12 @@ impl World {
         };
     }
 
-    pub(crate) fn resolve_action(&self, action: &Action) -> Result<Groups, SkipReason> {
+    /// Returns the servers that each of the action's selectors matches now.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the servers do not support the action, or if a selector matches no suitable server.
+    pub fn resolve_action(&self, action: &Action) -> Result<Groups, SkipReason> {
         if !self.supports(action) {
             return Err(SkipReason::NotPossible(FailedPrecondition::Unsupported));
         }
@@ -85,10 +107,59 @@ impl World {
         }
     }
 
-    pub(crate) fn resolve_nonempty(
-        &self,
-        selector: &Selector,
-    ) -> Result<Vec<ServerId>, SkipReason> {
+    /// Resolves a fault's selectors to server IDs.
+    fn resolve_fault(&self, fault: &Fault) -> Result<Vec<Vec<ServerId>>, SkipReason> {
+        match fault {
+            Fault::Clog { from, to }
+            | Fault::Unclog { from, to }
+            | Fault::Flap { from, to, .. } => Ok(vec![
+                self.resolve_nonempty(from)?,
+                self.resolve_nonempty(to)?,
+            ]),
+            Fault::Shape(Topology::Bridge(target))
+            | Fault::Crash { target, .. }
+            | Fault::Slow { target, .. }
+            | Fault::Backup(target)
+            | Fault::RollBack(target)
+            | Fault::Disk { target, .. }
+            | Fault::Clock { target, .. } => Ok(vec![self.resolve_nonempty(target)?]),
+            Fault::Shape(Topology::Ring | Topology::Chain) => {
+                Ok(vec![self.resolve(&Selector::All)])
+            }
+            Fault::Delay(..) | Fault::Deliver(_) => Ok(Vec::new()),
+        }
+    }
+
+    fn resolve_attack(&self, attack: &Attack) -> Result<Vec<Vec<ServerId>>, SkipReason> {
+        let endpoints = |message: &MessageFilter| {
+            let from = self.resolve_nonempty(&message.from)?;
+            Ok(vec![from, self.resolve_nonempty(&message.to)?])
+        };
+        match attack {
+            Attack::Tap { from, to } => Ok(vec![
+                self.resolve_nonempty(from)?,
+                self.resolve_nonempty(to)?,
+            ]),
+            Attack::Replay(message)
+            | Attack::Alter { message, .. }
+            | Attack::Forge { message, .. }
+            | Attack::Hold(message)
+            | Attack::Release(message) => endpoints(message),
+            Attack::Redirect { message, to } => {
+                let mut groups = endpoints(message)?;
+                groups.push(self.resolve_nonempty(to)?);
+                Ok(groups)
+            }
+            Attack::ForgeChange(change) => {
+                let change = change.clone();
+                self.resolve_action(&Action::Change { change, by: None })
+            }
+            Attack::StealKeys(servers) => Ok(vec![self.resolve_nonempty(servers)?]),
+            Attack::RenewKeys => Ok(Vec::new()),
+        }
+    }
+
+    fn resolve_nonempty(&self, selector: &Selector) -> Result<Vec<ServerId>, SkipReason> {
         let servers = self.resolve(selector);
         match selector {
             _ if !servers.is_empty() => Ok(servers),
@@ -133,108 +204,174 @@ impl World {
         Ok(resolved.collect())
     }
 
-    fn execute_action(&mut self, action: &Action, groups: &Groups) -> Result<(), SkipReason> {
+    fn execute_action(
+        &mut self,
+        action: &Action,
+        groups: &Groups,
+        observer: &mut dyn Observer,
+    ) -> Result<(), SkipReason> {
         let first = groups.first().map_or(&[][..], Vec::as_slice);
-        match action {
-            Action::Crash(_) => self.for_each_host(first, World::crash),
-            Action::Restart(_) => self
-                .for_each_host(first, World::restart)
-                .map_err(|skipped| {
-                    let corrupt =
-                        |id: &&ServerId| self.host(**id).is_some_and(|h| h.disk.is_corrupt());
-                    first
-                        .iter()
-                        .find(corrupt)
-                        .map_or(skipped, |id| SkipReason::CorruptDisk(*id))
-                }),
-            Action::Pause(_) => self.for_each_host(first, World::pause),
-            Action::Resume(_) => self.for_each_host(first, World::resume),
-            Action::TimeOut(_) => self.for_each_host(first, |world, host_index| {
-                world.start_election(host_index, NodeInput::TimeOut)
+        let changed = match action {
+            Action::Crash(_) => self.for_each_host(first, observer, |host| host.crash()),
+            Action::Restart(_) => return self.restart(first, observer),
+            Action::Pause(_) => self.for_each_host(first, observer, |host| host.pause()),
+            Action::Resume(_) => self.for_each_host(first, observer, |host| host.resume()),
+            Action::TimeOut(_) => self.for_each_host(first, observer, |host| {
+                host.start_election(NodeInput::TimeOut)
             }),
-            Action::Campaign(_) => self.for_each_host(first, |world, host_index| {
-                world.start_election(host_index, NodeInput::Campaign)
+            Action::Campaign(_) => self.for_each_host(first, observer, |host| {
+                host.start_election(NodeInput::Campaign)
             }),
-            Action::Cut { .. } => {
-                self.for_each_link(groups, |link| !std::mem::replace(&mut link.cut, true))
-            }
-            Action::Restore { .. } => self.for_each_link(groups, Link::restore),
-            Action::SetLink { change, .. } => self.for_each_link(groups, |link| {
-                let before = link.settings;
-                link.settings.change(*change);
-                link.settings != before
-            }),
-            Action::Partition(_) => self.partition(groups),
-            Action::Heal => require_change(self.heal_links() | self.remove_taps()),
+            Action::Snapshot(_) => self.for_each_host(first, observer, |host| host.snapshot_now()),
+            Action::Wipe(_) => self.for_each_host(first, observer, |host| host.wipe()),
+
+            Action::Cut { .. } => self
+                .network
+                .for_each_link(groups, |link| !std::mem::replace(&mut link.cut, true)),
+            Action::Restore { .. } => self.network.for_each_link(groups, Link::restore),
+            Action::SetLink { change, .. } => self.network.change_links(groups, *change),
+            Action::Partition(_) => self.network.partition(groups),
+            Action::Heal => self.network.heal_links(&self.cx) | self.network.remove_taps(),
             Action::Settle | Action::SettleAll => {
-                self.start_recovery_phase(first, *action == Action::SettleAll);
-                Ok(())
+                self.start_recovery_phase(first, *action == Action::SettleAll, observer);
+                true
             }
+
+            Action::Drop(id) => {
+                let slot = self.find_message(*id)?;
+                self.network.drop_message(&mut self.cx, slot)
+            }
+            Action::Duplicate(id) => {
+                let slot = self.find_message(*id)?;
+                self.network
+                    .duplicate_message(&mut self.cx, &self.hosts, slot)
+            }
+            Action::Hold(id) => self.network.hold_message(&self.cx, self.find_message(*id)?),
+            Action::Release(id) => self
+                .network
+                .release_message(&self.cx, self.find_message(*id)?),
+
             Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. } => {
-                let accepted = self.submit_user_request(action, first.first().copied());
-                accepted.then_some(()).ok_or(SkipReason::ClientBusy)
+                let mut user = self.client_driver(ClientId::USER, observer);
+                if !user.submit_user_request(action, first.first().copied()) {
+                    return Err(SkipReason::ClientBusy);
+                }
+                true
             }
-            Action::SendAgain { .. } => {
-                require_change(self.resend_user_request(first.first().copied()))
+            Action::SendAgain { .. } => self
+                .client_driver(ClientId::USER, observer)
+                .resend_user_request(first.first().copied()),
+            Action::Abandon => self
+                .client_driver(ClientId::USER, observer)
+                .abandon_user_request(),
+
+            Action::Transfer { .. } => return self.transfer(groups, observer),
+            Action::Change { change, .. } => return self.change_members(change, groups, observer),
+            Action::AddServer => return self.add_server(observer),
+            Action::ForceMembers { members, on } => {
+                return self.force_members(members, on, first, observer);
             }
-            Action::Abandon => require_change(self.abandon_user_request()),
-            Action::Transfer { .. } => self.transfer(groups),
-            Action::Change { change, .. } => self.change_members(change, groups),
-            Action::AddServer => self.add_server(),
-            Action::ForceMembers { members, on } => self.force_members(members, on, first),
-            Action::Snapshot(_) => self.for_each_host(first, World::snapshot_now),
-            Action::Wipe(_) => self.for_each_host(first, World::wipe),
-            Action::Readmit(_) => self.readmit(first),
-            Action::Switch(setting) => self.change_setting(*setting),
-            Action::Drop(id) => self.with_message(*id, World::drop_message),
-            Action::Duplicate(id) => self.with_message(*id, World::duplicate_message),
-            Action::Hold(id) => self.with_message(*id, World::hold_message),
-            Action::Release(id) => self.with_message(*id, World::release_message),
-            Action::Fault(fault) => self.inject(fault, groups),
-            Action::Attack(attack) => self.attack(attack, groups),
-            Action::TakeOver => {
-                self.caption = None;
-                Ok(())
-            }
-        }
+            Action::Readmit(_) => return self.readmit(first, observer),
+            Action::Switch(setting) => return self.change_setting(*setting, observer),
+
+            Action::Fault(fault) => return self.inject(fault, groups, observer),
+            Action::Attack(attack) => return self.attack(attack, groups, observer),
+            // This concerns only the script that is driving the world.
+            Action::TakeOver => true,
+        };
+        require_change(changed)
     }
 
-    pub(crate) fn for_each_host(
+    fn restart(
         &mut self,
         servers: &[ServerId],
-        mut act: impl FnMut(&mut World, usize) -> bool,
+        observer: &mut dyn Observer,
     ) -> Result<(), SkipReason> {
-        let mut changed = false;
-        for &server in servers {
-            changed |= act(self, World::host_index(server));
+        if self.for_each_host(servers, observer, |host| host.restart()) {
+            return Ok(());
         }
-        require_change(changed)
+        let is_corrupt = |&&id: &&ServerId| self.hosts[host_index(id)].disk.is_corrupt();
+        match servers.iter().find(is_corrupt) {
+            Some(&id) => Err(SkipReason::CorruptDisk(id)),
+            None => Err(SkipReason::NothingToDo),
+        }
     }
 
-    pub(super) fn for_each_link(
+    fn inject(
         &mut self,
+        fault: &Fault,
         groups: &Groups,
-        mut act: impl FnMut(&mut Link) -> bool,
+        observer: &mut dyn Observer,
     ) -> Result<(), SkipReason> {
-        let mut changed = false;
-        if let [from, to] = groups.as_slice() {
-            for &from in from {
-                for &to in to.iter().filter(|&&to| to != from) {
-                    let link = self.link_mut(Address::Server(from), Address::Server(to));
-                    changed |= act(link);
-                    link.refresh_fast_path();
-                }
+        let first = groups.first().map_or(&[][..], Vec::as_slice);
+        let changed = match *fault {
+            Fault::Clog { .. } => self.network.clog(&self.cx, groups),
+            Fault::Unclog { .. } => self.network.unclog(&self.cx, groups),
+            Fault::Flap { duty_cycle, .. } => self.network.flap(&self.cx, groups, duty_cycle),
+            Fault::Shape(ref shape) => self.network.shape_links(shape, first),
+            Fault::Delay(id, us) => self.network.delay_message(self.find_message(id)?, us),
+            Fault::Deliver(id) => self
+                .network
+                .deliver_message(&self.cx, self.find_message(id)?),
+            Fault::Crash { surviving, .. } => self.for_each_host(first, observer, |host| {
+                host.crash_with_surviving_writes(surviving)
+            }),
+            Fault::Slow { us, .. } => {
+                self.for_each_host(first, observer, |host| host.slow_down(us))
             }
-        }
+            Fault::Backup(_) => self.for_each_host(first, observer, |host| host.back_up()),
+            Fault::RollBack(_) => self.for_each_host(first, observer, |host| host.roll_back()),
+            Fault::Disk { fault, .. } => {
+                self.for_each_host(first, observer, |host| host.disk_fault(fault))
+            }
+            Fault::Clock { fault, .. } => {
+                self.for_each_host(first, observer, |host| host.clock_fault(fault))
+            }
+        };
         require_change(changed)
     }
 
-    fn start_election(&mut self, host_index: usize, input: NodeInput) -> bool {
-        let host = &self.hosts[host_index];
-        if !host.up || host.paused || host.node.is_leader() || !host.node.may_campaign() {
-            return false;
+    fn attack(
+        &mut self,
+        attack: &Attack,
+        groups: &Groups,
+        observer: &mut dyn Observer,
+    ) -> Result<(), SkipReason> {
+        // A network without an attacker can also delay messages, and reading them changes nothing.
+        if !matches!(
+            attack,
+            Attack::Tap { .. } | Attack::Hold(_) | Attack::Release(_)
+        ) {
+            observer.on_attack();
         }
-        self.operate(host_index, input) == NodeReply::Accepted
+        self.network
+            .attack(&mut self.cx, &self.hosts, attack, groups)?;
+        match attack {
+            Attack::ForgeChange(change) => self.change_members(change, groups, observer),
+            _ => Ok(()),
+        }
+    }
+
+    /// Calls `act` on each of `servers`. Returns whether any call reported a change.
+    fn for_each_host(
+        &mut self,
+        servers: &[ServerId],
+        observer: &mut dyn Observer,
+        mut act: impl FnMut(&mut Driver<'_>) -> bool,
+    ) -> bool {
+        let mut changed = false;
+        for &id in servers {
+            changed |= act(&mut self.driver(id, observer));
+        }
+        changed
+    }
+
+    /// Returns the queue slot of a message that is in flight.
+    fn find_message(&self, id: MessageId) -> Result<u32, SkipReason> {
+        self.network
+            .queue
+            .find(id)
+            .ok_or(SkipReason::NoSuchMessage(id))
     }
 
     /// Explains why an action had no effect. Returns [`SkipReason::NothingToDo`] if no precondition
@@ -246,9 +383,9 @@ impl World {
             Action::Abandon | Action::SendAgain { .. } => Some(FailedPrecondition::NoRequest),
             Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(election_blocker),
             Action::Pause(_) | Action::Resume(_) => hosts.find_map(check_up),
-            Action::Snapshot(_) => hosts
-                .next()
-                .map(|it| check_running(it).unwrap_or(FailedPrecondition::NothingApplied(it.id()))),
+            Action::Snapshot(_) => hosts.next().map(|host| {
+                check_running(host).unwrap_or(FailedPrecondition::NothingApplied(host.id()))
+            }),
             Action::Cut { .. } | Action::Fault(Fault::Clog { .. }) => match groups.concat()[..] {
                 [from, to] if from == to => Some(FailedPrecondition::SelfLink(from)),
                 _ => None,
@@ -262,10 +399,6 @@ impl World {
         };
         precondition.map_or(SkipReason::NothingToDo, SkipReason::NotPossible)
     }
-}
-
-pub(crate) fn require_change(changed: bool) -> Result<(), SkipReason> {
-    changed.then_some(()).ok_or(SkipReason::NothingToDo)
 }
 
 fn check_up(host: &Host) -> Option<FailedPrecondition> {

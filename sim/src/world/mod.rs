@@ -1,215 +1,161 @@
-//! A simulated cluster: its servers, network and clients, and the events that change them.
+//! A simulated cluster: its hosts, network and clients, and the events that change them.
 //!
-//! Each call to [`World::step`] advances virtual time to the earliest pending event and processes
-//! it atomically. Simultaneous events run in a fixed order: scenario steps, the operator's
-//! requests, disk writes, server deadlines, messages, then client timers. After each event, the
-//! world updates its digest and checks the safety properties.
+//! Each call to [`World::step`] advances virtual time to the earliest pending event and processes it
+//! atomically. Simultaneous events run in a fixed order: the operator's requests, disk writes,
+//! server deadlines, messages, then client timers.
 //!
-//! This module holds the state and the types that describe its inputs and outputs. The methods
-//! of [`World`] that simulate servers, the network, clients, faults and attacks are in the modules
-//! for those subjects.
+//! The world decides what happens next, and lends the network, a host or a client what it needs to
+//! carry that out. None of them knows about the world.
 //!
 //! - `event_loop`: the order of events, and the processing of each.
-//! - [`settings`]: cluster settings and their defaults, such as the election timeout.
-//! - `rule`: the rules that can be disabled.
-//! - [`action`]: the actions that a user or scenario can perform.
 //! - `execute`, `admin` and `selector`: execution of actions, and resolution of their targets.
-//! - [`event`]: the record of one step.
 //! - `join`: adds a server to the running cluster.
+//! - `recovery_phase`: permanently heals a quorum, so that liveness can be checked.
 //! - `wake_up_cache` and `upcoming`: the next wake-up times, and a preview of the pending events.
-//! - [`abort`]: reasons for ending a run early.
-//!
-//! # Examples
-//!
-//! Observing a world never affects it, and a clone continues exactly like the original:
-//!
-//! ```
-//! use std::sync::Arc;
-//! use raftworks_sim::{Scenario, World};
-//!
-//! let scenario = Arc::new(Scenario::parse("servers 3\n").unwrap());
-//! let mut world = World::new(scenario, 42);
-//! let mut fork = world.clone();
-//! for _ in 0..200 {
-//!     world.step();
-//!     fork.step();
-//! }
-//! assert_eq!(world.digest(), fork.digest());
-//! ```
+//! - [`availability`]: which servers can reach each other, and whether a leader reaches a quorum.
 
-pub mod abort;
-pub mod action;
-pub(crate) mod admin;
-pub mod event;
+mod admin;
+pub mod availability;
 mod event_loop;
-pub(crate) mod execute;
+mod execute;
 mod join;
-pub(crate) mod rule;
+mod recovery_phase;
 mod selector;
-pub mod settings;
 mod upcoming;
 mod wake_up_cache;
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
 
-use abort::AbortReason;
-use event::Event;
+use raftworks_core::{ServerId, Time};
+
+use crate::action::{Action, Selector};
+use crate::client::{Client, ClientDriver, create_clients};
+use crate::context::Context;
+use crate::digest::Digest;
+use crate::driver::Driver;
+use crate::event::{AbortReason, Event};
+use crate::external::{Capabilities, External, NodeError, Tape};
+use crate::hash::add_rules;
+use crate::host::{Disk, ExternalCluster, Host, host_index, start_node};
+use crate::kv::ClientId;
+use crate::message::{Address, InFlightMessage, MessageId};
+use crate::net::link::Link;
+use crate::net::security::{EquivocationProof, TransportSecurity};
+use crate::net::{NO_MESSAGE, Network};
+use crate::observer::Observer;
+use crate::rng::Purpose;
+use crate::rng::lognormal::LogNormalCache;
+use crate::settings::{ClusterSettings, LinkChange, Rule};
 use join::Operator;
-use raftworks_core::{Entry, ServerId, Term, Time};
-use settings::ClusterSettings;
-pub use upcoming::{UpcomingEvent, UpcomingKind};
 use wake_up_cache::Timers;
 
-use crate::check::coverage::Coverage;
-use crate::check::downtime::Downtime;
-use crate::check::history::History;
-use crate::check::safety::{Checker, Linearizability, PROPERTIES, Property, Suspicion, Violation};
-use crate::client::Client;
-use crate::external::ExternalCluster;
-use crate::fault::HealedQuorum;
-use crate::net::link::Link;
-use crate::net::message::{Address, InFlightMessage, MessageId};
-use crate::net::queue::MessageQueue;
-use crate::node::command::Command;
-use crate::node::disk::Disk;
-use crate::node::host::{Host, initial_configuration, initial_members, start_node};
-use crate::replay::action_hash::add_rules;
-use crate::replay::digest::Digest;
-use crate::replay::significant::SignificantEvents;
-use crate::rng::KeyedRng;
-use crate::scenario::{Caption, Scenario, StepScheduler};
-use crate::security::attacker::TransportSecurity;
+pub use admin::to_core_change;
+pub use recovery_phase::HealedQuorum;
+pub use upcoming::{UpcomingEvent, UpcomingKind};
 
 /// The complete state of a simulated cluster: servers, network, clients and pending events.
+///
+/// # Examples
+///
+/// A clone continues exactly like the original. `()` is the [`Observer`] that ignores everything.
+///
+/// ```
+/// use raftworks_sim::{ClusterSettings, World};
+///
+/// let mut world = World::new(ClusterSettings::default(), &[], None, 42, &mut ());
+/// let mut fork = world.clone();
+/// for _ in 0..200 {
+///     world.step(&mut ());
+///     fork.step(&mut ());
+/// }
+/// assert_eq!(world.digest(), fork.digest());
+/// ```
 #[derive(Clone, Debug)]
 pub struct World {
-    scenario: Arc<Scenario>,
-    /// The scenario's settings, including changes made during the run.
-    pub(crate) settings: Arc<ClusterSettings>,
-    pub(crate) rng: KeyedRng,
-    pub(crate) now: Time,
-    pub(crate) events: u64,
-    events_at_this_instant: u32,
-    pub(crate) digest: Digest,
-    pub(crate) hosts: Vec<Host>,
-    pub(crate) clients: Vec<Client>,
-    pub(crate) links: Vec<Link>,
-    pub(crate) queue: MessageQueue,
-    timers: Timers,
-    pub(crate) script: StepScheduler,
-    operator: Operator,
-    pub(crate) caption: Option<Caption>,
-    pub(crate) caption_count: u32,
-    pub(crate) checker: Checker,
-    pub(crate) coverage: Coverage,
-    /// The outages so far, if they are recorded.
-    downtime: Option<Box<Downtime>>,
-    /// The latest events that are worth reporting, if they are recorded.
-    pub(crate) significant: Option<Box<SignificantEvents>>,
-    pub(crate) abort_reason: Option<AbortReason>,
-    pub(crate) healed_quorum: Option<Arc<HealedQuorum>>,
-    /// The term of each forced reconfiguration so far.
-    pub(crate) forced_terms: Vec<Term>,
-    pub(crate) event: Event,
-    /// Pool of entry buffers, reused to avoid an allocation per write.
-    pub(crate) entry_buffers: Vec<Vec<Entry<Command>>>,
-    /// Key material and attacker state. `None` until protection, a rate limit or an attack needs
-    /// it.
-    pub(crate) security: Option<Box<TransportSecurity>>,
-    /// Whether delivery events include a copy of the message's payload.
-    pub(crate) records_packets: bool,
+    cx: Context,
+    network: Network,
+    hosts: Vec<Host>,
+    clients: Vec<Client>,
+    /// The number of operations that the clients have started.
+    operations: u64,
     /// The state that is specific to an external implementation, if the servers run one.
-    pub(crate) external: Option<Box<ExternalCluster>>,
+    external: Option<Box<ExternalCluster>>,
+    operator: Operator,
+    healed_quorum: Option<HealedQuorum>,
+    /// The servers that each [`Selector::Named`] stands for.
+    names: BTreeMap<String, Vec<ServerId>>,
+    timers: Timers,
+    events_at_this_instant: u32,
+    digest: Digest,
+    /// Whether delivery events include a copy of the message's payload.
+    records_packets: bool,
+}
+
+/// An override of the initial settings of some links.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InitialLink {
+    /// The sending servers.
+    pub from: Selector,
+    /// The receiving servers.
+    pub to: Selector,
+    /// The settings to override.
+    pub change: LinkChange,
 }
 
 impl World {
-    /// Creates the scenario's cluster at time zero. All randomness derives from `seed`.
-    pub fn new(scenario: Arc<Scenario>, seed: u64) -> World {
-        let settings = &scenario.cluster;
-        let rng = KeyedRng(seed);
-        let servers = settings.servers as usize;
-        let ids = || (1..=settings.servers).map(ServerId);
-        let configurations: Vec<_> = ids()
-            .map(|id| initial_configuration(settings, id))
-            .collect();
-        let mut checker = Checker::new(&initial_members(settings).into(), configurations.iter());
-        let hosts = ids().map(|id| {
-            let log = settings.logs.iter().find(|log| log.server == id);
-            let disk = log.map_or_else(Disk::default, Disk::with_log);
-            checker.on_first_start(id, disk.hard_state(), disk.entries());
-            let node = start_node(settings, id, 0, &disk, rng, Time(0));
-            let mut host = Host::new(id, node, disk, Time(0));
-            host.set_apply_latency(Time(0), settings.server_apply_latency(id));
-            host
-        });
-        let hosts: Vec<Host> = hosts.collect();
-        for host in &hosts {
-            checker.on_restart(host.id, host.observed_state(), host.node.configuration());
-        }
-        let clients: Vec<Client> = crate::client::requests::create_clients(&settings.clients, rng);
-        let endpoint_count = hosts.len() + clients.len();
-        let mut links = vec![Link::new(settings.link); endpoint_count * endpoint_count];
-        for (index, link) in links.iter_mut().enumerate() {
-            if index / endpoint_count >= servers || index % endpoint_count >= servers {
-                *link = Link::new(settings.link.for_clients());
-            }
-        }
+    /// Creates a cluster at time zero. Its servers run `implementation`, or else the core. All
+    /// randomness derives from `seed`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the settings give a server an invalid configuration, or name unknown servers.
+    pub fn new(
+        settings: ClusterSettings,
+        links: &[InitialLink],
+        implementation: Option<External>,
+        seed: u64,
+        observer: &mut dyn Observer,
+    ) -> World {
+        let cx = Context::new(settings, seed);
+        let mut digest = Digest::new();
+        digest.add(seed);
+        add_rules(&mut digest, &cx.settings.options.rules.disabled());
+        let ids = (1..=cx.settings.servers).map(ServerId);
         let mut world = World {
-            script: StepScheduler::new(Arc::clone(&scenario)),
-            settings: Arc::new(scenario.cluster.clone()),
-            scenario,
-            rng,
-            now: Time(0),
-            events: 0,
-            events_at_this_instant: 0,
-            digest: Digest::new(),
-            hosts,
-            clients,
-            links,
-            queue: MessageQueue::default(),
-            timers: Timers::default(),
-            operator: Operator::default(),
-            caption: None,
-            caption_count: 0,
-            checker,
-            coverage: Coverage::default(),
-            downtime: None,
-            significant: None,
-            abort_reason: None,
-            healed_quorum: None,
-            forced_terms: Vec::new(),
-            event: Event::placeholder(),
-            entry_buffers: Vec::new(),
-            security: None,
-            records_packets: true,
+            network: Network::new(&cx),
+            hosts: ids.clone().map(|id| new_host(&cx, id)).collect(),
+            clients: create_clients(&cx.settings.clients, cx.rng),
+            operations: 0,
             external: None,
+            operator: Operator::default(),
+            healed_quorum: None,
+            names: BTreeMap::new(),
+            timers: Timers::default(),
+            events_at_this_instant: 0,
+            digest,
+            records_packets: true,
+            cx,
         };
-        world.initialize();
+        for link in links {
+            let ends = [world.resolve(&link.from), world.resolve(&link.to)];
+            world.network.change_links(&ends, link.change);
+        }
+        observer.on_cluster_created(&world.hosts);
+        if let Some(implementation) = implementation {
+            let cluster = ExternalCluster::new(implementation);
+            observer.on_external_cluster(cluster.capabilities);
+            world.external = Some(Box::new(cluster));
+            world.cx.event.is_external = true;
+        }
+        for id in ids {
+            world.driver(id, observer).boot();
+        }
+        if let Some(reason) = &world.cx.abort_reason {
+            observer.on_start_aborted(reason);
+        }
+        world.end_recording_if_over();
+        world.timers.refresh_all(&world.hosts, &world.clients);
         world
-    }
-
-    /// Applies the scenario's link settings, seeds the digest and initializes the timers.
-    fn initialize(&mut self) {
-        let scenario = Arc::clone(&self.scenario);
-        for link in &scenario.links {
-            for from in self.resolve(&link.from) {
-                for to in self.resolve(&link.to) {
-                    if from != to {
-                        let directed = self.link_mut(Address::Server(from), Address::Server(to));
-                        directed.settings.change(link.change);
-                        directed.refresh_fast_path();
-                    }
-                }
-            }
-        }
-        self.digest.add(self.rng.0);
-        add_rules(&mut self.digest, &self.settings.options.rules.disabled());
-        self.init_transport_security();
-        if let Some(implementation) = &scenario.implementation {
-            (implementation.entry_points.start_cluster)(self, implementation);
-        }
-        self.bind_names();
-        self.timers.refresh_all(&self.hosts, &self.clients);
     }
 
     /// Stops copying the payloads of delivered messages into events. Use this to speed up bulk
@@ -218,169 +164,283 @@ impl World {
         self.records_packets = false;
     }
 
-    /// Starts recording outages. Call this before the first event. A [`Run`](crate::Run) always
-    /// records them.
-    pub fn record_downtime(&mut self) {
-        self.downtime = Some(Box::new(Downtime::new(self)));
+    /// Discards all operations of the clients and stops their workloads. A request that an action
+    /// submits from now on times out after `timeout_us`.
+    pub fn stop_clients(&mut self, timeout_us: u64) {
+        for client in &mut self.clients {
+            client.stop(timeout_us);
+        }
     }
 
-    /// Returns the outages so far, or `None` unless they are [recorded](World::record_downtime).
-    pub fn downtime(&self) -> Option<&Downtime> {
-        self.downtime.as_deref()
+    #[inline]
+    fn driver<'a>(&'a mut self, id: ServerId, observer: &'a mut dyn Observer) -> Driver<'a> {
+        Driver {
+            index: host_index(id),
+            hosts: &mut self.hosts,
+            cx: &mut self.cx,
+            network: &mut self.network,
+            external: self.external.as_deref_mut(),
+            is_recovering: self.healed_quorum.is_some(),
+            observer,
+        }
     }
 
+    #[inline]
+    fn client_driver<'a>(
+        &'a mut self,
+        id: ClientId,
+        observer: &'a mut dyn Observer,
+    ) -> ClientDriver<'a> {
+        ClientDriver {
+            capabilities: self.external.as_ref().map(|cluster| cluster.capabilities),
+            client: &mut self.clients[id.0 as usize],
+            operations: &mut self.operations,
+            cx: &mut self.cx,
+            hosts: &self.hosts,
+            network: &mut self.network,
+            observer,
+        }
+    }
+}
+
+/// The state of the cluster.
+impl World {
     /// Returns the current virtual time, which is the time of the last event.
+    #[inline]
     pub fn now(&self) -> Time {
-        self.now
+        self.cx.now
     }
 
     /// Returns the number of events processed so far.
+    #[inline]
     pub fn events(&self) -> u64 {
-        self.events
+        self.cx.events
     }
 
     /// Returns the last event, or `None` before the first one.
+    #[inline]
     pub fn last_event(&self) -> Option<&Event> {
-        (self.events > 0).then_some(&self.event)
+        (self.cx.events > 0).then_some(&self.cx.event)
+    }
+
+    /// Returns the last event. Before the first one, this is a placeholder without any effects.
+    #[inline]
+    pub fn event(&self) -> &Event {
+        &self.cx.event
     }
 
     /// Returns the hash of all events so far.
+    #[inline]
     pub fn digest(&self) -> Digest {
         self.digest
     }
 
-    /// Returns the scenario being run.
-    pub fn scenario(&self) -> &Arc<Scenario> {
-        &self.scenario
-    }
-
-    /// Adopts the steps that the fuzzer has appended into the scenario, which now ends at `until`.
-    pub(crate) fn adopt_appended_steps(&mut self, until: Time) {
-        let scenario = self.script.scenario().clone();
-        self.scenario = Arc::new(Scenario { until, ..scenario });
-    }
-
     /// Returns the current settings, including changes made during the run.
+    #[inline]
     pub fn settings(&self) -> &ClusterSettings {
-        &self.settings
+        &self.cx.settings
     }
 
     /// Returns the seed.
+    #[inline]
     pub fn seed(&self) -> u64 {
-        self.rng.0
+        self.cx.rng.0
     }
 
     /// Returns all hosts, sorted by server ID.
+    #[inline]
     pub fn hosts(&self) -> &[Host] {
         &self.hosts
     }
 
     /// Returns the host of a server, or `None` if the ID is unknown.
+    #[inline]
     pub fn host(&self, id: ServerId) -> Option<&Host> {
         self.hosts.get((id.0 as usize).checked_sub(1)?)
     }
 
     /// Returns the directed link between two servers, or `None` if they are equal or either is
     /// unknown.
+    #[inline]
     pub fn link(&self, from: ServerId, to: ServerId) -> Option<&Link> {
-        let exist = self.host(from).is_some() && self.host(to).is_some();
-        let index = self.link_index(Address::Server(from), Address::Server(to));
-        self.links.get(index).filter(|_| exist && from != to)
+        self.network.link(from, to)
     }
 
     /// Returns all directed links, including those to and from clients.
+    #[inline]
     pub fn links(&self) -> impl Iterator<Item = &Link> {
-        self.links.iter()
+        self.network.links().iter()
     }
 
     /// Returns all in-flight messages, in no particular order.
+    #[inline]
     pub fn in_flight_messages(&self) -> impl Iterator<Item = &InFlightMessage> {
-        self.queue.messages()
+        self.network.queue.messages()
     }
 
     /// Returns the message with this ID, if it is in flight.
+    #[inline]
     pub fn in_flight_message(&self, id: MessageId) -> Option<&InFlightMessage> {
-        self.queue.get(self.queue.find(id)?)
+        self.network.queue.get(self.network.queue.find(id)?)
     }
 
     /// Returns all clients. The first one is the user's.
+    #[inline]
     pub fn clients(&self) -> &[Client] {
         &self.clients
     }
 
     /// Returns the reason why the run was aborted, if it was.
+    #[inline]
     pub fn abort_reason(&self) -> Option<&AbortReason> {
-        self.abort_reason.as_ref()
+        self.cx.abort_reason.as_ref()
     }
 
-    fn endpoint_count(&self) -> usize {
-        self.hosts.len() + self.clients.len()
+    /// Returns the rules that are currently disabled.
+    pub fn disabled_rules(&self) -> Vec<Rule> {
+        self.settings().options.rules.disabled()
     }
 
-    pub(crate) fn endpoint_index(&self, address: Address) -> usize {
-        match address {
-            Address::Server(server) => server.0 as usize - 1,
-            Address::Client(client) => self.hosts.len() + client.0 as usize,
-        }
-    }
-
-    pub(crate) fn link_index(&self, from: Address, to: Address) -> usize {
-        self.endpoint_index(from) * self.endpoint_count() + self.endpoint_index(to)
-    }
-
-    pub(crate) fn link_mut(&mut self, from: Address, to: Address) -> &mut Link {
-        let index = self.link_index(from, to);
-        &mut self.links[index]
+    /// Returns the rules that were disabled at any point in this run. If there are any,
+    /// Raft's guarantees do not apply.
+    pub fn ever_disabled_rules(&self) -> Vec<Rule> {
+        self.settings().options.rules.ever_disabled()
     }
 }
 
-/// Results of checking the run.
+/// External implementations.
 impl World {
-    /// Returns the property violations found so far.
-    pub fn violations(&self) -> &[Violation] {
-        self.checker.violations()
+    /// Returns the capabilities of the external implementation, or `None` if the cluster runs the
+    /// core.
+    pub fn capabilities(&self) -> Option<Capabilities> {
+        self.external.as_ref().map(|cluster| cluster.capabilities)
     }
 
-    /// Explains why an external node caused the violation at `position` in
-    /// [`World::violations`], if more is known than the violation itself says.
-    pub fn violation_cause(&self, position: usize) -> Option<&str> {
-        self.checker.cause(position)
+    /// Returns whether the servers support `action`. The core supports all actions.
+    pub fn supports(&self, action: &Action) -> bool {
+        let cluster = self.external.as_ref();
+        cluster.is_none_or(|cluster| cluster.implementation.supports(action))
     }
 
-    /// Returns warnings about violations that have become possible but have not occurred.
-    pub fn warnings(&self) -> &[Violation] {
-        self.checker.warnings()
+    /// Returns whether the nodes are [ready](crate::external::Implementation::is_ready) for the next event.
+    #[inline]
+    pub fn is_ready(&self) -> bool {
+        let cluster = self.external.as_ref();
+        cluster.is_none_or(|cluster| cluster.implementation.is_ready(self.digest()))
     }
 
-    /// Returns the number of times that `property` has been evaluated. If this is zero, the absence
-    /// of violations proves nothing.
-    pub fn evaluations(&self, property: Property) -> u64 {
-        self.checker.evaluations(property)
+    /// Returns whether the nodes run an external implementation and do not play a recording.
+    pub fn is_live_external(&self) -> bool {
+        self.external.is_some() && !self.is_recording()
     }
 
-    /// Returns the coverage of the run so far.
-    pub fn coverage(&self) -> Coverage {
-        let mut coverage = self.coverage.clone();
-        let evaluations = PROPERTIES.iter().map(|&p| self.checker.evaluations(p));
-        coverage.set_evaluations(evaluations);
-        coverage
+    /// Returns whether the nodes play a recording. Such a world cannot be changed, and a copy of it
+    /// cannot run beyond the recording's end.
+    pub fn is_recording(&self) -> bool {
+        let cluster = self.external.as_ref();
+        cluster.is_some_and(|cluster| cluster.recorded_events.is_some())
     }
 
-    /// Returns the history of client operations and their results.
-    pub fn history(&self) -> &History {
-        self.checker.history()
+    /// Returns the error of an external node that ended the run, if any.
+    pub fn node_error(&self) -> Option<&NodeError> {
+        self.external.as_ref()?.error.as_ref()
     }
 
-    /// Returns the client responses that are inconsistent with the order of the log.
-    pub fn suspicions(&self) -> &[Suspicion] {
-        self.checker.suspicions()
+    /// Returns the tape of each external node that has run so far, one per server and incarnation.
+    pub fn tapes(&self) -> impl Iterator<Item = &Tape> {
+        let finished = self
+            .external
+            .iter()
+            .flat_map(|cluster| cluster.finished_tapes.iter());
+        let nodes = self.hosts.iter().filter_map(|host| host.node.external());
+        finished.chain(nodes.filter_map(|node| node.io.tape.as_ref()))
+    }
+}
+
+/// Attacks.
+impl World {
+    /// Returns the number of commands that an eavesdropper has been able to read.
+    pub fn commands_read(&self) -> u64 {
+        let security = self.network.security();
+        security.map_or(0, TransportSecurity::commands_read)
     }
 
-    /// Checks whether the client history so far is linearizable.
+    /// Returns the number of commands that encryption has hidden from an eavesdropper.
+    pub fn commands_hidden(&self) -> u64 {
+        let security = self.network.security();
+        security.map_or(0, TransportSecurity::commands_hidden)
+    }
+
+    /// Returns the number of key rotations so far.
+    pub fn key_rotations(&self) -> u32 {
+        let security = self.network.security();
+        security.map_or(0, TransportSecurity::key_rotations)
+    }
+
+    /// Returns whether an attacker has injected a message or is set up to alter messages.
+    pub fn is_attacked(&self) -> bool {
+        let security = self.network.security();
+        security.is_some_and(TransportSecurity::is_attacked)
+    }
+
+    /// Returns the proofs of equivocation: pairs of contradictory statements signed by one server.
+    pub fn proofs(&self) -> &[EquivocationProof] {
+        let security = self.network.security();
+        security.map_or(&[], TransportSecurity::proofs)
+    }
+}
+
+/// Processes that run at the same site as a server, such as a CRDT replica that is being compared
+/// with Raft. They can query the latencies that they would experience, which does not affect the
+/// run.
+impl World {
+    /// Returns the arrival time of a colocated process's message sent at `at`, or `None` if it
+    /// would not be delivered.
     ///
-    /// Searches at most `budget` steps for each key whose responses are inconsistent with the order
-    /// of the log.
-    pub fn linearizability(&self, budget: u64) -> Linearizability {
-        self.checker.linearizability(budget)
+    /// Uses the current state of the links. The random choices depend only on the link and the
+    /// time.
+    pub fn colocated_arrival_time(
+        &self,
+        from: Address,
+        to: Address,
+        at: Time,
+        bytes: u64,
+    ) -> Option<Time> {
+        self.network
+            .colocated_arrival_time(&self.cx, from, to, at, bytes)
     }
+
+    /// Returns the completion time of a colocated process's write to the server's disk, started at
+    /// `at`. Returns `None` if the server is unknown.
+    pub fn colocated_write_time(&self, server: ServerId, at: Time) -> Option<Time> {
+        let latency = self
+            .host(server)?
+            .disk()
+            .latency
+            .unwrap_or(self.cx.settings.disk);
+        let key = [server.0, NO_MESSAGE, at.0, 0];
+        let cache = &mut LogNormalCache::default();
+        let latency_us = self
+            .cx
+            .rng
+            .sample_delay_us(Purpose::DiskLatency, key, latency, cache);
+        Some(at.after_us(latency_us))
+    }
+
+    /// Returns the `count`-th random number in `0..end` for a process colocated with `server`.
+    /// Returns 0 if `end` is 0.
+    pub fn colocated_random(&self, server: ServerId, count: u64, end: u64) -> u64 {
+        let key = [server.0, count, 0, 0];
+        self.cx
+            .rng
+            .between(Purpose::Colocated, key, 0, end.max(1) - 1)
+    }
+}
+
+/// Creates the host of a server that has not run before.
+fn new_host(cx: &Context, id: ServerId) -> Host {
+    let log = cx.settings.logs.iter().find(|log| log.server == id);
+    let disk = log.map_or_else(Disk::default, Disk::with_log);
+    let node = start_node(&cx.settings, id, 0, &disk, cx.rng, cx.now);
+    Host::new(id, node, disk)
 }

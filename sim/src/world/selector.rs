@@ -6,8 +6,8 @@ use std::cmp::Reverse;
 use raftworks_core::{Configuration, Index, Members, Role, ServerId};
 
 use super::World;
-use crate::node::host::Host;
-use crate::world::action::Selector;
+use crate::action::Selector;
+use crate::host::Host;
 
 impl World {
     /// Returns the servers that `selector` currently matches, sorted by ID.
@@ -15,10 +15,15 @@ impl World {
     /// [`Selector::Rest`] matches nothing here, because it is meaningful only within a partition.
     pub fn resolve(&self, selector: &Selector) -> Vec<ServerId> {
         match selector {
-            Selector::Named(name) => self.script.named(name).unwrap_or_default().to_vec(),
+            Selector::Named(name) => self.names.get(name).cloned().unwrap_or_default(),
             Selector::Several(all) => union_of(all, |selector| self.resolve(selector)),
             other => matching_servers(&self.hosts, other),
         }
+    }
+
+    /// Makes [`Selector::Named`] with this `name` stand for the servers that `selector` matches now.
+    pub fn bind_name(&mut self, name: String, selector: &Selector) {
+        self.names.insert(name, self.resolve(selector));
     }
 
     /// Returns the current leader. If several servers are up and consider themselves leader,
@@ -42,9 +47,8 @@ fn leader_of(hosts: &[Host]) -> Option<ServerId> {
     highest.map(|host| host.id)
 }
 
-/// Returns the servers that `selector` matches. Named selectors match nothing, because their
-/// bindings belong to the script.
-pub(super) fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
+/// Returns the servers that `selector` matches. Named selectors match nothing.
+fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
     let ids = |filter: &dyn Fn(&Host) -> bool, limit: usize| -> Vec<ServerId> {
         let hosts = hosts.iter().filter(|host| filter(host));
         hosts.map(|host| host.id).take(limit).collect()

@@ -4,18 +4,15 @@
 use raftworks_core::{ServerId, Time, WriteId};
 
 use super::World;
-use super::action::Action;
-use crate::client::ClientId;
-use crate::net::message::{Address, DeliveryOutcome, InFlightMessage, MessageId};
+use crate::action::Action;
+use crate::host::Host;
+use crate::kv::ClientId;
+use crate::message::{Address, DeliveryOutcome, InFlightMessage, MessageId};
 use crate::net::queue::ordering_key;
-use crate::node::host::Host;
-use crate::scenario::ScenarioStep;
 
 /// The kind of a pending event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum UpcomingKind {
-    /// A scenario step runs.
-    Step(Box<ScenarioStep>),
     /// The operator requests a membership change for a joining server.
     Operator(Box<Action>),
     /// A disk write completes.
@@ -54,29 +51,14 @@ impl World {
     /// This is only a forecast: processing the first event can add, move or cancel later ones.
     pub fn upcoming(&self) -> Vec<UpcomingEvent> {
         let mut events: Vec<PendingEvent> = Vec::new();
-        let (due, armed) = self.script.upcoming();
-        for (time, index, step) in due {
-            // A scenario step that is due runs before any work that a pause left overdue.
-            let time = if time > self.now { time } else { Time(0) };
-            events.push((
-                Some(time),
-                0,
-                index as u64,
-                0,
-                UpcomingKind::Step(Box::new(step)),
-            ));
-        }
-        for step in armed {
-            events.push((None, 0, 0, 0, UpcomingKind::Step(Box::new(step))));
-        }
         if let Some(action) = self.operator.next_action() {
             let kind = UpcomingKind::Operator(Box::new(action));
-            events.push((self.operator.next_time(), 0, u64::MAX, 0, kind));
+            events.push((self.operator.next_time(), 0, 0, 0, kind));
         }
         for (index, host) in self.hosts.iter().enumerate().filter(|(_, host)| host.up) {
             push_host_events(index as u64, host, &mut events);
         }
-        for message in self.queue.messages() {
+        for message in self.network.queue.messages() {
             let time = self.expected_end_time(message);
             let kind = UpcomingKind::Message(message.id);
             events.push((time, 2, ordering_key(message.id), message.ticket, kind));
@@ -101,7 +83,7 @@ impl World {
         let events = events.into_iter();
         events
             .map(|(time, .., kind)| UpcomingEvent {
-                at: time.map(|time| time.max(self.now)),
+                at: time.map(|time| time.max(self.cx.now)),
                 kind,
             })
             .collect()

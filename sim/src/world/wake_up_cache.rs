@@ -8,7 +8,7 @@
 use raftworks_core::Time;
 
 use crate::client::Client;
-use crate::node::host::{Host, TimerKind};
+use crate::host::{Host, TimerKind};
 
 /// The key of a host or client that has no timer.
 const NEVER: u64 = u64::MAX;

@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use raftworks_sim::{
-    Body, Configuration, Event, EventKind, Message, Packet, Payload, Property, ServerId, World,
+    Body, Configuration, Event, EventKind, Message, Packet, Payload, Property, ScenarioWorld,
+    ServerId,
 };
 
 use crate::differential::plain::{affects, has_prefix, has_quorum, is_valid_change};
@@ -43,7 +44,7 @@ pub(crate) struct NaiveChecker {
 }
 
 impl NaiveChecker {
-    pub(crate) fn new(world: &World) -> NaiveChecker {
+    pub(crate) fn new(world: &ScenarioWorld) -> NaiveChecker {
         let mut naive = NaiveChecker {
             initial_configuration: Configuration::joining(),
             servers: Vec::new(),
@@ -88,7 +89,7 @@ impl NaiveChecker {
     }
 
     /// Records the latest event and checks all properties.
-    pub(crate) fn observe(&mut self, world: &World) {
+    pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
         let event = world.last_event().expect("an event").clone();
         let before = self.servers.clone();
         self.learn_configurations(world);
@@ -134,7 +135,7 @@ impl NaiveChecker {
         }
     }
 
-    fn learn_configurations(&mut self, world: &World) {
+    fn learn_configurations(&mut self, world: &ScenarioWorld) {
         for host in world.hosts() {
             let log = host.node().log();
             for entry in log.range(log.base().index.next(), log.last().index) {

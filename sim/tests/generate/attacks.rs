@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 use raftworks_core::Term;
-use raftworks_sim::security::attack::FORGEABLE_KINDS;
+use raftworks_sim::action::FORGEABLE_KINDS;
 use raftworks_sim::{Attack, Forgery, MessageFilter, MessageKind};
 
 use super::{member_change, selector};

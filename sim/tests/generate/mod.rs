@@ -458,7 +458,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                         ..LinkSettings::default()
                     },
                     disk,
-                    application: raftworks_sim::net::APPLICATIONS
+                    application: raftworks_sim::settings::APPLICATIONS
                         .get(heartbeat_us as usize % 12)
                         .copied(),
                     clients,

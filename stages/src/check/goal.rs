@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raftworks_sim::{Host, Index, Role, ServerId, Term, Time, World};
+use raftworks_sim::{Host, Index, Role, ScenarioWorld, ServerId, Term, Time};
 
 use super::Problem;
 use crate::api::{Call, EffectKind, Trigger};
@@ -107,7 +107,7 @@ pub(crate) struct GoalChecker {
 
 impl GoalChecker {
     /// Starts the check once the last step of the scenario has run.
-    pub(crate) fn new(plan: &Plan, world: &World) -> GoalChecker {
+    pub(crate) fn new(plan: &Plan, world: &ScenarioWorld) -> GoalChecker {
         GoalChecker {
             goal: plan.goal,
             is_steady: plan.is_steady(),
@@ -124,7 +124,7 @@ impl GoalChecker {
     }
 
     /// Inspects the cluster after an event.
-    pub(crate) fn status(&mut self, world: &World) -> GoalStatus {
+    pub(crate) fn status(&mut self, world: &ScenarioWorld) -> GoalStatus {
         let is_over = world.next_time().is_none_or(|time| time > self.deadline);
         if let Some((leader, term)) = self.steady {
             if self.is_challenged(world, leader, term) {
@@ -149,7 +149,7 @@ impl GoalChecker {
         }
     }
 
-    fn status_at_deadline(&self, world: &World, unmet: Unmet) -> GoalStatus {
+    fn status_at_deadline(&self, world: &ScenarioWorld, unmet: Unmet) -> GoalStatus {
         if self.is_led_from_outside(world) {
             return GoalStatus::Excused;
         }
@@ -163,14 +163,14 @@ impl GoalChecker {
     }
 
     /// Returns whether half of the time is over, and there is no leader.
-    pub(crate) fn is_election_overdue(&self, world: &World) -> bool {
+    pub(crate) fn is_election_overdue(&self, world: &ScenarioWorld) -> bool {
         world.now().after_us(RECOVERY_LIMIT_US / 2) > self.deadline
             && matches!(self.check(world), Err(Unmet::Leader))
     }
 
     /// Returns whether a leader that hears nothing still reaches the majority, and has not been
     /// replaced. Only CheckQuorum would end its term, which no stage requires.
-    fn is_led_from_outside(&self, world: &World) -> bool {
+    fn is_led_from_outside(&self, world: &ScenarioWorld) -> bool {
         let mut leaders = world.hosts().iter().filter(|host| host.is_leader());
         leaders.any(|leader| {
             let follows = |host: &Host| {
@@ -181,17 +181,17 @@ impl GoalChecker {
         })
     }
 
-    fn hosts<'a>(&self, world: &'a World) -> impl Iterator<Item = &'a Host> {
+    fn hosts<'a>(&self, world: &'a ScenarioWorld) -> impl Iterator<Item = &'a Host> {
         self.servers.iter().filter_map(|&id| world.host(id))
     }
 
-    fn is_challenged(&self, world: &World, leader: ServerId, term: Term) -> bool {
+    fn is_challenged(&self, world: &ScenarioWorld, leader: ServerId, term: Term) -> bool {
         let mut hosts = self.hosts(world);
         hosts.any(|host| host.node().term() != term || host.is_leader() != (host.id() == leader))
     }
 
     /// Returns the leader if the goal is reached.
-    fn check<'a>(&self, world: &'a World) -> Result<&'a Host, Unmet> {
+    fn check<'a>(&self, world: &'a ScenarioWorld) -> Result<&'a Host, Unmet> {
         // A leader of an earlier term is about to be deposed.
         let term = self.hosts(world).map(|host| host.node().term()).max();
         let is_current = |host: &&Host| host.is_leader() && Some(host.node().term()) == term;
@@ -211,7 +211,7 @@ impl GoalChecker {
         Ok(leader)
     }
 
-    fn check_followers(&self, world: &World, leader: &Host) -> Result<(), Unmet> {
+    fn check_followers(&self, world: &ScenarioWorld, leader: &Host) -> Result<(), Unmet> {
         for host in self.hosts(world).filter(|host| host.id() != leader.id()) {
             let node = host.node();
             let follows = node.role() == Role::Follower
@@ -227,7 +227,7 @@ impl GoalChecker {
         Ok(())
     }
 
-    fn check_command(&self, world: &World, leader_host: &Host) -> Result<(), Unmet> {
+    fn check_command(&self, world: &ScenarioWorld, leader_host: &Host) -> Result<(), Unmet> {
         let leader = leader_host.id();
         let Some(entry @ (_, index)) = self.awaited_entry(leader_host) else {
             return Err(Unmet::Append { leader });
@@ -299,7 +299,7 @@ fn has_entry(host: &Host, (term, index): EntryId) -> bool {
 }
 
 /// Returns the largest group of servers that can exchange messages with one of them.
-fn connected_majority(world: &World) -> Vec<ServerId> {
+fn connected_majority(world: &ScenarioWorld) -> Vec<ServerId> {
     let ids = || world.hosts().iter().map(Host::id);
     let is_open = |from, to| world.link(from, to).is_none_or(|link| !link.cut);
     let group = |id| {

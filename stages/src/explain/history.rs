@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::Arc;
 
-use raftworks_sim::{Action, EventKind, Role, ServerId, Time, World};
+use raftworks_sim::{Action, EventKind, Role, ScenarioWorld, ServerId, Time};
 
 use super::SourceLanguage;
 use crate::Replay;
@@ -222,7 +222,7 @@ impl<'a> History<'a> {
     /// Plays the first `moment` events, and returns their faults.
     pub(super) fn faults(&self, moment: u64) -> Vec<Fault> {
         let recording = &self.replay.recording;
-        let mut world = World::new(recording.scenario(), recording.seed());
+        let mut world = ScenarioWorld::new(recording.scenario(), recording.seed());
         let mut faults: Vec<Fault> = Vec::new();
         while world.events() < moment {
             let Some(event) = world.step() else { break };
@@ -295,7 +295,7 @@ impl FaultKind {
         })
     }
 
-    fn is_active(&self, world: &World) -> bool {
+    fn is_active(&self, world: &ScenarioWorld) -> bool {
         let is_cut = |from, to| from == to || world.link(from, to).is_some_and(|link| link.cut);
         let are_cut = |from: &[ServerId], to: &[ServerId]| {
             from.iter().all(|&a| to.iter().all(|&b| is_cut(a, b)))

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Scenario, Time, World};
+use raftworks_sim::{Scenario, ScenarioWorld, Time};
 
 use super::{Batch, CallKeys, MAX_STREAM_BYTES, Request, StreamError, hash, scenario};
 use crate::api::Cluster;
@@ -20,7 +20,7 @@ pub struct Simulator {
     collector: Rc<Collector>,
     cluster: Cluster,
     scenario: Arc<Scenario>,
-    world: Option<World>,
+    world: Option<ScenarioWorld>,
     /// The actions that `world` has performed.
     performed: Vec<(u64, u64, String)>,
 }
@@ -62,9 +62,9 @@ impl Simulator {
     }
 
     /// Takes the current world if `request` continues its run, or else returns a new one.
-    fn world_for(&mut self, request: &Request) -> World {
+    fn world_for(&mut self, request: &Request) -> ScenarioWorld {
         let remaining = request.actions.strip_prefix(&self.performed[..]);
-        let continues = |world: &World| {
+        let continues = |world: &ScenarioWorld| {
             let is_ahead = |&(number, ..): &(u64, u64, String)| number >= world.events();
             world.seed() == request.seed
                 && remaining.is_some_and(|actions| actions.iter().all(is_ahead))
@@ -73,27 +73,27 @@ impl Simulator {
             return world;
         }
         self.performed.clear();
-        World::new(Arc::clone(&self.scenario), request.seed)
+        ScenarioWorld::new(Arc::clone(&self.scenario), request.seed)
     }
 
     /// Returns the action of `request` that is the next event of `world`, if any.
     fn next_action<'a>(
         &self,
-        world: &World,
+        world: &ScenarioWorld,
         request: &'a Request,
     ) -> Option<&'a (u64, u64, String)> {
         let next = request.actions.get(self.performed.len());
         next.filter(|(number, ..)| *number == world.events())
     }
 
-    fn is_over(&self, world: &World, request: &Request) -> bool {
+    fn is_over(&self, world: &ScenarioWorld, request: &Request) -> bool {
         world.next_time().is_none() && self.next_action(world, request).is_none()
     }
 
     /// Simulates one event. Unless that is an action, adds the state before it to `ready`.
     fn advance(
         &mut self,
-        world: &mut World,
+        world: &mut ScenarioWorld,
         request: &Request,
         ready: &mut Vec<u64>,
     ) -> Result<(), StreamError> {

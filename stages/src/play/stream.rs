@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::{AbortReason, Action, Run, RunAction, Scenario, Time, World};
+use raftworks_sim::{AbortReason, Action, Run, RunAction, Scenario, ScenarioWorld, Time};
 
 use super::{Batch, CallKeys, MAX_EVENTS, ReadyStates, Request, StreamError, scenario};
 use crate::api::{Call, CallError, Cluster};
@@ -34,7 +34,7 @@ pub struct Stream {
     requested: Option<RunId>,
     /// The run of the latest batch, and the number of events that it reached.
     confirmed: Option<(RunId, u64)>,
-    /// The calls that have aborted a run, by the message of its [`World::node_error`].
+    /// The calls that have aborted a run, by the message of its [`ScenarioWorld::node_error`].
     failed_calls: HashMap<String, (Call, CallError)>,
     error: Option<StreamError>,
 }
@@ -156,7 +156,7 @@ impl Stream {
         }
     }
 
-    fn abort(&self, world: &World, reason: AbortReason) -> Ending {
+    fn abort(&self, world: &ScenarioWorld, reason: AbortReason) -> Ending {
         let Some(error) = world.node_error() else {
             return Ending::Aborted(reason, None);
         };

@@ -1,8 +1,10 @@
 //! The text next to a cluster of the learner's servers. It reports what was observed, because the
 //! reasons that hold for the core need not hold for their code.
 
-use raftworks_sim::external::Requirement;
-use raftworks_sim::{MarkKind, PROPERTIES, Property, Run, Violation, ViolationDetail, World};
+use raftworks_sim::check::safety::Requirement;
+use raftworks_sim::{
+    MarkKind, PROPERTIES, Property, Run, ScenarioWorld, Violation, ViolationDetail,
+};
 use raftworks_view::explain::counterexample::{
     Counterexample, RecordedFailure, explain_recording, worst_violation,
 };
@@ -20,7 +22,7 @@ use crate::t;
 
 /// Returns a headline and its details: the latest event while stepping, or else who leads. The
 /// details also mention what `stage` lacks, if the state shows it.
-pub fn status(world: &World, playhead: Playhead, stage: Stage) -> (String, String) {
+pub fn status(world: &ScenarioWorld, playhead: Playhead, stage: Stage) -> (String, String) {
     // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
     let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
     let (headline, details) = if is_stepping && world.events() > 0 {
@@ -102,7 +104,7 @@ fn may_need_log_rules(run: &Run, violation: &Violation) -> bool {
 }
 
 /// Lists each property as violated, checked or not checked, for the events of `world` so far.
-pub fn properties(world: &World) -> PropertiesView {
+pub fn properties(world: &ScenarioWorld) -> PropertiesView {
     let mut view = PropertiesView::default();
     let mut all = PROPERTIES;
     all.sort_by_key(|property| !property.is_theorem());

@@ -3,7 +3,7 @@
 //! This shares no code with the explanations. It reads each sentence as a learner would, and a
 //! sentence that it does not know is an error.
 
-use raftworks_sim::{Role, ServerId, World};
+use raftworks_sim::{Role, ScenarioWorld, ServerId};
 use raftworks_stages::Replay;
 use raftworks_stages::api::{Call, EffectKind, Rpc, State, Timer, Trigger};
 use raftworks_stages::explain::{Explanation, Step};
@@ -77,9 +77,9 @@ impl<'a> Claim<'a> {
         }
     }
 
-    fn world(&self) -> World {
+    fn world(&self) -> ScenarioWorld {
         let recording = &self.replay.recording;
-        let mut world = World::new(recording.scenario(), recording.seed());
+        let mut world = ScenarioWorld::new(recording.scenario(), recording.seed());
         while world.events() < self.step.moment {
             world.step().unwrap();
         }
@@ -88,8 +88,8 @@ impl<'a> Claim<'a> {
 
     fn fault(&self) -> Option<bool> {
         let ids: Vec<_> = self.numbers.iter().copied().map(ServerId).collect();
-        let is_cut = |world: &World, from, to| world.link(from, to).unwrap().cut;
-        let holds = |world: &World| {
+        let is_cut = |world: &ScenarioWorld, from, to| world.link(from, to).unwrap().cut;
+        let holds = |world: &ScenarioWorld| {
             if self.pattern.contains(" crash") {
                 Some(ids.iter().all(|&id| !world.host(id).unwrap().is_up()))
             } else if self.pattern.contains(" isolated") || self.pattern.contains(" separated") {
@@ -118,7 +118,7 @@ impl<'a> Claim<'a> {
             return Some(is_true);
         };
         // The fault must hold between any two instants until it ends, and then end.
-        let elapsed_ms = |world: &World| (world.now().0 - self.step.time.0) / 1_000;
+        let elapsed_ms = |world: &ScenarioWorld| (world.now().0 - self.step.time.0) / 1_000;
         while elapsed_ms(&world) < duration_ms || holds(&world)? {
             let (has_held, now) = (holds(&world)?, world.now());
             if world.step().is_none() || (!has_held && world.now() > now) {

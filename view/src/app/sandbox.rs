@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{Directive, parse_action};
-use raftworks_sim::{Action, Author, EventKind, Run, Scenario, Selector, Time, World};
+use raftworks_sim::{Action, Author, EventKind, Run, Scenario, ScenarioWorld, Selector, Time};
 
 use crate::app::branches::SavedRun;
 use crate::app::share_link::ScenarioSource;
@@ -71,7 +71,7 @@ pub fn without_script(run: &Run) -> SavedRun {
 }
 
 /// Replaces the names that the script has bound with the servers that they stand for.
-fn without_names(action: &Action, world: &World) -> Action {
+fn without_names(action: &Action, world: &ScenarioWorld) -> Action {
     let is_name = |word: &str| {
         let mut directives = world.scenario().steps.iter().map(|step| &step.directive);
         directives

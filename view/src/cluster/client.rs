@@ -1,7 +1,7 @@
 //! Draws the clients in the cluster view, each with its pending request or last result.
 
 use raftworks_sim::scenario::Directive;
-use raftworks_sim::{Action, Client, CommandKind, Invocation, ResponseBody, World};
+use raftworks_sim::{Action, Client, CommandKind, Invocation, ResponseBody, ScenarioWorld};
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, Motion, SvgPart};
@@ -16,7 +16,7 @@ const MAX_CHARS: usize = 12;
 
 /// Draws the clients that fit in the layout, which may include the user's own client (ID 0).
 pub(super) fn clients(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<SvgPart> {
@@ -29,7 +29,7 @@ pub(super) fn clients(
 }
 
 fn draw_client(
-    world: &World,
+    world: &ScenarioWorld,
     client: &Client,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
@@ -102,7 +102,7 @@ fn draw_client(
 
 /// Returns whether `client` is idle and has only performed the writes of a scenario that does
 /// nothing else, like that of a new cluster. The user did not ask for those.
-fn has_only_set_up(world: &World, client: &Client) -> bool {
+fn has_only_set_up(world: &ScenarioWorld, client: &Client) -> bool {
     let steps = &world.scenario().steps;
     let mut directives = steps.iter().map(|step| &step.directive);
     client.current().is_none()

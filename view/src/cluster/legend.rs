@@ -5,7 +5,9 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Address, MessageId, MessageKind, Role, Scenario, ServerId, Term, World};
+use raftworks_sim::{
+    Address, MessageId, MessageKind, Role, Scenario, ScenarioWorld, ServerId, Term,
+};
 
 use super::cells::CellStyle;
 use super::links::{LinkView, link_endpoints, violation_arrows};
@@ -187,7 +189,7 @@ fn overlays(layout: &ClusterLayout) -> Vec<LegendEntry> {
     let Ok(scenario) = Scenario::parse("servers 4") else {
         return Vec::new();
     };
-    let world = World::new(Arc::new(scenario), 0);
+    let world = ScenarioWorld::new(Arc::new(scenario), 0);
     let overlay = WhatIfOverlay {
         quorums: vec![vec![ServerId(1), RIGHT, LEFT]],
         ..WhatIfOverlay::default()

@@ -1,7 +1,7 @@
 //! Draws the lines between the servers in the cluster view: the network links and, after a property
 //! is violated, arrows for the messages that led to the violation.
 
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, Role, ServerId, World};
+use raftworks_sim::{DelayDistribution, DistributionShape, Host, Role, ScenarioWorld, ServerId};
 
 use super::partitions::connected_components;
 use super::{ClusterLayout, DrawOptions, Motion, SvgPart};
@@ -37,7 +37,7 @@ pub(super) struct LinkView {
 /// Returns the links to draw. To avoid clutter, larger clusters omit the links that cross a
 /// partition, and the largest also those that are idle and healthy. A selected link is always drawn.
 pub(super) fn links(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<LinkView> {
@@ -218,7 +218,7 @@ fn arrow_head(drawing: &mut Drawing, class: &str, tip: Point, from: Point, scale
 
 /// Draws an arrow for each message that led to a violation.
 pub(super) fn violation_arrows(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<SvgPart> {

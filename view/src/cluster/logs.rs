@@ -1,6 +1,6 @@
 //! Draws the servers' logs as an SVG table with one row per server, aligned by index.
 
-use raftworks_sim::World;
+use raftworks_sim::ScenarioWorld;
 
 use super::cells::CellStyle;
 use super::{SvgPart, Viewport};
@@ -39,7 +39,7 @@ pub(super) struct LogTable {
 
 impl LogTable {
     /// Lays out the table so that the end of the longest log in `world` is visible.
-    pub(super) fn new(viewport: Viewport, world: &World) -> LogTable {
+    pub(super) fn new(viewport: Viewport, world: &ScenarioWorld) -> LogTable {
         let rows = world.hosts().len().max(1) as f64;
         let max_height = (viewport.height - HEADER_HEIGHT - 2.0 * MARGIN) / rows - GAP;
         let has_numbers = viewport.width >= MIN_WIDTH_FOR_NUMBERS;
@@ -83,7 +83,7 @@ impl LogTable {
     }
 
     /// Draws the header and one row per server.
-    pub(super) fn parts(&self, world: &World) -> Vec<SvgPart> {
+    pub(super) fn parts(&self, world: &ScenarioWorld) -> Vec<SvgPart> {
         let leader = shown_leader(world, Selection::Nothing);
         let rows = world.hosts().iter().enumerate().map(|(position, host)| {
             let row = row(host, leader, self.first, self.columns);

@@ -3,7 +3,7 @@
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Address, Body, CommandKind, DeliveryOutcome, Host, InFlightMessage, Invocation, MessageId,
-    MessageKind, Packet, ResponseBody, World,
+    MessageKind, Packet, ResponseBody, ScenarioWorld,
 };
 
 use super::motion::message_path;
@@ -209,7 +209,7 @@ impl MessageMarker {
 
 /// Returns the in-flight messages, except those to or from clients that are not drawn.
 pub(super) fn messages(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<MessageMarker> {

@@ -3,7 +3,7 @@
 //! When there are too many messages to draw individually, all messages with the same sender and
 //! receiver are drawn as one marker with a count.
 
-use raftworks_sim::{Address, InFlightMessage, MessageId, Term, World};
+use raftworks_sim::{Address, InFlightMessage, MessageId, ScenarioWorld, Term};
 
 use super::{ClusterLayout, Motion, SvgPart};
 use crate::describe::address;
@@ -30,7 +30,7 @@ pub(super) struct MessageGroup {
 }
 
 /// Returns whether there are too many in-flight messages to draw individually.
-pub(super) fn has_too_many_messages(world: &World) -> bool {
+pub(super) fn has_too_many_messages(world: &ScenarioWorld) -> bool {
     world
         .in_flight_messages()
         .nth(MAX_INDIVIDUAL_MESSAGES)
@@ -39,7 +39,7 @@ pub(super) fn has_too_many_messages(world: &World) -> bool {
 
 /// Groups the in-flight messages by sender and receiver, in lane order. Empty groups are omitted.
 pub(super) fn by_direction(
-    world: &World,
+    world: &ScenarioWorld,
 ) -> impl Iterator<Item = (Endpoints, Vec<&InFlightMessage>)> {
     let servers = world.hosts().len();
     let lanes = servers + world.clients().len();
@@ -58,7 +58,7 @@ pub(super) fn by_direction(
 }
 
 /// Returns one group for each direction that has messages in flight.
-pub(super) fn message_groups(world: &World) -> Vec<MessageGroup> {
+pub(super) fn message_groups(world: &ScenarioWorld) -> Vec<MessageGroup> {
     let group = |(endpoints, messages): (Endpoints, Vec<&InFlightMessage>)| {
         let latest = messages.iter().max_by_key(|message| message.id.term)?.id;
         Some(MessageGroup {

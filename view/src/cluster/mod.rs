@@ -43,7 +43,7 @@ pub use motion::{
 pub use painter::Painter;
 pub use raftworks_sim::scenario::CaptionTopic;
 use raftworks_sim::scenario::{Directive, ScenarioStep};
-use raftworks_sim::{Action, ServerId, World};
+use raftworks_sim::{Action, ScenarioWorld, ServerId};
 pub use server::{VoteStatus, votes};
 pub use timers::ElectionTimers;
 pub use what_if_overlay::WhatIfOverlay;
@@ -145,7 +145,7 @@ fn with_states(mut class: String, states: &[(bool, &str)]) -> String {
 
 /// Draws the cluster without caching and returns the parts from back to front.
 pub fn draw_cluster(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<SvgPart> {
@@ -157,7 +157,7 @@ pub fn draw_cluster(
 ///
 /// The user's client (ID 0) is included only if `has_user` is set or the scenario issues requests
 /// through it.
-pub fn visible_clients(world: &World, has_user: bool) -> Range<u32> {
+pub fn visible_clients(world: &ScenarioWorld, has_user: bool) -> Range<u32> {
     let is_client_request = |step: &ScenarioStep| match &step.directive {
         Directive::Act(action) | Directive::Invite(action) => matches!(
             action,

@@ -4,7 +4,7 @@
 //! Between two events, only the in-flight messages and the election timeout rings change. This
 //! module computes their state at a given time, without redrawing anything.
 
-use raftworks_sim::{DeliveryOutcome, InFlightMessage, Time, World};
+use raftworks_sim::{DeliveryOutcome, InFlightMessage, ScenarioWorld, Time};
 
 use super::layout::ClusterLayout;
 use super::links::links;
@@ -45,7 +45,11 @@ pub enum Pose {
 }
 
 /// Returns the pose of every animated part, in the order in which the parts are drawn.
-pub fn poses(world: &World, layout: &ClusterLayout, frame: AnimationFrame) -> Vec<(Motion, Pose)> {
+pub fn poses(
+    world: &ScenarioWorld,
+    layout: &ClusterLayout,
+    frame: AnimationFrame,
+) -> Vec<(Motion, Pose)> {
     let mut poses = Vec::new();
     if has_too_many_messages(world) {
         for (endpoints, messages) in by_direction(world) {
@@ -69,7 +73,7 @@ pub fn poses(world: &World, layout: &ClusterLayout, frame: AnimationFrame) -> Ve
 
 /// Returns the position of a message or message group, or `None` for any other part.
 pub fn position_of(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     part: &SvgPart,
     frame: AnimationFrame,
@@ -108,7 +112,7 @@ fn group_position(
 ///
 /// Messages that would cover each other on a link line up instead, in the order of their progress.
 pub fn message_position(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     message: &InFlightMessage,
     frame: AnimationFrame,
@@ -184,7 +188,7 @@ pub fn message_opacity(message: &InFlightMessage, now_us: u64) -> f64 {
 /// Returns the server, client or message nearest to `at` within `reach` pixels, or failing that,
 /// the nearest link within `reach`.
 pub fn nearest(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     frame: AnimationFrame,
     at: Point,

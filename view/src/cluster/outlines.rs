@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::{ScenarioWorld, ServerId};
 
 use super::{ClusterLayout, DrawOptions, SvgPart};
 use crate::markup::svg::{Drawing, Point, polyline};
@@ -19,7 +19,7 @@ const POINTS: u32 = 60;
 
 /// Draws the outlines of the current caption.
 pub(super) fn caption_outlines(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<SvgPart> {

@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::World;
+use raftworks_sim::ScenarioWorld;
 
 use super::links::{LinkView, links, violation_arrows};
 use super::message::{MessageMarker, messages};
@@ -41,7 +41,7 @@ impl Painter {
     /// keep their relative order.
     pub fn paint(
         &mut self,
-        world: &World,
+        world: &ScenarioWorld,
         layout: &ClusterLayout,
         options: &DrawOptions<'_>,
     ) -> Vec<Rc<SvgPart>> {
@@ -70,7 +70,7 @@ impl Painter {
 }
 
 fn in_flight_keys(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<PartKey> {

@@ -3,7 +3,7 @@
 //! Each run of neighbours on the ring that are on the same side gets a rounded patch. A bridge
 //! joins the patches of one side, so that `1 3 | 2 4 5` is as easy to see as `1 2 | 3 4 5`.
 
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::{ScenarioWorld, ServerId};
 
 use super::{ClusterLayout, DrawOptions, SvgPart};
 use crate::markup::svg::{Drawing, Point, curve_to, polyline};
@@ -13,7 +13,7 @@ const TINTS: [&str; 2] = ["side", "side shaded"];
 
 /// Returns, for each server, the position of the first server in its connected component. Only
 /// links that work in both directions count.
-pub(super) fn connected_components(world: &World, options: &DrawOptions<'_>) -> Vec<usize> {
+pub(super) fn connected_components(world: &ScenarioWorld, options: &DrawOptions<'_>) -> Vec<usize> {
     let count = world.hosts().len();
     let mut component: Vec<usize> = (0..count).collect();
     let is_connected = |a: usize, b: usize| {
@@ -37,7 +37,7 @@ pub(super) fn connected_components(world: &World, options: &DrawOptions<'_>) -> 
 
 /// Draws the sides that the user is choosing, or else those of the current partition, if any.
 pub(super) fn partition(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Option<SvgPart> {

@@ -5,7 +5,9 @@
 //! election, its votes. While the caption is about values, they replace the role.
 
 use raftworks_sim::external::MessageInfo;
-use raftworks_sim::{Body, DeliveryOutcome, Host, Message, Packet, Role, ServerId, Term, World};
+use raftworks_sim::{
+    Body, DeliveryOutcome, Host, Message, Packet, Role, ScenarioWorld, ServerId, Term,
+};
 
 use super::cells::CellStyle;
 use super::layout::{ClusterLayout, LabelPosition, LabelSide};
@@ -147,7 +149,7 @@ impl ServerShape {
 
 /// Draws all servers.
 pub(super) fn servers(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<super::SvgPart> {
@@ -177,7 +179,7 @@ pub(super) fn servers(
 
 /// The context needed to draw one server.
 struct ServerDrawer<'a> {
-    world: &'a World,
+    world: &'a ScenarioWorld,
     host: &'a Host,
     layout: &'a ClusterLayout,
     options: &'a DrawOptions<'a>,
@@ -187,7 +189,7 @@ struct ServerDrawer<'a> {
 
 /// Returns the status of each voter's vote for `host`, in the order of the configuration. The
 /// result is empty unless `host` is a running candidate or pre-candidate whose votes are known.
-pub fn votes(world: &World, host: &Host) -> Vec<VoteStatus> {
+pub fn votes(world: &ScenarioWorld, host: &Host) -> Vec<VoteStatus> {
     let node = host.node();
     let is_candidate = matches!(node.role(), Role::Candidate | Role::PreCandidate);
     if !is_candidate || !host.is_up() || !node.reports_votes() {
@@ -207,7 +209,7 @@ pub fn votes(world: &World, host: &Host) -> Vec<VoteStatus> {
 
 /// Returns whether `voter` has granted a vote in the current round of `candidate` that is waiting
 /// for a disk write or is going to be delivered.
-fn is_vote_on_its_way(world: &World, voter: ServerId, candidate: &Host) -> bool {
+fn is_vote_on_its_way(world: &ScenarioWorld, voter: ServerId, candidate: &Host) -> bool {
     let (id, node) = (candidate.id(), candidate.node());
     let is_vote = |message: &Message<_>| {
         let grants = match (&message.body, node.role()) {
@@ -535,7 +537,7 @@ impl ServerDrawer<'_> {
 
 /// Returns the accessible name of a server: its role, term and status, and the last and committed
 /// indexes of its log, as far as they are known.
-fn accessible_name(world: &World, host: &Host, status: &str) -> String {
+fn accessible_name(world: &ScenarioWorld, host: &Host, status: &str) -> String {
     let (server, node) = (host.id(), host.node());
     let (role, term) = (role_in_cluster(world, host), node.term());
     // The status may begin with the role.

@@ -4,7 +4,7 @@
 //! that step approaches, so that no election seems to start without a reason.
 
 use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
-use raftworks_sim::{Action, Host, Selector, ServerId, Time, UpcomingKind, World};
+use raftworks_sim::{Action, Host, ScenarioWorld, Selector, ServerId, Time, UpcomingStep};
 
 /// The election timeout rings of a cluster, between two events.
 pub struct ElectionTimers {
@@ -24,7 +24,7 @@ struct ForcedTimeout {
 
 impl ElectionTimers {
     /// Reads the timers and the scheduled steps of `world`.
-    pub fn new(world: &World) -> ElectionTimers {
+    pub fn new(world: &ScenarioWorld) -> ElectionTimers {
         let hosts = world.hosts().iter();
         let longest = hosts.map(|host| host.node().config().election_timeout_max_us);
         ElectionTimers {
@@ -61,13 +61,13 @@ impl ElectionTimers {
     }
 }
 
-fn forced_timeouts(world: &World) -> Vec<ForcedTimeout> {
+fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
     let (steps, mut forced) = (&world.scenario().steps, Vec::new());
     if !steps.iter().any(|step| timeout_target(step).is_some()) {
         return forced;
     }
-    for event in world.upcoming() {
-        let (Some(at), UpcomingKind::Step(due)) = (event.at, event.kind) else {
+    for UpcomingStep { at, step: due } in world.upcoming_steps() {
+        let Some(at) = at else {
             continue;
         };
         let notice_us = match due.when {
@@ -77,7 +77,7 @@ fn forced_timeouts(world: &World) -> Vec<ForcedTimeout> {
         };
         let position = steps
             .iter()
-            .position(|step| *step == *due)
+            .position(|step| *step == due)
             .unwrap_or(steps.len());
         let targets =
             simultaneous_steps(&steps[position..], at > world.now()).filter_map(timeout_target);
@@ -130,7 +130,7 @@ mod tests {
     const SLOW_TIMERS: &str = "servers 3\nelection-timeout 10s..11s\n";
 
     /// Returns each server's ring in tenths.
-    fn rings(world: &World, now_us: u64) -> Vec<u32> {
+    fn rings(world: &ScenarioWorld, now_us: u64) -> Vec<u32> {
         let timers = ElectionTimers::new(world);
         let tenths = |host| (timers.left(host, now_us) * 10.0).round() as u32;
         world.hosts().iter().map(tenths).collect()

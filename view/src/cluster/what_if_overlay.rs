@@ -1,7 +1,7 @@
 //! Draws a hypothetical state over the cluster view, such as failed servers, cut links and the
 //! resulting quorums. It lets the user preview failures without changing the run.
 
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::{ScenarioWorld, ServerId};
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, SvgPart};
@@ -29,7 +29,7 @@ pub struct WhatIfOverlay {
 
 impl DrawOptions<'_> {
     /// Returns whether the link from `from` to `to` is cut, taking the overlay into account.
-    pub(super) fn is_cut(&self, world: &World, from: ServerId, to: ServerId) -> bool {
+    pub(super) fn is_cut(&self, world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
         let is_cut = world.link(from, to).is_some_and(|link| link.cut);
         let is_toggled = |overlay: &WhatIfOverlay| overlay.toggled_links.contains(&(from, to));
         is_cut != self.what_if.is_some_and(is_toggled)
@@ -38,7 +38,7 @@ impl DrawOptions<'_> {
 
 /// Draws an outline around each quorum of the overlay.
 pub(super) fn quorum_outlines(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<SvgPart> {

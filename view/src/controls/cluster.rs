@@ -1,7 +1,9 @@
 //! Defines the buttons and sliders that act on the whole cluster. For example, they let the user
 //! partition the network or change the settings of every link, disk or clock at once.
 
-use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Topology, World};
+use raftworks_sim::{
+    Action, ClockFault, Fault, Host, Run, ScenarioWorld, Selector, ServerId, Topology,
+};
 
 use super::{
     Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link, server, setup,
@@ -26,7 +28,7 @@ pub(super) fn groups(run: &Run) -> Vec<ControlGroup> {
 }
 
 /// Returns the buttons that partition and heal the network.
-fn partitions(world: &World) -> Vec<Control> {
+fn partitions(world: &ScenarioWorld) -> Vec<Control> {
     use Selector::{All, Leader, Majority, Newest, Rest};
     let has_leader = world.leader().is_some();
     let leader_button = |id, action: Action| Control::button(id, action).enabled_if(has_leader);
@@ -53,7 +55,7 @@ fn partitions(world: &World) -> Vec<Control> {
 
 /// Returns the buttons that synchronize or stagger the election timers by making clocks jump, and
 /// one that starts an election on every server.
-fn timers(world: &World) -> Vec<Control> {
+fn timers(world: &ScenarioWorld) -> Vec<Control> {
     let mut waiting: Vec<(ServerId, u64)> = world
         .hosts()
         .iter()
@@ -75,7 +77,7 @@ fn timers(world: &World) -> Vec<Control> {
 
 /// Returns the server's id and the time left on its election timer, or `None` if that timer is not
 /// running.
-fn remaining_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
+fn remaining_us(world: &ScenarioWorld, host: &Host) -> Option<(ServerId, u64)> {
     let is_running = host.is_up() && !host.is_paused() && !host.is_leader();
     let timer = host.node().timer().filter(|_| is_running)?;
     let now = host.clock().local_time(world.now());

@@ -3,10 +3,10 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use raftworks_sim::scenario::{DisplayMicros, OrOff, Percent};
+use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::{
     Action, DelayDistribution, DistributionShape, DutyCycle, Fault, Link, LinkChange, LinkSettings,
-    Selector, ServerId, World,
+    ScenarioWorld, Selector, ServerId,
 };
 
 use super::{
@@ -61,7 +61,7 @@ pub(super) struct Links<'a> {
 }
 
 pub(super) fn groups(
-    world: &World,
+    world: &ScenarioWorld,
     a: ServerId,
     b: ServerId,
     scope: LinkScope,
@@ -93,7 +93,7 @@ pub(super) fn groups(
 }
 
 /// Returns every link between two different servers.
-pub(super) fn all(world: &World) -> Links<'_> {
+pub(super) fn all(world: &ScenarioWorld) -> Links<'_> {
     let pairs = server_ids(world).flat_map(|from| server_ids(world).map(move |to| (from, to)));
     let pairs = pairs.filter(|(from, to)| from != to);
     Links {
@@ -106,7 +106,7 @@ pub(super) fn all(world: &World) -> Links<'_> {
 
 /// Returns the cut/restore and clog/unclog buttons for one direction.
 fn connectivity_controls(
-    world: &World,
+    world: &ScenarioWorld,
     link: &Links<'_>,
     (from, to): (ServerId, ServerId),
 ) -> [Control; 2] {

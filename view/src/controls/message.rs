@@ -1,15 +1,15 @@
 //! Defines the controls that appear when the user selects an in-flight message. They let the user
 //! drop, duplicate, hold, delay or immediately deliver the message.
 
-use raftworks_sim::scenario::DisplayMicros;
-use raftworks_sim::{Action, Fault, MessageId, World};
+use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::{Action, Fault, MessageId, ScenarioWorld};
 
 use super::{Control, ControlGroup, ControlId, group};
 
 /// Default value of the delay field.
 const DEFAULT_DELAY_US: u64 = 50_000;
 
-pub(super) fn groups(world: &World, id: MessageId) -> Vec<ControlGroup> {
+pub(super) fn groups(world: &ScenarioWorld, id: MessageId) -> Vec<ControlGroup> {
     let Some(message) = world.in_flight_message(id) else {
         return Vec::new();
     };

@@ -29,7 +29,7 @@ pub use id::ControlId;
 pub use link::{LINK_SCOPES, LatencyModel, LinkScope};
 pub use options::{OptionGroup, OptionView, options};
 use raftworks_sim::scenario::{ParseError, parse_action};
-use raftworks_sim::{Action, Run, ServerId, World};
+use raftworks_sim::{Action, Run, ScenarioWorld, ServerId};
 pub use server::{DISK_CONDITIONS, DiskCondition};
 pub use setup::SetupChange;
 
@@ -245,7 +245,7 @@ impl Control {
     }
 
     /// Returns whether the external servers of `world` support all of the control's effects.
-    fn is_supported(&self, world: &World) -> bool {
+    fn is_supported(&self, world: &ScenarioWorld) -> bool {
         let is_supported = |effect: &ControlEffect| match effect {
             ControlEffect::Act(actions) => actions.iter().all(|action| world.supports(action)),
             ControlEffect::Restart(_) => false,
@@ -333,7 +333,7 @@ fn group(topic: Option<ControlTopic>, expanded: bool, controls: Vec<Control>) ->
     }
 }
 
-fn server_ids(world: &World) -> impl Iterator<Item = ServerId> + '_ {
+fn server_ids(world: &ScenarioWorld) -> impl Iterator<Item = ServerId> + '_ {
     world.hosts().iter().map(raftworks_sim::Host::id)
 }
 

@@ -2,7 +2,7 @@
 
 use raftworks_sim::{
     Action, Backoff, ClusterSettings, DelayDistribution, LIMITS, PROTECTIONS, ResourceLimit,
-    ServerId, Setting, World,
+    ScenarioWorld, ServerId, Setting,
 };
 
 use super::{Control, ControlChoice, ControlInput, labels};
@@ -33,7 +33,7 @@ pub enum OptionGroup {
 }
 
 /// Returns all Raft options with their current values, by group.
-pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
+pub fn options(world: &ScenarioWorld) -> Vec<(OptionGroup, Vec<OptionView>)> {
     let cluster = world.settings();
     let (current, first) = (&cluster.options, cluster.server_config(ServerId(1)));
     let groups = [
@@ -83,7 +83,7 @@ pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
         .collect()
 }
 
-fn view(world: &World, setting: Setting) -> OptionView {
+fn view(world: &ScenarioWorld, setting: Setting) -> OptionView {
     let text = labels::option_text(setting);
     let (key, current) = name_and_value(setting);
     OptionView {
@@ -113,7 +113,7 @@ fn name_and_value(setting: Setting) -> (String, String) {
     (key.to_owned(), value.trim_start().to_owned())
 }
 
-fn input(world: &World, setting: Setting, current: String) -> ControlInput {
+fn input(world: &ScenarioWorld, setting: Setting, current: String) -> ControlInput {
     let checkbox = |on, toggled| ControlInput::Checkbox {
         on,
         toggle: Action::Switch(toggled).into(),

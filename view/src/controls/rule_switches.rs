@@ -1,7 +1,7 @@
 //! The user can turn off individual rules of Raft to see what breaks. This module provides the list
 //! of on/off switches, and the text of a badge that marks a run in which a rule was turned off.
 
-use raftworks_sim::{Rule, World};
+use raftworks_sim::{Rule, ScenarioWorld};
 
 use crate::describe::RuleText;
 use crate::scenarios::{chapter_count, chapter_rule};
@@ -20,7 +20,7 @@ pub struct RuleView {
 
 /// Returns all rules, grouped under headings. The first group holds the rules that the tutorial
 /// demonstrates.
-pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
+pub fn rules(world: &ScenarioWorld) -> Vec<(&'static str, Vec<RuleView>)> {
     let enabled = world.settings().options.rules;
     let view = |rule: Rule| RuleView {
         rule,
@@ -46,7 +46,7 @@ pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
 
 /// Returns the badge text for a run in which a rule is or was disabled, or `None` for unmodified
 /// Raft.
-pub fn modified_badge(world: &World) -> Option<String> {
+pub fn modified_badge(world: &ScenarioWorld) -> Option<String> {
     modified_label(&world.disabled_rules(), &world.ever_disabled_rules())
 }
 

@@ -2,11 +2,11 @@
 //! crash or restart it. The controls for the whole cluster reuse this module's disk and clock
 //! settings.
 
-use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::scenario::{DisplayMicros, OrOff, Percent};
+use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{
     Action, ClockFault, DelayDistribution, DiskFault, DiskState, Fault, Host, Index, MemberChange,
-    MemberSettings, Selector, ServerId, ServerOverride, Setting, SurvivingWrites, World,
+    MemberSettings, ScenarioWorld, Selector, ServerId, ServerOverride, Setting, SurvivingWrites,
 };
 
 use super::{
@@ -15,7 +15,7 @@ use super::{
 };
 use crate::panels::members::{MemberRole, effective_configuration, is_regressed, member_role};
 
-pub(super) fn groups(world: &World, host: &Host) -> Vec<ControlGroup> {
+pub(super) fn groups(world: &ScenarioWorld, host: &Host) -> Vec<ControlGroup> {
     let target = Selector::Server(host.id());
     vec![
         group(None, true, basic_controls(host, &target)),
@@ -60,7 +60,7 @@ pub(super) fn isolate(target: Selector) -> Action {
 }
 
 /// Returns the operator controls, such as leadership transfer, membership changes and snapshots.
-fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control> {
+fn admin_controls(world: &ScenarioWorld, host: &Host, target: &Selector) -> Vec<Control> {
     let button = |id, action: fn(Selector) -> Action| Control::button(id, action(target.clone()));
     let change = |id, change| Control::button(id, Action::Change { change, by: None });
     let id = host.id();
@@ -93,7 +93,7 @@ fn admin_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control>
 }
 
 /// Returns whether the leader is ready to make server `id` a voter.
-fn can_promote(world: &World, id: ServerId) -> bool {
+fn can_promote(world: &ScenarioWorld, id: ServerId) -> bool {
     let leader = world.leader().and_then(|leader| world.host(leader));
     let leader = leader.filter(|host| host.is_running()).map(Host::node);
     leader.is_some_and(|node| {
@@ -105,7 +105,7 @@ fn can_promote(world: &World, id: ServerId) -> bool {
 
 /// Returns an action that forces the configuration down to the voters that `host` can reach. It is
 /// offered only if those voters are not a quorum and `host` can campaign.
-fn force_members(world: &World, host: &Host) -> Option<Action> {
+fn force_members(world: &ScenarioWorld, host: &Host) -> Option<Action> {
     let (analysis, configuration) = (QuorumAnalysis::new(world), host.node().configuration());
     let is_reachable = |id: ServerId| analysis.can_contribute(host.id(), id, Contribution::Vote);
     if !is_reachable(host.id())
@@ -163,7 +163,7 @@ fn disk_fault(target: Selector, fault: DiskFault) -> Action {
 }
 
 /// Returns the selected server, or all servers for any other kind of selector.
-fn selected_hosts<'a>(world: &'a World, target: &Selector) -> Vec<&'a Host> {
+fn selected_hosts<'a>(world: &'a ScenarioWorld, target: &Selector) -> Vec<&'a Host> {
     let is_selected = |host: &&Host| match target {
         Selector::Server(id) => host.id() == *id,
         _ => true,
@@ -172,7 +172,7 @@ fn selected_hosts<'a>(world: &'a World, target: &Selector) -> Vec<&'a Host> {
 }
 
 /// Returns the disk and speed controls, followed by the server's election timeout and eligibility.
-fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control> {
+fn tuning_controls(world: &ScenarioWorld, host: &Host, target: &Selector) -> Vec<Control> {
     let mut controls = disks(world, target);
     let id = host.id();
     let config = world.settings().server_config(id);
@@ -204,7 +204,7 @@ fn tuning_controls(world: &World, host: &Host, target: &Selector) -> Vec<Control
 }
 
 /// Returns the controls for disk condition, disk latency and processing delay.
-pub(super) fn disks(world: &World, target: &Selector) -> Vec<Control> {
+pub(super) fn disks(world: &ScenarioWorld, target: &Selector) -> Vec<Control> {
     const MS: u64 = 1_000;
     let default = world.settings().disk;
     let hosts = selected_hosts(world, target);
@@ -322,7 +322,7 @@ fn condition(hosts: &[&Host], target: &Selector) -> Control {
 }
 
 /// Returns the controls for clock rate and clock jumps.
-pub(super) fn clocks(world: &World, target: &Selector) -> Vec<Control> {
+pub(super) fn clocks(world: &ScenarioWorld, target: &Selector) -> Vec<Control> {
     const JUMP_US: u64 = 100_000;
     let hosts = selected_hosts(world, target);
     // Rates are stored in permille and displayed as percentages.

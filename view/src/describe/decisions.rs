@@ -2,8 +2,8 @@
 //! sentences for the user.
 
 use raftworks_sim::{
-    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, ServerId, StepDownReason,
-    TransferEnd, VoteRefusal, World,
+    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, ScenarioWorld, ServerId,
+    StepDownReason, TransferEnd, VoteRefusal,
 };
 
 use super::Sentence;
@@ -138,10 +138,10 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
 pub(super) fn log_decision(
     server: ServerId,
     note: &Note,
-    before: &World,
-    after: &World,
+    before: &ScenarioWorld,
+    after: &ScenarioWorld,
 ) -> Option<String> {
-    let position = |world: &World, index| {
+    let position = |world: &ScenarioWorld, index| {
         let term = world.host(server)?.node().log().term_at(index)?;
         Some(Position { term, index })
     };

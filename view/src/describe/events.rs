@@ -3,7 +3,7 @@
 
 use raftworks_sim::{
     Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
-    Note, Packet, ResponseBody, ServerId, World,
+    Note, Packet, ResponseBody, ScenarioWorld, ServerId,
 };
 
 use super::Sentence;
@@ -21,7 +21,7 @@ pub fn initial_sentence() -> Sentence {
 }
 
 /// Describes the latest event in `world`, or says that nothing has happened yet.
-pub fn last_event_text(world: &World) -> String {
+pub fn last_event_text(world: &ScenarioWorld) -> String {
     if world.last_event().is_none() && world.capabilities().is_some() {
         return t!("external-start").to_owned();
     }
@@ -29,7 +29,7 @@ pub fn last_event_text(world: &World) -> String {
 }
 
 /// Describes the latest event in `world`, naming a committed entry by its index and term.
-pub fn last_event_sentence(world: &World) -> Sentence {
+pub fn last_event_sentence(world: &ScenarioWorld) -> Sentence {
     let Some(event) = world.last_event() else {
         return initial_sentence();
     };
@@ -59,7 +59,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
         return sentence;
     }
     match &event.kind {
-        // The packet is missing only after `World::omit_packets`, which is for bulk runs.
+        // The packet is missing only after `ScenarioWorld::omit_packets`, which is for bulk runs.
         EventKind::Delivered { message, packet } => {
             packet.as_ref().map_or_else(initial_sentence, |packet| {
                 delivered(event, *message, packet)
@@ -90,7 +90,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
 /// Describes the event that led from `before` to `after`, for a list of events from different times.
 ///
 /// Such a list can mention several entries with the same index, so each is named with its term.
-pub fn event_with_terms(before: &World, after: &World) -> String {
+pub fn event_with_terms(before: &ScenarioWorld, after: &ScenarioWorld) -> String {
     let Some(event) = after.last_event() else {
         return initial_sentence().text;
     };

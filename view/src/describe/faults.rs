@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use raftworks_sim::scenario::Percent;
+use raftworks_sim::notation::Percent;
 use raftworks_sim::{
     Action, ClockFault, DelayDistribution, DiskFault, DistributionShape, Fault, LinkChange,
     Selector, Topology,

@@ -1,7 +1,7 @@
 //! Feedback text shown after the user answers a quiz question or predicts an outcome, such as which
 //! server will win an election.
 
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::{ScenarioWorld, ServerId};
 
 use crate::markup::emphasis;
 use crate::t;
@@ -27,7 +27,7 @@ pub fn choice_note(is_chosen: bool, is_correct: bool) -> &'static str {
 
 /// Describes the outcome of the user's bet on server `bet`, and explains it if the bet is lost.
 /// Returns `None` unless the current caption decides a bet.
-pub fn bet_outcome(world: &World, bet: ServerId) -> Option<String> {
+pub fn bet_outcome(world: &ScenarioWorld, bet: ServerId) -> Option<String> {
     let caption = world.caption()?;
     let (last, others) = caption.winners.split_last()?;
     let others: Vec<String> = others.iter().map(|id| format!("S{id}")).collect();

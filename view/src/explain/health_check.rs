@@ -2,7 +2,7 @@
 //! show beside an action.
 
 use raftworks_sim::analysis::health_check::{HealthNote, QuorumKind, health_check};
-use raftworks_sim::{Action, World};
+use raftworks_sim::{Action, ScenarioWorld};
 
 use crate::t;
 
@@ -12,14 +12,14 @@ use crate::t;
 /// use std::sync::Arc;
 ///
 /// use raftworks_sim::scenario::parse_action;
-/// use raftworks_sim::{Scenario, World};
+/// use raftworks_sim::{Scenario, ScenarioWorld};
 /// use raftworks_view::explain::health_check::health_note;
 ///
-/// let world = World::new(Arc::new(Scenario::parse("servers 2\n").unwrap()), 1);
+/// let world = ScenarioWorld::new(Arc::new(Scenario::parse("servers 2\n").unwrap()), 1);
 /// let note = health_note(&world, &[parse_action("crash 2").unwrap()]);
 /// assert_eq!(note.unwrap(), "Leaves no majority");
 /// ```
-pub fn health_note(world: &World, actions: &[Action]) -> Option<String> {
+pub fn health_note(world: &ScenarioWorld, actions: &[Action]) -> Option<String> {
     let text = match health_check(world, actions)? {
         HealthNote::LeavesNo(QuorumKind::Majority) => t!("health-no-majority"),
         HealthNote::LeavesNo(QuorumKind::JointMajority) => t!("health-no-joint-majority"),

@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{EventKind, Run, Term, World};
+use raftworks_sim::{EventKind, Run, ScenarioWorld, Term};
 
 use crate::describe::Sentence;
 use crate::explain::news;
@@ -154,7 +154,7 @@ fn user_has_acted(run: &Run) -> bool {
 }
 
 /// Splits a caption of the scenario into its headline and its details.
-fn split_caption(world: &World, marked: &str) -> (String, Vec<CaptionPiece>) {
+fn split_caption(world: &ScenarioWorld, marked: &str) -> (String, Vec<CaptionPiece>) {
     let plain = emphasis::plain(marked);
     let (headline, rest) = split_first_sentence(&plain);
     let rest_offset = plain.len() - rest.len();
@@ -174,7 +174,11 @@ fn split_caption(world: &World, marked: &str) -> (String, Vec<CaptionPiece>) {
 
 /// Returns the icons for the terms that the scenario uses for the first time, sorted by their offset
 /// in `rest_of_caption`. `marked` is the whole caption, with the markers of bold terms.
-fn icon_offsets(world: &World, marked: &str, rest_of_caption: &str) -> Vec<(usize, CaptionIcon)> {
+fn icon_offsets(
+    world: &ScenarioWorld,
+    marked: &str,
+    rest_of_caption: &str,
+) -> Vec<(usize, CaptionIcon)> {
     let earlier: Vec<String> = {
         // Skip the scenario's title and description.
         let texts = world.scenario().texts().skip(2);
@@ -218,7 +222,7 @@ pub struct CaptionView {
 }
 
 /// Returns the current caption and a description of the latest event.
-pub fn caption(world: &World) -> CaptionView {
+pub fn caption(world: &ScenarioWorld) -> CaptionView {
     let last = world.last_event();
     CaptionView {
         text: world

@@ -6,8 +6,8 @@
 //! headline, and the status's warnings are always shown.
 
 use raftworks_sim::{
-    DataLoss, JoinStage, MessageId, MessageKind, Position, ServerId, SignificantEvent,
-    StepDownReason, World,
+    DataLoss, JoinStage, MessageId, MessageKind, Position, ScenarioWorld, ServerId,
+    SignificantEvent, StepDownReason,
 };
 
 use super::status::{Claim, ClusterStatus, describe_request};
@@ -21,7 +21,7 @@ const MAX_HEADLINE_CHARS: usize = 60;
 const MAX_DETAILS_CHARS: usize = 165;
 
 /// Returns the headline and the details for `world`, which has this `status`.
-pub fn caption(world: &World, status: &ClusterStatus) -> (String, String) {
+pub fn caption(world: &ScenarioWorld, status: &ClusterStatus) -> (String, String) {
     let mut events = world.significant_events();
     match events.next() {
         Some(latest) if status.is_serving && world.violations().is_empty() => {

@@ -1,10 +1,10 @@
 //! The limits of what the safety checks say about a run.
 
-use raftworks_sim::{Invocation, ReadMode, World};
+use raftworks_sim::{Invocation, ReadMode, ScenarioWorld};
 
 /// Returns whether the user's latest response was to a read that bypassed Raft. The checks exclude
 /// such reads, so passing them says nothing about the value that the user saw.
-pub fn has_unchecked_read(world: &World) -> bool {
+pub fn has_unchecked_read(world: &ScenarioWorld) -> bool {
     let last = world
         .clients()
         .first()

@@ -1,7 +1,7 @@
 //! Computes the data for showing how far one log entry has been replicated: which servers have
 //! persisted the entry, when each of them did so, and when the entry was committed.
 
-use raftworks_sim::{Index, Run, ServerId, Term, World};
+use raftworks_sim::{Index, Run, ScenarioWorld, ServerId, Term};
 
 use crate::describe::NO_VALUE;
 use crate::{describe, i18n, t};
@@ -57,7 +57,7 @@ fn compacted_term(run: &Run, index: Index) -> Option<Term> {
 /// Returns the status on server `id` of the entry at `index` from `term`. Snapshots contain the
 /// entry from the term `compacted`, if that is known.
 fn status(
-    world: &World,
+    world: &ScenarioWorld,
     id: ServerId,
     index: Index,
     (term, compacted): (Term, Option<Term>),
@@ -96,7 +96,7 @@ pub fn entry_replication(run: &Run, id: ServerId, index: u64) -> Option<EntryRep
         compacted_term(run, index)
     };
     let ids: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
-    let is_committed = |world: &World| {
+    let is_committed = |world: &ScenarioWorld| {
         let hosts = world.hosts().iter();
         let mut committed = hosts.filter(|host| host.node().commit_index() >= index);
         committed.any(|host| {
@@ -180,7 +180,7 @@ mod tests {
                 .log()
                 .term_at(Index(index));
             let terms = (term.unwrap(), term);
-            let holds = |world: &World, id| status(world, id, Index(index), terms);
+            let holds = |world: &ScenarioWorld, id| status(world, id, Index(index), terms);
             assert_eq!(view.replicas.len(), 5);
             for replica in &view.replicas {
                 assert_eq!(

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Body, Command, DeliveryOutcome, Host, InFlightMessage, Index, Invocation, Packet, Role,
-    ServerId, Time, World,
+    ScenarioWorld, ServerId, Time,
 };
 
 use super::members::role_in_cluster;
@@ -96,7 +96,11 @@ pub struct InfoCard {
 
 /// Returns a short summary of the selected server, message or client, or `None` for any other
 /// selection.
-pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Option<InfoCard> {
+pub fn selection_summary(
+    world: &ScenarioWorld,
+    now_us: u64,
+    selection: Selection,
+) -> Option<InfoCard> {
     let (title, term_class, fields) = match inspector(world, now_us, selection) {
         InspectorView::Server {
             title,
@@ -128,7 +132,7 @@ pub fn selection_summary(world: &World, now_us: u64, selection: Selection) -> Op
 const SUMMARY_FIELDS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
 
 /// Returns the inspector's contents for `selection` at virtual time `now_us`.
-pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorView {
+pub fn inspector(world: &ScenarioWorld, now_us: u64, selection: Selection) -> InspectorView {
     match selection {
         Selection::Nothing => InspectorView::Nothing,
         Selection::Server(id) => match world.host(id) {
@@ -187,7 +191,7 @@ fn state_fields(host: &Host) -> Vec<InspectorField> {
     fields.into_iter().flatten().collect()
 }
 
-fn server(world: &World, host: &Host, now_us: u64) -> InspectorView {
+fn server(world: &ScenarioWorld, host: &Host, now_us: u64) -> InspectorView {
     let node = host.node();
     let mut fields = state_fields(host);
     if let Some(snapshot) = node.snapshot() {
@@ -282,7 +286,7 @@ fn remaining_ms(host: &Host, deadline: Time, now_us: u64) -> Option<u64> {
     Some(at.0.saturating_sub(now_us) / 10_000 * 10)
 }
 
-fn client(world: &World, id: u32) -> InspectorView {
+fn client(world: &ScenarioWorld, id: u32) -> InspectorView {
     let Some(client) = world.clients().get(id as usize) else {
         return InspectorView::Nothing;
     };
@@ -318,7 +322,7 @@ fn client(world: &World, id: u32) -> InspectorView {
     }
 }
 
-fn message(world: &World, in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
+fn message(world: &ScenarioWorld, in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
     let id = in_flight.id;
     let mut fields = vec![
         field(t!("inspector-from"), &describe::address(id.from)),

@@ -3,7 +3,9 @@
 
 use std::ops::Range;
 
-use raftworks_sim::{Command, CommandKind, Host, Index, Payload, Role, ServerId, Term, World};
+use raftworks_sim::{
+    Command, CommandKind, Host, Index, Payload, Role, ScenarioWorld, ServerId, Term,
+};
 
 use crate::markup::shorten;
 use crate::markup::svg::text_width;
@@ -147,11 +149,11 @@ pub struct LogsView {
 }
 
 /// Returns the number of columns needed for the longest log and the next entry.
-pub fn columns_needed(world: &World) -> u64 {
+pub fn columns_needed(world: &ScenarioWorld) -> u64 {
     longest(world) + 1
 }
 
-fn longest(world: &World) -> u64 {
+fn longest(world: &ScenarioWorld) -> u64 {
     let hosts = world.hosts().iter();
     let lengths = hosts.map(|host| host.node().log().last().index.0);
     lengths.max().unwrap_or(0)
@@ -160,7 +162,7 @@ fn longest(world: &World) -> u64 {
 /// Returns the table with `columns` columns starting at index `first`, or at the end of the logs if
 /// `first` is `None`. Only the rows in `visible_rows` get cells.
 pub fn logs(
-    world: &World,
+    world: &ScenarioWorld,
     selection: Selection,
     first: Option<u64>,
     columns: u64,
@@ -186,7 +188,7 @@ pub fn logs(
 
 /// Returns the leader whose `matchIndex` and `nextIndex` are shown: the selected one, or else the
 /// one with the highest term.
-pub(crate) fn shown_leader(world: &World, selection: Selection) -> Option<&Host> {
+pub(crate) fn shown_leader(world: &ScenarioWorld, selection: Selection) -> Option<&Host> {
     let selected = match selection {
         Selection::Server(id) => world.host(id).filter(|host| host.is_leader()),
         _ => None,
@@ -194,7 +196,7 @@ pub(crate) fn shown_leader(world: &World, selection: Selection) -> Option<&Host>
     selected.or_else(|| world.host(world.leader()?))
 }
 
-fn note(world: &World, leader: Option<&Host>) -> String {
+fn note(world: &ScenarioWorld, leader: Option<&Host>) -> String {
     match world.capabilities() {
         Some(capabilities) if !capabilities.reports_log => return t!("external-no-log").to_owned(),
         Some(capabilities) if !capabilities.reports_progress => {

@@ -4,7 +4,7 @@
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
     Action, AdminRefusal, Configuration, Host, MemberChange, MemberSettings, Members, Mode,
-    Quorums, Role, ServerId, SkipReason, World,
+    Quorums, Role, ScenarioWorld, ServerId, SkipReason,
 };
 
 use crate::describe::servers;
@@ -52,7 +52,7 @@ pub fn member_role(configuration: &Configuration, id: ServerId) -> MemberRole {
 
 /// Returns the leader's configuration or, if there is no leader, that of the server with the most
 /// advanced log.
-pub fn effective_configuration(world: &World) -> Option<&Configuration> {
+pub fn effective_configuration(world: &ScenarioWorld) -> Option<&Configuration> {
     let leader = world.leader().and_then(|id| world.host(id));
     let most_advanced = || {
         let has_configuration = |host: &&Host| host.node().configuration().members().is_some();
@@ -65,7 +65,7 @@ pub fn effective_configuration(world: &World) -> Option<&Configuration> {
 
 /// Returns the name of a server's role. The core calls a non-member a follower, although it follows
 /// no leader.
-pub fn role_in_cluster(world: &World, host: &Host) -> &'static str {
+pub fn role_in_cluster(world: &ScenarioWorld, host: &Host) -> &'static str {
     let role = host.node().role();
     let is_outside = effective_configuration(world)
         .is_some_and(|configuration| !configuration.contains(host.id()));
@@ -77,7 +77,7 @@ pub fn role_in_cluster(world: &World, host: &Host) -> &'static str {
 
 /// Returns whether the leader has stopped counting server `id` because it lost acknowledged
 /// entries.
-pub fn is_regressed(world: &World, id: ServerId) -> bool {
+pub fn is_regressed(world: &ScenarioWorld, id: ServerId) -> bool {
     let leader = world.leader().and_then(|leader| world.host(leader));
     let progress = leader.and_then(|leader| leader.node().follower(id));
     progress.is_some_and(|progress| progress.mode == Mode::Regressed)
@@ -99,7 +99,7 @@ pub struct MembersView {
 }
 
 /// Returns the cluster's current membership.
-pub fn members(world: &World) -> MembersView {
+pub fn members(world: &ScenarioWorld) -> MembersView {
     let configuration = effective_configuration(world);
     let members = configuration.and_then(Configuration::members);
     let role_of = |id: ServerId| match members {

@@ -1,7 +1,7 @@
 //! Computes the contents of the properties panel. The panel lists each property that the simulator
 //! checks, such as Election Safety, with its first violation if there is one.
 
-use raftworks_sim::World;
+use raftworks_sim::ScenarioWorld;
 
 use crate::describe;
 
@@ -25,10 +25,11 @@ pub struct PropertyView {
     pub first_violation: Option<(u64, String)>,
 }
 
-/// Returns every property with its status in `world`.
-pub fn properties(world: &World) -> Vec<PropertyView> {
+/// Returns every checked property with its status in `world`.
+pub fn properties(world: &ScenarioWorld) -> Vec<PropertyView> {
     let properties = raftworks_sim::PROPERTIES.into_iter();
     properties
+        .filter(|property| property.is_checked())
         .map(|property| {
             let mut violations = world.violations().iter().chain(world.warnings());
             let first = violations.find(|v| v.property == property);
@@ -54,10 +55,10 @@ mod tests {
     #[test]
     fn properties_hold_until_one_is_violated() {
         let run = run_of("servers 3\n", 1_000_000);
-        assert_eq!(
-            properties(run.world()).len(),
-            raftworks_sim::PROPERTIES.len()
-        );
+        let checked = raftworks_sim::PROPERTIES
+            .into_iter()
+            .filter(|p| p.is_checked());
+        assert_eq!(properties(run.world()).len(), checked.count());
         assert!(
             properties(run.world())
                 .iter()

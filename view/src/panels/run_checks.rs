@@ -9,7 +9,7 @@ use raftworks_sim::check::liveness::{
 };
 use raftworks_sim::{
     Action, CommandResult, CoverageItem, EventKind, KeyAnalysis, LinearizabilityResult,
-    OperationRecord, ResponseBody, ServerId, Time, World,
+    OperationRecord, ResponseBody, ScenarioWorld, ServerId, Time,
 };
 
 use crate::describe::{liveness_failure, servers};
@@ -73,7 +73,7 @@ pub struct ObservedOperation {
 }
 
 /// Checks the client history of `world` for linearizability.
-pub fn check_linearizability(world: &World) -> LinearizabilityView {
+pub fn check_linearizability(world: &ScenarioWorld) -> LinearizabilityView {
     let report = world.linearizability(MAX_SEARCH_STEPS);
     let keys = report.searched.into_iter();
     LinearizabilityView {
@@ -85,7 +85,11 @@ pub fn check_linearizability(world: &World) -> LinearizabilityView {
     }
 }
 
-fn key_linearization(world: &World, key: Arc<str>, analysis: &KeyAnalysis) -> KeyLinearization {
+fn key_linearization(
+    world: &ScenarioWorld,
+    key: Arc<str>,
+    analysis: &KeyAnalysis,
+) -> KeyLinearization {
     let operation = |number: &u64| world.history().get(*number).map(observed_operation);
     let omitted = analysis.order.len().saturating_sub(MAX_SHOWN_OPERATIONS);
     KeyLinearization {
@@ -157,7 +161,7 @@ pub enum RecoveryOutcome {
 
 /// Heals a quorum in a copy of `world` at time `at`, and simulates until the liveness check has a
 /// result or the event limit is reached.
-pub fn check_recovery(world: &World, at: Time) -> RecoveryView {
+pub fn check_recovery(world: &ScenarioWorld, at: Time) -> RecoveryView {
     let mut world = world.clone();
     world.act(at, Action::Settle);
     let applied = matches!(
@@ -243,7 +247,7 @@ pub struct CoverageGroupView {
 }
 
 /// Returns the coverage of the run so far, by group.
-pub fn coverage_groups(world: &World) -> Vec<CoverageGroupView> {
+pub fn coverage_groups(world: &ScenarioWorld) -> Vec<CoverageGroupView> {
     let mut groups: Vec<CoverageGroupView> = Vec::new();
     for item in world.coverage().items().filter(can_happen) {
         if groups.last().is_none_or(|last| last.group != item.group) {

@@ -3,15 +3,15 @@
 
 use raftworks_sim::{
     Action, Address, Body, DeliveryOutcome, Fault, Host, InFlightMessage, MessageId, Packet, Run,
-    Selector, ServerId, UpcomingEvent, UpcomingKind, World,
+    ScenarioWorld, Selector, ServerId, Time, UpcomingEvent, UpcomingKind, UpcomingStep,
 };
 
-use crate::describe::{client_name, lane, message_name};
-use crate::i18n::duration;
+use crate::describe::{self, client_name, lane, message_name};
+use crate::i18n::{self, duration};
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
-use crate::{describe, i18n, t};
+use crate::t;
 
 /// Maximum number of upcoming simulator events to list.
 const MAX_ROWS: usize = 80;
@@ -64,13 +64,21 @@ pub struct UpcomingView {
 
 /// Returns the events that are pending at the playhead, with delays measured from `now_us`.
 pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
-    let mut upcoming = run.world().upcoming();
-    let omitted = upcoming.len().saturating_sub(MAX_ROWS);
-    upcoming.truncate(MAX_ROWS);
-    let mut rows: Vec<UpcomingRow> = upcoming
-        .iter()
-        .map(|upcoming| row(run, now_us, upcoming))
-        .collect();
+    let steps = run.world().upcoming_steps();
+    let events = run.world().upcoming();
+    let omitted = (steps.len() + events.len()).saturating_sub(MAX_ROWS);
+    let mut steps = steps.iter().peekable();
+    let mut events = events.iter().peekable();
+    let due = |at: Option<Time>| at.unwrap_or(Time(u64::MAX));
+    let merged = std::iter::from_fn(|| {
+        let event_at = due(events.peek().and_then(|event| event.at));
+        // A step runs before the events that are due at the same time.
+        match steps.next_if(|step| due(step.at) <= event_at) {
+            Some(step) => Some(step_row(now_us, step)),
+            None => Some(row(run, now_us, events.next()?)),
+        }
+    });
+    let mut rows: Vec<UpcomingRow> = merged.take(MAX_ROWS).collect();
     // After a rewind, the user's recorded actions will be replayed, so list them too.
     let moment = run.moment();
     for action in run
@@ -109,13 +117,20 @@ fn empty_row(key: String, class: &'static str) -> UpcomingRow {
     }
 }
 
+fn step_row(now_us: u64, upcoming: &UpcomingStep) -> UpcomingRow {
+    let mut row = empty_row(format!("step-{}", upcoming.step.line), "plan");
+    row.text = describe::planned_step(&upcoming.step);
+    with_time(row, now_us, upcoming.at)
+}
+
+fn with_time(mut row: UpcomingRow, now_us: u64, at: Option<Time>) -> UpcomingRow {
+    row.in_us = at.map(|at| at.0.saturating_sub(now_us));
+    row.time = at.map(|at| i18n::time(at.0)).unwrap_or_default();
+    row
+}
+
 fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
     let mut row = match &upcoming.kind {
-        UpcomingKind::Step(step) => {
-            let mut row = empty_row(format!("step-{}", step.line), "plan");
-            row.text = describe::planned_step(step);
-            row
-        }
         UpcomingKind::Operator(action) => {
             let mut row = empty_row("operator".to_owned(), "plan");
             row.text = describe::planned_join_step(action);
@@ -157,9 +172,7 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
         }
         _ => HoverTarget::from_selection(row.selection),
     };
-    row.in_us = upcoming.at.map(|at| at.0.saturating_sub(now_us));
-    row.time = upcoming.at.map(|at| i18n::time(at.0)).unwrap_or_default();
-    row
+    with_time(row, now_us, upcoming.at)
 }
 
 fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
@@ -214,7 +227,7 @@ pub fn format_delay(us: u64) -> String {
 }
 
 /// Returns whether `in_flight` is addressed to a server that is down.
-pub(super) fn is_receiver_down(world: &World, in_flight: &InFlightMessage) -> bool {
+pub(super) fn is_receiver_down(world: &ScenarioWorld, in_flight: &InFlightMessage) -> bool {
     let Address::Server(id) = in_flight.id.to else {
         return false;
     };
@@ -232,7 +245,7 @@ fn client_text(client: u32, is_waiting: bool) -> String {
 }
 
 /// Describes an in-flight message: its kind, endpoints, contents and delivery outcome.
-fn message_text(world: &World, in_flight: &InFlightMessage) -> String {
+fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
     let id = in_flight.id;
     let endpoint = |address: Address| match address {
         Address::Server(server) => format!("S{server}"),

@@ -2,7 +2,7 @@
 //!
 //! The files are in `docs/recordings/`, and are downloaded on demand.
 
-use raftworks_sim::external::Recording;
+use raftworks_sim::recording::Recording;
 
 use crate::t;
 

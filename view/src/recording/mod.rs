@@ -18,12 +18,11 @@ pub mod properties;
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-pub use errors::error_text;
-use properties::{Check, Verdict};
 use raftworks_sim::check::liveness::RecoveryMonitor;
-use raftworks_sim::external::{NodeErrorKind, Recording, RecordingError, ReportedFailure};
+use raftworks_sim::external::NodeErrorKind;
+use raftworks_sim::recording::{Recording, RecordingError, ReportedFailure};
 use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Run, Scenario, Violation, World};
+use raftworks_sim::{Run, Scenario, ScenarioWorld, Violation};
 
 use crate::explain::counterexample::{
     Counterexample, RecordedFailure, explain_recording, explain_reported, most_serious,
@@ -31,6 +30,9 @@ use crate::explain::counterexample::{
 use crate::explain::status::observed_status;
 use crate::timeline::Playhead;
 use crate::{describe, t};
+use properties::{Check, Verdict};
+
+pub use errors::error_text;
 
 /// Plays a recording to its end, a few events at a time, and checks it.
 pub struct Review {
@@ -76,7 +78,7 @@ impl Review {
     }
 
     /// Returns the state that the playback has reached.
-    pub fn world(&self) -> &World {
+    pub fn world(&self) -> &ScenarioWorld {
         self.run.world()
     }
 
@@ -115,7 +117,7 @@ impl Review {
 
 /// Returns the violations, except those in an event that ended with an adapter error. They say
 /// nothing about the library.
-fn valid_violations(world: &World) -> &[Violation] {
+fn valid_violations(world: &ScenarioWorld) -> &[Violation] {
     let all = world.violations();
     match world.node_error() {
         Some(error) if error.kind != NodeErrorKind::Panic => {
@@ -127,7 +129,7 @@ fn valid_violations(world: &World) -> &[Violation] {
 
 /// Returns the failure that the run was recorded for. A search stops at that failure, but may have
 /// been told to continue past earlier ones.
-fn main_failure(world: &World, missed: Option<RecordedFailure>) -> Option<RecordedFailure> {
+fn main_failure(world: &ScenarioWorld, missed: Option<RecordedFailure>) -> Option<RecordedFailure> {
     let is_last = |event: u64| event + 1 >= world.events();
     let all = valid_violations(world);
     let last = all.iter().filter(|violation| is_last(violation.event));
@@ -202,7 +204,7 @@ impl RecordedRun {
     /// Returns the caption for `world`, which is a state of this run.
     ///
     /// The scenario's own captions are never shown, because they were written for another run.
-    pub fn caption(&self, world: &World, playhead: Playhead) -> RecordingCaption {
+    pub fn caption(&self, world: &ScenarioWorld, playhead: Playhead) -> RecordingCaption {
         // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
         let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
         let is_opening = !playhead.playing && world.events() == self.opening_moment();

@@ -4,8 +4,8 @@
 //! has evaluated it at least once.
 
 use raftworks_sim::check::liveness::{self, RecoveryMonitor};
-use raftworks_sim::external::Requirement;
-use raftworks_sim::{PROPERTIES, Property, Time, Violation, World};
+use raftworks_sim::check::safety::Requirement;
+use raftworks_sim::{PROPERTIES, Property, ScenarioWorld, Time, Violation};
 
 use crate::explain::counterexample::RecordedFailure;
 use crate::{i18n, t};
@@ -47,7 +47,7 @@ pub enum Reason {
 
 /// Returns the verdict on each property. `missed` is the run's liveness failure, if any.
 pub(super) fn verdicts(
-    world: &World,
+    world: &ScenarioWorld,
     recovery: &RecoveryMonitor,
     missed: Option<&RecordedFailure>,
 ) -> Vec<(Check, Verdict)> {
@@ -70,7 +70,7 @@ pub(super) fn verdicts(
 }
 
 /// Returns the verdict on `property` for the events of `world` so far.
-pub fn safety_verdict(world: &World, property: Property) -> Verdict {
+pub fn safety_verdict(world: &ScenarioWorld, property: Property) -> Verdict {
     let first = |all: &[Violation]| {
         all.iter()
             .find(|violation| violation.property == property)
@@ -78,7 +78,7 @@ pub fn safety_verdict(world: &World, property: Property) -> Verdict {
     };
     let missing = world
         .capabilities()
-        .and_then(|capabilities| capabilities.missing_for(property));
+        .and_then(|capabilities| Requirement::missing_for(property, &capabilities));
     match (
         first(super::valid_violations(world)),
         first(world.warnings()),

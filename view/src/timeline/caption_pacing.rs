@@ -2,7 +2,7 @@
 //! narration). This module estimates the reading time, and simulates ahead to find out when the
 //! next caption appears.
 
-use raftworks_sim::{Run, World};
+use raftworks_sim::{Run, ScenarioWorld};
 
 /// Splits `text` into its first sentence and the remainder.
 pub fn split_first_sentence(text: &str) -> (&str, &str) {
@@ -35,14 +35,14 @@ const UNSCRIPTED_LOOK_AHEAD_EVENTS: u32 = 500;
 /// microseconds. Returns `None` if there is none within the look-ahead limit.
 pub fn until_next_caption(run: &Run) -> Option<(u64, u64)> {
     let has_script = run.world().has_script();
-    let key = |world: &World| world.caption().map(|caption| caption.number);
+    let key = |world: &ScenarioWorld| world.caption().map(|caption| caption.number);
     has_script.then(|| until_change(run, MAX_LOOK_AHEAD_EVENTS, key))?
 }
 
 /// Like [`until_next_caption`], but also stops at the first violation, whose explanation replaces
 /// the caption.
 pub fn until_next_caption_or_violation(run: &Run) -> Option<(u64, u64)> {
-    let key = |world: &World| {
+    let key = |world: &ScenarioWorld| {
         let number = world.caption().map(|caption| caption.number);
         (number, world.violations().is_empty())
     };
@@ -61,7 +61,7 @@ pub fn until_next_caption_or_violation(run: &Run) -> Option<(u64, u64)> {
 fn until_change<T: PartialEq>(
     run: &Run,
     max_events: u32,
-    key: impl Fn(&World) -> T,
+    key: impl Fn(&ScenarioWorld) -> T,
 ) -> Option<(u64, u64)> {
     let (mut ahead, from, initial) = (run.fork(), run.world().now().0, key(run.world()));
     for _ in 0..max_events {

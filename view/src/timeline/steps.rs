@@ -3,7 +3,7 @@
 //! Each step ends at a *hold*: the point at which a caption appears, and which it describes. The run
 //! is deterministic, so the holds ahead of the playhead are found by simulating a copy.
 
-use raftworks_sim::{MarkKind, Run, World};
+use raftworks_sim::{MarkKind, Run, ScenarioWorld};
 
 use super::Clip;
 
@@ -148,7 +148,7 @@ fn count_written(run: &Run) -> usize {
         .count()
 }
 
-fn caption_number(world: &World) -> u32 {
+fn caption_number(world: &ScenarioWorld) -> u32 {
     world.caption().map_or(0, |caption| caption.number)
 }
 

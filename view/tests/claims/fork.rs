@@ -1,16 +1,16 @@
 //! Experiments on copies of a cluster in which the scenario has stopped.
 
-use raftworks_sim::{Action, Host, Selector, ServerId, World};
+use raftworks_sim::{Action, Host, ScenarioWorld, Selector, ServerId};
 
 /// The outcome of a write by the user's client.
 pub(crate) struct Probe {
     pub(crate) is_answered: bool,
     /// The cluster when the client had its response, or gave up.
-    pub(crate) world: World,
+    pub(crate) world: ScenarioWorld,
 }
 
 /// Returns the longest election timeout of any server.
-pub(crate) fn timeout_us(world: &World) -> u64 {
+pub(crate) fn timeout_us(world: &ScenarioWorld) -> u64 {
     let configs = world.hosts().iter().map(|host| host.node().config());
     configs
         .map(|config| config.election_timeout_max_us)
@@ -19,7 +19,7 @@ pub(crate) fn timeout_us(world: &World) -> u64 {
 }
 
 /// Returns a copy of `world` just after `actions`.
-pub(crate) fn after(world: &World, actions: &[Action]) -> World {
+pub(crate) fn after(world: &ScenarioWorld, actions: &[Action]) -> ScenarioWorld {
     let mut fork = world.clone();
     fork.omit_packets();
     for action in [Action::TakeOver].iter().chain(actions) {
@@ -29,7 +29,11 @@ pub(crate) fn after(world: &World, actions: &[Action]) -> World {
 }
 
 /// Returns whether `holds` is true at some point within this many election timeouts.
-pub(crate) fn eventually(world: &World, timeouts: u64, holds: impl Fn(&World) -> bool) -> bool {
+pub(crate) fn eventually(
+    world: &ScenarioWorld,
+    timeouts: u64,
+    holds: impl Fn(&ScenarioWorld) -> bool,
+) -> bool {
     let mut fork = after(world, &[]);
     let deadline = world.now().after_us(timeouts * timeout_us(world));
     while !holds(&fork) {
@@ -41,7 +45,7 @@ pub(crate) fn eventually(world: &World, timeouts: u64, holds: impl Fn(&World) ->
 }
 
 /// Writes to a copy of `world`, and waits for up to this many election timeouts.
-pub(crate) fn probe(world: &World, timeouts: u64) -> Probe {
+pub(crate) fn probe(world: &ScenarioWorld, timeouts: u64) -> Probe {
     let mut fork = after(world, &[]);
     while fork.clients()[0].current().is_some() {
         fork.act(world.now(), Action::Abandon);
@@ -50,7 +54,7 @@ pub(crate) fn probe(world: &World, timeouts: u64) -> Probe {
     let (key, value) = ("p".to_owned(), "1".to_owned());
     fork.act(world.now(), Action::Write { key, value, to });
     let completed = fork.clients()[0].completed();
-    let is_answered = |fork: &World| fork.clients()[0].completed() > completed;
+    let is_answered = |fork: &ScenarioWorld| fork.clients()[0].completed() > completed;
     // Retry twice per timeout, because the client's own timeout does not scale with the cluster's.
     for step in 1..=2 * timeouts {
         let deadline = world.now().after_us(step * timeout_us(world) / 2);
@@ -70,7 +74,7 @@ pub(crate) fn probe(world: &World, timeouts: u64) -> Probe {
 }
 
 /// Returns the running servers that consider themselves leaders.
-pub(crate) fn leaders(world: &World) -> Vec<ServerId> {
+pub(crate) fn leaders(world: &ScenarioWorld) -> Vec<ServerId> {
     let leads = |host: &&Host| host.is_leader() && !host.is_paused();
     world.hosts().iter().filter(leads).map(Host::id).collect()
 }

@@ -3,12 +3,13 @@
 
 use raftworks_sim::analysis::health_check::{HealthNote, QuorumKind, health_check};
 use raftworks_sim::{
-    Action, Configuration, DiskState, EventKind, Host, Index, Link, Members, ServerId, World,
+    Action, Configuration, DiskState, EventKind, Host, Index, Link, Members, ScenarioWorld,
+    ServerId,
 };
 
 use crate::Tally;
 
-pub(crate) fn check(world: &World, actions: &[Action], tally: &mut Tally) {
+pub(crate) fn check(world: &ScenarioWorld, actions: &[Action], tally: &mut Tally) {
     let Some(note) = health_check(world, actions) else {
         return;
     };
@@ -27,7 +28,7 @@ pub(crate) fn check(world: &World, actions: &[Action], tally: &mut Tally) {
 }
 
 /// Returns a copy of `world` just after `actions`, or `None` if one of them is skipped.
-fn perform(world: &World, actions: &[Action]) -> Option<World> {
+fn perform(world: &ScenarioWorld, actions: &[Action]) -> Option<ScenarioWorld> {
     let mut after = world.clone();
     for action in actions {
         let event = after.act(world.now(), action.clone());
@@ -39,7 +40,7 @@ fn perform(world: &World, actions: &[Action]) -> Option<World> {
 }
 
 /// Returns whether the configuration in use has no quorum of this kind.
-fn has_no_quorum(before: &World, after: &World, kind: QuorumKind) -> bool {
+fn has_no_quorum(before: &ScenarioWorld, after: &ScenarioWorld, kind: QuorumKind) -> bool {
     let leaders = after.hosts().iter().filter(|host| host.is_leader());
     if let Some(leader) = leaders.max_by_key(|host| host.node().term()) {
         return !has_quorum(after, leader.node().configuration(), kind, &[]);
@@ -55,7 +56,7 @@ fn has_no_quorum(before: &World, after: &World, kind: QuorumKind) -> bool {
 
 /// Returns whether a voter or leader is connected to a quorum, not counting the servers `without`.
 fn has_quorum(
-    world: &World,
+    world: &ScenarioWorld,
     configuration: &Configuration,
     kind: QuorumKind,
     without: &[ServerId],
@@ -101,7 +102,7 @@ fn is_usable(link: &Link) -> bool {
 }
 
 /// Compares the log of `server`, entry by entry, with the logs that have the highest commit index.
-fn lacks_entries(world: &World, server: ServerId, entries: u64) -> bool {
+fn lacks_entries(world: &ScenarioWorld, server: ServerId, entries: u64) -> bool {
     // Logs that have violated Log Matching have no common prefix to count from.
     if !world.violations().is_empty() {
         return true;
@@ -121,7 +122,7 @@ fn lacks_entries(world: &World, server: ServerId, entries: u64) -> bool {
     })
 }
 
-fn others_have_quorum(world: &World, actions: &[Action]) -> bool {
+fn others_have_quorum(world: &ScenarioWorld, actions: &[Action]) -> bool {
     let [Action::ForceMembers { members, .. }] = actions else {
         return false;
     };

@@ -30,7 +30,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_sim::analysis::faults::{ActiveFault, ServerFault};
-use raftworks_sim::{Action, Host, Run, Scenario, Selector, Time, World};
+use raftworks_sim::{Action, Host, Run, Scenario, ScenarioWorld, Selector, Time};
 use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_status};
 
 /// Number of moments to check in each run.
@@ -75,7 +75,7 @@ fn generate(seed: u64, rng: &mut runs::Rng) -> (Scenario, Time) {
 }
 
 /// Checks the runs of `seeds`, after passing each status through `tamper`.
-fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&World, &mut ClusterStatus)) -> Tally {
+fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut ClusterStatus)) -> Tally {
     let mut tally = Tally::default();
     for seed in seeds {
         let rng = &mut runs::Rng::new(seed);
@@ -168,7 +168,7 @@ fn seeds_that_exposed_false_statements_pass() {
 }
 
 /// Asserts that the fuzzer rejects a statement that starts with `kind` once `tamper` adds it.
-fn assert_detects(kind: &str, tamper: fn(&World, &mut ClusterStatus)) {
+fn assert_detects(kind: &str, tamper: fn(&ScenarioWorld, &mut ClusterStatus)) {
     let is_detected = |seed| {
         let failures = fuzz(seed..=seed, tamper).failures;
         failures.iter().any(|failure| failure.starts_with(kind))

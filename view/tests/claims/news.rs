@@ -7,7 +7,7 @@ use raftworks_sim::check::history::{OperationRecord, OperationStatus};
 use raftworks_sim::{
     Action, Address, Body, ClientId, Command, DataLoss, EventKind, Host, InFlightMessage, Index,
     Invocation, JoinStage, MessageId, MessageKind, Packet, Position, ResponseBody, Role, Run,
-    ServerId, SignificantEvent, SimNode, StepDownReason, World,
+    ScenarioWorld, ServerId, SignificantEvent, SimNode, StepDownReason,
 };
 
 use crate::Tally;
@@ -30,7 +30,7 @@ pub(crate) struct Reports {
 }
 
 impl Reports {
-    pub(crate) fn observe(&mut self, world: &World) {
+    pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
         if !world.significant_events().eq(&self.current) {
             let all: Vec<SignificantEvent> = world.significant_events().cloned().collect();
             let new = all
@@ -91,7 +91,12 @@ impl Reports {
         }
     }
 
-    fn holds(&self, report: &SignificantEvent, before: &World, after: &World) -> bool {
+    fn holds(
+        &self,
+        report: &SignificantEvent,
+        before: &ScenarioWorld,
+        after: &ScenarioWorld,
+    ) -> bool {
         let (old, new) = (|id| node(before, id), |id| node(after, id));
         let is_from =
             |id| delivered(after).is_some_and(|message| message.from == Address::Server(id));
@@ -191,7 +196,11 @@ impl Reports {
 }
 
 /// Checks a report on the outcome of a request or an action.
-fn is_outcome_true(report: &SignificantEvent, before: &World, after: &World) -> bool {
+fn is_outcome_true(
+    report: &SignificantEvent,
+    before: &ScenarioWorld,
+    after: &ScenarioWorld,
+) -> bool {
     match report {
         SignificantEvent::AbandonedWriteApplied { write } => {
             let record = record(after, write);
@@ -199,7 +208,7 @@ fn is_outcome_true(report: &SignificantEvent, before: &World, after: &World) -> 
         }
         SignificantEvent::AbandonedWriteOverwritten { write, entry } => {
             let record = record(after, write);
-            let has_entry = |world: &World| {
+            let has_entry = |world: &ScenarioWorld| {
                 let mut servers = world.hosts().iter().map(Host::id);
                 servers.any(|id| user_request(world, (id, *entry)) == Some(write.sequence()))
             };
@@ -240,7 +249,7 @@ fn is_stale(
     read: &Invocation,
     server: ServerId,
     missed: &Invocation,
-    (before, after): (&World, &World),
+    (before, after): (&ScenarioWorld, &ScenarioWorld),
 ) -> bool {
     let response = delivered(after).and_then(|id| before.in_flight_message(id));
     let Some(InFlightMessage {
@@ -263,7 +272,7 @@ fn is_stale(
         && matches!(write.status, OperationStatus::Completed { index, .. } if index > applied)
 }
 
-fn record<'a>(world: &'a World, invocation: &Invocation) -> &'a OperationRecord {
+fn record<'a>(world: &'a ScenarioWorld, invocation: &Invocation) -> &'a OperationRecord {
     let client = match invocation {
         Invocation::Command(command) => command.client(),
         Invocation::Read { .. } => ClientId::USER,
@@ -274,7 +283,7 @@ fn record<'a>(world: &'a World, invocation: &Invocation) -> &'a OperationRecord 
         .unwrap()
 }
 
-fn has_committed_configuration_without(world: &World, server: ServerId) -> bool {
+fn has_committed_configuration_without(world: &ScenarioWorld, server: ServerId) -> bool {
     world.hosts().iter().map(Host::node).any(|node| {
         node.configuration().members().is_some()
             && !node.configuration().contains(server)
@@ -292,7 +301,12 @@ fn first_entry(message: &InFlightMessage) -> Option<Position> {
     Some(entries.first()?.position())
 }
 
-fn is_retry(dropped: MessageId, entry: Option<Position>, before: &World, after: &World) -> bool {
+fn is_retry(
+    dropped: MessageId,
+    entry: Option<Position>,
+    before: &ScenarioWorld,
+    after: &ScenarioWorld,
+) -> bool {
     let (Address::Server(_), Address::Server(to)) = (dropped.from, dropped.to) else {
         let mut sent = after.last_event().unwrap().sent.iter();
         return sent.any(|id| [dropped.from, dropped.to].contains(&id.from));
@@ -306,7 +320,12 @@ fn is_retry(dropped: MessageId, entry: Option<Position>, before: &World, after: 
         && entry.is_none_or(|entry| node(after, to).log().contains(entry) && is_new(entry.index))
 }
 
-fn has_reached(server: ServerId, stage: &JoinStage, before: &World, after: &World) -> bool {
+fn has_reached(
+    server: ServerId,
+    stage: &JoinStage,
+    before: &ScenarioWorld,
+    after: &ScenarioWorld,
+) -> bool {
     let mut leaders = after.hosts().iter().filter(|host| host.is_leader());
     let mut any_leader = |holds: &dyn Fn(&SimNode) -> bool| leaders.any(|host| holds(host.node()));
     match *stage {
@@ -327,11 +346,11 @@ fn has_reached(server: ServerId, stage: &JoinStage, before: &World, after: &Worl
     }
 }
 
-fn node(world: &World, id: ServerId) -> &SimNode {
+fn node(world: &ScenarioWorld, id: ServerId) -> &SimNode {
     world.host(id).unwrap().node()
 }
 
-fn delivered(world: &World) -> Option<MessageId> {
+fn delivered(world: &ScenarioWorld) -> Option<MessageId> {
     match world.last_event()?.kind {
         EventKind::Delivered { message, .. } => Some(message),
         _ => None,
@@ -339,7 +358,7 @@ fn delivered(world: &World) -> Option<MessageId> {
 }
 
 /// Returns the sequence number of the user's request in this entry of a server's log.
-fn user_request(world: &World, (server, position): (ServerId, Position)) -> Option<u64> {
+fn user_request(world: &ScenarioWorld, (server, position): (ServerId, Position)) -> Option<u64> {
     let entry = node(world, server).log().get(position.index)?;
     let command = entry.command().filter(|_| entry.term == position.term);
     let command = command.filter(|command| command.client() == ClientId::USER);

@@ -2,7 +2,7 @@
 
 use raftworks_sim::analysis::replicas::ReplicaComparison;
 use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Time, World};
+use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, ScenarioWorld, SimNode, Time};
 
 use crate::Tally;
 use crate::fork::{Probe, probe, timeout_us};
@@ -19,7 +19,7 @@ pub(crate) struct Commits {
 }
 
 impl Commits {
-    pub(crate) fn observe(&mut self, world: &World) {
+    pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
         let leaders = world.hosts().iter().filter(|host| host.is_leader());
         self.leaders
             .push(leaders.map(|host| 1 << host.id().0).sum());
@@ -53,14 +53,14 @@ impl Commits {
     }
 }
 
-pub(crate) fn check(world: &World, commits: &Commits, tally: &mut Tally) {
+pub(crate) fn check(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
     check_downtime(world, &probe(world, 10), commits, tally);
     check_steady_commits(world, commits, tally);
     check_replicas(world, commits, tally);
 }
 
 /// Checks that a long series of commits, a heartbeat interval apart at most, is not all downtime.
-fn check_steady_commits(world: &World, commits: &Commits, tally: &mut Tally) {
+fn check_steady_commits(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
     // With a rule disabled, a leader may commit entries that no client is waiting for.
     if !world.ever_disabled_rules().is_empty() {
         return;
@@ -83,7 +83,7 @@ fn check_steady_commits(world: &World, commits: &Commits, tally: &mut Tally) {
 }
 
 /// Compares the outages with the clients' history.
-fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut Tally) {
+fn check_downtime(world: &ScenarioWorld, probe: &Probe, commits: &Commits, tally: &mut Tally) {
     let later = &probe.world;
     let downtime = later.downtime().unwrap();
     // No write is both submitted and completed by a leader within one outage.
@@ -112,7 +112,7 @@ fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut T
     );
 
     // A long period in which a write is waiting and nothing is committed or applied is downtime.
-    let progress = |world: &World| -> Vec<(Index, Index)> {
+    let progress = |world: &ScenarioWorld| -> Vec<(Index, Index)> {
         let nodes = world.hosts().iter().map(Host::node);
         nodes
             .map(|node| (node.commit_index(), node.last_applied()))
@@ -132,7 +132,7 @@ fn check_downtime(world: &World, probe: &Probe, commits: &Commits, tally: &mut T
     }
 }
 
-fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
+fn check_replicas(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
     let comparison = ReplicaComparison::new(world);
     let reference = world.host(comparison.reference).unwrap().node();
     let members = reference.configuration().all();
@@ -224,7 +224,7 @@ fn check_replicas(world: &World, commits: &Commits, tally: &mut Tally) {
 }
 
 /// Returns the configurations of the leaders and of the servers with the most up-to-date log.
-fn current_configurations(world: &World) -> Vec<&Configuration> {
+fn current_configurations(world: &ScenarioWorld) -> Vec<&Configuration> {
     let nodes = || {
         let nodes = world.hosts().iter().map(Host::node);
         nodes.filter(|node| node.configuration().members().is_some())

@@ -6,7 +6,7 @@
 
 use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
 use raftworks_sim::scenario::{ScenarioStep, parse_action};
-use raftworks_sim::{Action, Rule, Scenario, SplitMix64, Time, World};
+use raftworks_sim::{Action, Rule, Scenario, ScenarioWorld, SplitMix64, Time};
 
 /// A source of random choices.
 pub(crate) struct Rng(SplitMix64);
@@ -83,7 +83,7 @@ fn actions(rng: &mut Rng, servers: u64) -> Vec<Action> {
 }
 
 /// Returns actions that a user might try next.
-pub(crate) fn action(rng: &mut Rng, world: &World) -> Vec<Action> {
+pub(crate) fn action(rng: &mut Rng, world: &ScenarioWorld) -> Vec<Action> {
     actions(rng, world.hosts().len() as u64)
 }
 

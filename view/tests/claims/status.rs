@@ -3,7 +3,7 @@
 use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_sim::{
     Address, ClientId, Configuration, DiskState, Host, Invocation, Link, Mode, Payload, Position,
-    ReadMode, Role, Rule, ServerId, ServerOverride, World,
+    ReadMode, Role, Rule, ScenarioWorld, ServerId, ServerOverride,
 };
 use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, RequestState, Route};
 
@@ -11,7 +11,12 @@ use crate::Tally;
 use crate::fork::{after, eventually, leaders, probe};
 use crate::reports::Commits;
 
-pub(crate) fn check(world: &World, status: &ClusterStatus, commits: &Commits, tally: &mut Tally) {
+pub(crate) fn check(
+    world: &ScenarioWorld,
+    status: &ClusterStatus,
+    commits: &Commits,
+    tally: &mut Tally,
+) {
     let oracle = Oracle { world, commits };
     for claim in &status.claims {
         tally.check(claim, oracle.holds(claim));
@@ -21,7 +26,7 @@ pub(crate) fn check(world: &World, status: &ClusterStatus, commits: &Commits, ta
     }
 }
 
-fn check_repair(world: &World, Repair { fault, actions, .. }: &Repair, tally: &mut Tally) {
+fn check_repair(world: &ScenarioWorld, Repair { fault, actions, .. }: &Repair, tally: &mut Tally) {
     let fork = after(world, actions);
     let statement = format_args!("Undoes {fault:?} by {actions:?}");
     tally.check(&statement, is_gone(&fork, fault));
@@ -29,8 +34,8 @@ fn check_repair(world: &World, Repair { fault, actions, .. }: &Repair, tally: &m
     if matches!(fault, ActiveFault::RulesDisabled(_)) {
         return;
     }
-    let violates = |fork: &World| {
-        let is_worse = |later: &World| later.violations().len() > world.violations().len();
+    let violates = |fork: &ScenarioWorld| {
+        let is_worse = |later: &ScenarioWorld| later.violations().len() > world.violations().len();
         eventually(&probe(fork, 3).world, 5, is_worse)
     };
     let is_harmless = !violates(&fork) || violates(world);
@@ -38,7 +43,7 @@ fn check_repair(world: &World, Repair { fault, actions, .. }: &Repair, tally: &m
 }
 
 struct Oracle<'a> {
-    world: &'a World,
+    world: &'a ScenarioWorld,
     commits: &'a Commits,
 }
 
@@ -208,7 +213,7 @@ impl Oracle<'_> {
     }
 }
 
-fn request_has_state(world: &World, state: RequestState) -> bool {
+fn request_has_state(world: &ScenarioWorld, state: RequestState) -> bool {
     let Some(request) = world.clients()[0].current() else {
         return false;
     };
@@ -251,12 +256,12 @@ fn request_has_state(world: &World, state: RequestState) -> bool {
     }
 }
 
-fn host(world: &World, id: ServerId) -> &Host {
+fn host(world: &ScenarioWorld, id: ServerId) -> &Host {
     world.host(id).unwrap()
 }
 
 /// Returns the configurations of the leaders and of the servers with the most up-to-date log.
-pub(crate) fn current_configurations(world: &World) -> Vec<&Configuration> {
+pub(crate) fn current_configurations(world: &ScenarioWorld) -> Vec<&Configuration> {
     let nodes = || {
         let nodes = world.hosts().iter().map(Host::node);
         nodes.filter(|node| node.configuration().members().is_some())
@@ -277,7 +282,7 @@ fn pairs(ids: &[ServerId]) -> Vec<(ServerId, ServerId)> {
 }
 
 /// Returns whether any message can get from one server to another.
-fn connects(world: &World, from: ServerId, to: ServerId) -> bool {
+fn connects(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
     world.link(from, to).is_none_or(|link| {
         let faults = [LinkFault::Cut, LinkFault::Clogged, LinkFault::Dropping];
         !faults
@@ -288,7 +293,7 @@ fn connects(world: &World, from: ServerId, to: ServerId) -> bool {
 }
 
 /// Returns whether `other` is running and can exchange messages with `id`.
-fn is_connected(world: &World, id: ServerId, other: ServerId) -> bool {
+fn is_connected(world: &ScenarioWorld, id: ServerId, other: ServerId) -> bool {
     let host = host(world, other);
     // Nothing is sent until the writes before it are durable.
     let is_blocked = match host.disk().state() {
@@ -303,7 +308,7 @@ fn is_connected(world: &World, id: ServerId, other: ServerId) -> bool {
 }
 
 /// Returns the voters that can store and acknowledge the entries of `leader`.
-fn available_voters(world: &World, leader: ServerId) -> Vec<ServerId> {
+fn available_voters(world: &ScenarioWorld, leader: ServerId) -> Vec<ServerId> {
     let node = host(world, leader).node();
     let mut voters = voters_of(node.configuration());
     voters.retain(|&id| {
@@ -317,7 +322,7 @@ fn available_voters(world: &World, leader: ServerId) -> Vec<ServerId> {
     voters
 }
 
-fn is_disabled(world: &World, rule: Rule) -> bool {
+fn is_disabled(world: &ScenarioWorld, rule: Rule) -> bool {
     let mut overrides = world.settings().options.overrides.iter();
     world.disabled_rules().contains(&rule)
         || overrides
@@ -326,7 +331,7 @@ fn is_disabled(world: &World, rule: Rule) -> bool {
 })
 }
 
-fn has_fault(world: &World, id: ServerId, fault: ServerFault) -> bool {
+fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
     let (host, settings) = (host(world, id), world.settings());
     let (node, disk) = (host.node(), host.disk());
     match fault {
@@ -359,7 +364,7 @@ fn has_fault(world: &World, id: ServerId, fault: ServerFault) -> bool {
     }
 }
 
-fn link_has_fault(world: &World, link: &Link, fault: LinkFault) -> bool {
+fn link_has_fault(world: &ScenarioWorld, link: &Link, fault: LinkFault) -> bool {
     let settings = link.settings;
     let rates = [settings.loss_ppm, settings.corrupt_ppm];
     match fault {
@@ -381,7 +386,7 @@ fn link_has_fault(world: &World, link: &Link, fault: LinkFault) -> bool {
     }
 }
 
-fn is_gone(world: &World, fault: &ActiveFault) -> bool {
+fn is_gone(world: &ScenarioWorld, fault: &ActiveFault) -> bool {
     match fault {
         ActiveFault::Servers(fault, ids) => !ids.iter().any(|&id| has_fault(world, id, *fault)),
         ActiveFault::Links(fault, links) => !links

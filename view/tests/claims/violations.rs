@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_sim::{Action, EventKind, Host, Rule, Run, Scenario, ServerId, Time, World};
+use raftworks_sim::{Action, EventKind, Host, Rule, Run, Scenario, ScenarioWorld, ServerId, Time};
 use raftworks_view::explain::counterexample::{
     BrokenAssumption, Counterexample, CounterexampleStep, find_counterexample,
 };
@@ -49,7 +49,7 @@ fn check_counterexample(run: &Run, counterexample: &Counterexample, tally: &mut 
     tally.check(&("Assumptions", assumptions, &observed), is_complete);
 }
 
-fn is_true(step: &CounterexampleStep, before: &World, after: &World) -> bool {
+fn is_true(step: &CounterexampleStep, before: &ScenarioWorld, after: &ScenarioWorld) -> bool {
     let is_justified = match step.objection.as_deref() {
         None => true,
         Some(text) if text.starts_with("Raft cannot detect") => {
@@ -88,7 +88,7 @@ struct Observed {
 }
 
 impl Observed {
-    fn observe(&mut self, world: &World) {
+    fn observe(&mut self, world: &ScenarioWorld) {
         let hosts = world.hosts();
         self.terms.resize(hosts.len(), 0);
         for (host, known) in hosts.iter().zip(&mut self.terms) {
@@ -163,7 +163,7 @@ impl Observed {
 }
 
 /// Returns the action that the last event of `world` performed, if any.
-fn action(world: &World) -> Option<&Action> {
+fn action(world: &ScenarioWorld) -> Option<&Action> {
     match &world.last_event()?.kind {
         EventKind::Acted {
             action,

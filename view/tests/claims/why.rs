@@ -7,7 +7,7 @@ use std::sync::Arc;
 use raftworks_sim::analysis::causes::{CausalLink, Cause, causes};
 use raftworks_sim::{
     Action, Address, EventFlags, EventKind, EventTag, Host, Index, MessageId, MessageKind, Note,
-    Run, Scenario, ServerId, Term, TimerReason, World, WriteId,
+    Run, Scenario, ScenarioWorld, ServerId, Term, TimerReason, WriteId,
 };
 use raftworks_view::explain::why::answer;
 
@@ -39,7 +39,11 @@ pub(crate) fn check(run: &Run, rng: &mut Rng, tally: &mut Tally) {
 
 /// Returns whether every "entry N (term T)" and "to N (last term T)" in `sentence` is in the log of
 /// the server that the sentence starts with, before or after its event.
-pub(crate) fn names_real_entries(sentence: &str, before: &World, after: &World) -> bool {
+pub(crate) fn names_real_entries(
+    sentence: &str,
+    before: &ScenarioWorld,
+    after: &ScenarioWorld,
+) -> bool {
     let words: Vec<&str> = sentence.split(' ').collect();
     let number = |position: usize| words[position].trim_end_matches([')', '.']).parse().ok();
     words.iter().enumerate().all(|(position, word)| {
@@ -81,7 +85,7 @@ fn choose_event(run: &Run, rng: &mut Rng) -> Option<u64> {
 }
 
 /// The cluster's state before and after each event of an answer, by the number of events so far.
-struct States(BTreeMap<u64, World>);
+struct States(BTreeMap<u64, ScenarioWorld>);
 
 impl States {
     fn around(run: &Run, number: u64, causes: &[Cause]) -> States {
@@ -99,7 +103,7 @@ impl States {
         States(states)
     }
 
-    fn of(&self, event: u64) -> (&World, &World) {
+    fn of(&self, event: u64) -> (&ScenarioWorld, &ScenarioWorld) {
         (&self.0[&event], &self.0[&(event + 1)])
     }
 }
@@ -112,7 +116,11 @@ fn check_causes(causes: &[Cause], states: &States, tally: &mut Tally) {
     }
 }
 
-fn holds(link: CausalLink, cause: (&World, &World), effect: (&World, &World)) -> bool {
+fn holds(
+    link: CausalLink,
+    cause: (&ScenarioWorld, &ScenarioWorld),
+    effect: (&ScenarioWorld, &ScenarioWorld),
+) -> bool {
     let (before, after) = cause;
     let times_out = |id| {
         let kind = &effect.1.last_event().unwrap().kind;
@@ -122,7 +130,7 @@ fn holds(link: CausalLink, cause: (&World, &World), effect: (&World, &World)) ->
     match link {
         CausalLink::Trigger => is_trigger(cause, effect.1),
         CausalLink::TimerReset(server) => {
-            let timer = |world: &World| {
+            let timer = |world: &ScenarioWorld| {
                 let host = world.host(server)?;
                 Some((host.is_up(), host.incarnation(), host.node().timer()))
             };
@@ -165,7 +173,7 @@ fn holds(link: CausalLink, cause: (&World, &World), effect: (&World, &World)) ->
                 && life(after) == life(effect.0)
         }
         CausalLink::LinkCut(from, to) => {
-            let is_cut = |world: &World| world.link(from, to).is_some_and(|link| link.cut);
+            let is_cut = |world: &ScenarioWorld| world.link(from, to).is_some_and(|link| link.cut);
             let is_sent_later = handled.is_some_and(|message| {
                 message.servers() == Some((from, to)) && before.in_flight_message(message).is_none()
             });
@@ -180,10 +188,10 @@ fn is_reset_note(note: &Note) -> bool {
 }
 
 /// Returns whether the `cause` produced what the last event of `effect` handles.
-fn is_trigger(cause: (&World, &World), effect: &World) -> bool {
+fn is_trigger(cause: (&ScenarioWorld, &ScenarioWorld), effect: &ScenarioWorld) -> bool {
     let (before, after) = cause;
     let issues_write = |server: ServerId| {
-        let writes = |world: &World| -> Vec<WriteId> {
+        let writes = |world: &ScenarioWorld| -> Vec<WriteId> {
             let hosts = world.host(server).into_iter();
             let pending = hosts.flat_map(|host| host.disk().pending());
             pending.map(|write| write.id).collect()
@@ -207,7 +215,7 @@ fn is_trigger(cause: (&World, &World), effect: &World) -> bool {
 }
 
 /// Returns whether the `cause` lost a message of `server`, or denied it a vote.
-fn is_unanswered(server: ServerId, (before, after): (&World, &World)) -> bool {
+fn is_unanswered(server: ServerId, (before, after): (&ScenarioWorld, &ScenarioWorld)) -> bool {
     let Some(message) = message(after) else {
         return false;
     };
@@ -228,7 +236,7 @@ fn is_unanswered(server: ServerId, (before, after): (&World, &World)) -> bool {
 }
 
 /// Returns the message that the last event of `world` delivered or lost.
-fn message(world: &World) -> Option<MessageId> {
+fn message(world: &ScenarioWorld) -> Option<MessageId> {
     match world.last_event()?.kind {
         EventKind::Delivered { message, .. }
         | EventKind::Lost { message, .. }
@@ -240,7 +248,7 @@ fn message(world: &World) -> Option<MessageId> {
     }
 }
 
-fn is_lost(world: &World) -> bool {
+fn is_lost(world: &ScenarioWorld) -> bool {
     let is_delivered = matches!(
         world.last_event().unwrap().kind,
         EventKind::Delivered { .. }
@@ -248,7 +256,7 @@ fn is_lost(world: &World) -> bool {
     message(world).is_some() && !is_delivered
 }
 
-fn host(world: &World, id: ServerId) -> &Host {
+fn host(world: &ScenarioWorld, id: ServerId) -> &Host {
     world.host(id).unwrap()
 }
 

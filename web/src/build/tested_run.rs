@@ -4,8 +4,8 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::external::Recording;
-use raftworks_sim::{ClusterSettings, Run, Scenario, ServerId, World};
+use raftworks_sim::recording::Recording;
+use raftworks_sim::{ClusterSettings, Run, Scenario, ScenarioWorld, ServerId};
 use raftworks_stages::api::Cluster;
 use raftworks_stages::explain::{
     CallPanel, Explanation, RunLabel, SourceLanguage, call_panel, handler_lines, server_panel,
@@ -150,7 +150,7 @@ pub(super) fn open_idle_cluster(player: &Player) {
         implementation: Some(cluster.implementation()),
         ..Scenario::default()
     };
-    if let Some(recording) = Recording::from_world(&World::new(Arc::new(scenario), 0)) {
+    if let Some(recording) = Recording::from_world(&ScenarioWorld::new(Arc::new(scenario), 0)) {
         player.load_finished(play(&recording), 0);
     }
 }

@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::{Action, Invitation, ServerId, World};
+use raftworks_sim::{Action, Invitation, ScenarioWorld, ServerId};
 use raftworks_view::cluster::CaptionTopic;
 use raftworks_view::describe::action_label;
 use raftworks_view::explain::answer_feedback;
@@ -16,14 +16,14 @@ use super::use_view_model;
 use crate::player::{Player, UpdateRate};
 
 /// Returns the topic of the current caption, and the servers that the user is invited to act on.
-pub fn topic_and_invited_servers(world: &World) -> (Option<CaptionTopic>, Vec<ServerId>) {
+pub fn topic_and_invited_servers(world: &ScenarioWorld) -> (Option<CaptionTopic>, Vec<ServerId>) {
     let topic = world.caption().and_then(|caption| caption.about);
     let invited = world.invitation().map(|invitation| invitation.servers);
     (topic, invited.unwrap_or_default())
 }
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
-pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> {
+pub fn pending_invitation(player: &Player, world: &ScenarioWorld) -> Option<Invitation> {
     let question = world
         .caption()
         .and_then(|caption| caption.question.as_ref());
@@ -34,7 +34,7 @@ pub fn pending_invitation(player: &Player, world: &World) -> Option<Invitation> 
 }
 
 /// Returns whether the current caption asks for a bet that has not been placed.
-pub fn is_bet_open(player: &Player, world: &World) -> bool {
+pub fn is_bet_open(player: &Player, world: &ScenarioWorld) -> bool {
     let caption = world.caption().filter(|_| !player.is_within_step());
     caption.is_some_and(|caption| caption.bet.is_some() && player.bet(caption.number).is_none())
 }
@@ -151,7 +151,7 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
 }
 
 /// Returns the invited action, or `None` for a bet, and the servers that the user can choose from.
-fn offer(player: &Player, world: &World) -> Option<(Option<Action>, Vec<ServerId>)> {
+fn offer(player: &Player, world: &ScenarioWorld) -> Option<(Option<Action>, Vec<ServerId>)> {
     if is_bet_open(player, world) {
         return Some((None, world.caption()?.bet_choices.clone()));
     }

@@ -7,7 +7,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raftworks_sim::{EventFlags, Run, ServerId, World};
+use raftworks_sim::{EventFlags, Run, ScenarioWorld, ServerId};
 use raftworks_view::cluster::layout::LabelSide;
 use raftworks_view::cluster::{
     AnimationFrame, ClusterLayout, DrawOptions, Painter, Viewport, WhatIfOverlay, nearest, poses,
@@ -259,7 +259,7 @@ impl ClusterSurface {
             .collect()
     }
 
-    fn draw(&self, world: &World, key: &RedrawKey) {
+    fn draw(&self, world: &ScenarioWorld, key: &RedrawKey) {
         let options = &key.options;
         let viewport = Viewport {
             width: key.size.0,
@@ -305,7 +305,7 @@ impl ClusterSurface {
         *self.layout.borrow_mut() = Some(layout);
     }
 
-    fn animate(&self, world: &World, now_us: u64, reduced_motion: bool) {
+    fn animate(&self, world: &ScenarioWorld, now_us: u64, reduced_motion: bool) {
         let layout = self.layout.borrow();
         let Some(layout) = layout.as_ref() else {
             return;
@@ -324,7 +324,7 @@ impl ClusterSurface {
     }
 
     /// Positions the overlays that match `selector` next to their anchors.
-    fn position_overlays(&self, world: &World, now_us: u64, selector: &str) {
+    fn position_overlays(&self, world: &ScenarioWorld, now_us: u64, selector: &str) {
         if let Some(layout) = self.layout.borrow().as_ref() {
             let reduced_motion = false;
             self.position_overlays_in(
@@ -341,7 +341,7 @@ impl ClusterSurface {
 
     fn position_overlays_in(
         &self,
-        world: &World,
+        world: &ScenarioWorld,
         layout: &ClusterLayout,
         frame: AnimationFrame,
         selector: &str,
@@ -403,7 +403,7 @@ impl ClusterSurface {
 
 /// Returns the anchor point of a selection's overlay, and the side on which the overlay goes.
 fn anchor(
-    world: &World,
+    world: &ScenarioWorld,
     layout: &ClusterLayout,
     selection: Selection,
     frame: AnimationFrame,

@@ -1,7 +1,7 @@
 //! Form for sending a read, write or compare-and-set with the user's own key and value to any
 //! server.
 
-use raftworks_sim::{Action, ReadMode, Selector, ServerId, World};
+use raftworks_sim::{Action, ReadMode, ScenarioWorld, Selector, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
@@ -29,7 +29,7 @@ const REQUEST_KINDS: [RequestKind; 6] = [
 ];
 
 /// Returns the kinds of request that the servers of `world` support.
-fn supported_kinds(world: &World) -> Vec<RequestKind> {
+fn supported_kinds(world: &ScenarioWorld) -> Vec<RequestKind> {
     let is_supported = |kind: &RequestKind| match *kind {
         RequestKind::Read(mode) => {
             let (key, to) = (String::new(), None);

@@ -1,13 +1,13 @@
 //! Applies the user's actions, such as crashing a server, to the current run.
 
-use raftworks_sim::{Action, EventKind, SkipReason, Time, World};
+use raftworks_sim::{Action, EventKind, ScenarioWorld, SkipReason, Time};
 use raftworks_view::describe;
 
 use super::Player;
 
 /// Returns whether the actions derail the scenario's script, by disturbing the cluster in a way
 /// that it did not invite.
-fn takes_over(world: &World, actions: &[Action]) -> bool {
+fn takes_over(world: &ScenarioWorld, actions: &[Action]) -> bool {
     let disturbs = |action: &Action| {
         let is_harmless =
             action.is_request() || matches!(action, Action::Switch(_) | Action::TakeOver);

@@ -6,7 +6,7 @@ use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use raftworks_sim::scenario::QuizQuestion;
-use raftworks_sim::{Action, ServerId, World};
+use raftworks_sim::{Action, ScenarioWorld, ServerId};
 
 use super::Player;
 
@@ -51,7 +51,7 @@ impl PromptState {
 
     /// Returns whether playback should pause because a new caption has an unanswered question or
     /// bet. `before` is the previous caption number.
-    pub(super) fn pauses_for_question(&self, world: &World, before: Option<u32>) -> bool {
+    pub(super) fn pauses_for_question(&self, world: &ScenarioWorld, before: Option<u32>) -> bool {
         let Some(caption) = world.caption() else {
             return false;
         };
@@ -62,7 +62,7 @@ impl PromptState {
         self.is_unanswered(world)
     }
 
-    fn is_unanswered(&self, world: &World) -> bool {
+    fn is_unanswered(&self, world: &ScenarioWorld) -> bool {
         let Some(caption) = world.caption() else {
             return false;
         };
@@ -74,7 +74,7 @@ impl PromptState {
 
     /// Returns whether playback should pause because the next event is an action that the user is
     /// invited to perform.
-    pub(super) fn pauses_for_invitation(&self, world: &World) -> bool {
+    pub(super) fn pauses_for_invitation(&self, world: &ScenarioWorld) -> bool {
         self.interactive.get() && !self.skipped.get() && world.invitation().is_some()
     }
 

@@ -115,7 +115,7 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::external::Recording;
+    use raftworks_sim::recording::Recording;
     use raftworks_sim::scenario::parse_action;
 
     use super::*;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use clap::Args;
 use raftworks_labs::quorum::placement::rank_leaders;
 use raftworks_labs::quorum::state::depends_on_chance;
-use raftworks_sim::{Action, Run, ServerId, Time, UpcomingEvent, UpcomingKind, World};
+use raftworks_sim::{Action, Run, ScenarioWorld, ServerId, Time};
 use serde_json::{Value, json};
 
 use crate::input;
@@ -34,8 +34,7 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     let mut run = Run::new(Arc::new(scenario), seed);
     run.seek_time(Time(0));
     let world = run.world();
-    let is_step = |event: &UpcomingEvent| matches!(event.kind, UpcomingKind::Step(_));
-    if world.upcoming().iter().any(is_step) {
+    if world.has_script() {
         warning(
             "the estimate describes the cluster at 0s; later steps of the scenario are not applied",
         );
@@ -76,7 +75,7 @@ pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
 }
 
 /// Returns whether the cluster elects a leader when the rest of its scenario is dropped.
-fn elects_leader(mut world: World) -> bool {
+fn elects_leader(mut world: ScenarioWorld) -> bool {
     world.act(Time(0), Action::TakeOver);
     while world.leader().is_none()
         && world.events() < ELECTION_EVENTS

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use raftworks_sim::scenario::{Directive, InitialLink, ParseError, Schedule};
 use raftworks_sim::{
     Action, ClusterSettings, DelayDistribution, LinkChange, LinkSettings, Options, Rules, Scenario,
-    Selector, ServerId, Time, World,
+    ScenarioWorld, Selector, ServerId, Time,
 };
 
 use super::{APPS, ExampleApp};
@@ -49,7 +49,7 @@ impl ExampleApp {
     ///
     /// Returns `None` if there are fewer than three voters, because there is then no minority to
     /// partition off.
-    pub fn adapt_to(self, world: &World) -> Option<Scenario> {
+    pub fn adapt_to(self, world: &ScenarioWorld) -> Option<Scenario> {
         let voters = world.resolve(&Selector::Voters);
         let servers = Some(voters.len() as u64).filter(|count| *count >= 3)?;
         let mut scenario = Scenario::parse(self.scenario_text()).ok()?;
@@ -109,7 +109,7 @@ fn server(id: u64) -> Selector {
 
 /// Returns the links between `servers` that differ from the default, with the servers renumbered
 /// from 1.
-fn links(world: &World, servers: &[ServerId]) -> Vec<InitialLink> {
+fn links(world: &ScenarioWorld, servers: &[ServerId]) -> Vec<InitialLink> {
     let numbered = || servers.iter().copied().zip(1..);
     let pairs = numbered().flat_map(|from| numbered().map(move |to| (from, to)));
     let initial = |((a, from), (b, to))| {

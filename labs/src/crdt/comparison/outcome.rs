@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::check::history::LinearizabilityResult;
-use raftworks_sim::{Digest, Host, Selector, ServerId, Time, World};
+use raftworks_sim::{Digest, Host, ScenarioWorld, Selector, ServerId, Time};
 
 use super::example_apps::{AppData, DisplayValue, ExampleApp};
 use super::linearizability::{AppCall, is_linearizable};
@@ -110,7 +110,7 @@ pub(super) struct FinalState {
 impl CrdtComparison {
     pub(super) fn new(
         app: ExampleApp,
-        world: &World,
+        world: &ScenarioWorld,
         final_states: [FinalState; 2],
         partition: Option<PartitionPeriod>,
         traffic: SyncTraffic,
@@ -259,7 +259,7 @@ fn undone_removals(requests: &[RequestRecord], actual: &AppData, serial: &AppDat
 
 /// Returns the sides of the current partition, or a single side if there is none. A server outside
 /// the configuration does not connect Raft's members, even if it reaches all of them.
-pub(super) fn partition_sides(world: &World) -> Vec<Vec<ServerId>> {
+pub(super) fn partition_sides(world: &ScenarioWorld) -> Vec<Vec<ServerId>> {
     let all = connected_components(world, world.hosts().iter().map(Host::id).collect());
     let members = [Selector::Voters, Selector::Learners].map(|selector| world.resolve(&selector));
     let members = connected_components(world, members.concat());
@@ -272,7 +272,7 @@ pub(super) fn partition_sides(world: &World) -> Vec<Vec<ServerId>> {
 
 /// Returns the connected components of the network between some servers. Two servers are adjacent
 /// if neither direction of their link is cut.
-fn connected_components(world: &World, mut unvisited: Vec<ServerId>) -> Vec<Vec<ServerId>> {
+fn connected_components(world: &ScenarioWorld, mut unvisited: Vec<ServerId>) -> Vec<Vec<ServerId>> {
     let mut components = Vec::new();
     let connected = |a: ServerId, b: ServerId| {
         let is_open = |from, to| world.link(from, to).is_some_and(|link| !link.cut);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::{Address, ServerId, Time, World};
+use raftworks_sim::{Address, ScenarioWorld, ServerId, Time};
 use serde::Serialize;
 
 use super::example_apps::{AppData, ExampleApp};
@@ -77,7 +77,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     }
 
     /// Starts an empty replica on each server that was added to `world`.
-    pub(super) fn add_new_servers(&mut self, world: &World) {
+    pub(super) fn add_new_servers(&mut self, world: &ScenarioWorld) {
         for host in world.hosts().iter().skip(self.servers.len()) {
             self.servers.push(Replica::default());
             self.incarnations.push(0);
@@ -96,7 +96,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     }
 
     /// Sends a request to the server that its client is colocated with.
-    pub(super) fn submit(&mut self, world: &World, request: RequestRecord) {
+    pub(super) fn submit(&mut self, world: &ScenarioWorld, request: RequestRecord) {
         let (client, server) = (Address::Client(request.input.client), request.server);
         let arrival =
             world.colocated_arrival_time(client, Address::Server(server), request.sent_at, 0);
@@ -109,7 +109,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 
     /// Processes the events scheduled before `until`, using the current server and link state of
     /// `world`.
-    pub(super) fn run_until(&mut self, world: &World, until: Time) {
+    pub(super) fn run_until(&mut self, world: &ScenarioWorld, until: Time) {
         while let Some(next) = self.queue.first_entry()
             && next.key().0 < until
         {
@@ -120,7 +120,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 
     /// Keeps gossiping until the replicas converge or `MAX_SETTLE_US` has passed. Returns whether
     /// they converged.
-    pub(super) fn settle(&mut self, world: &World) -> bool {
+    pub(super) fn settle(&mut self, world: &ScenarioWorld) -> bool {
         let (end, mut now) = (world.now().after_us(MAX_SETTLE_US), world.now());
         loop {
             let is_request = |(_, event): &(ServerId, ReplicaEvent<P::Message>)| {
@@ -136,14 +136,14 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     }
 
     /// Returns whether all running servers have the same state.
-    fn has_converged(&self, world: &World) -> bool {
+    fn has_converged(&self, world: &ScenarioWorld) -> bool {
         let mut states = running_servers(world).filter_map(|id| self.data(id));
         let first = states.next();
         states.all(|data| Some(data) == first)
     }
 
     /// Records the join of all current states as the target for measuring catch-up time.
-    pub(super) fn set_catch_up_target(&mut self, world: &World) {
+    pub(super) fn set_catch_up_target(&mut self, world: &ScenarioWorld) {
         self.catch_up_target = Some(self.joined_state());
         self.track_catch_up(world, world.now());
     }
@@ -158,7 +158,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 
     fn handle_event(
         &mut self,
-        world: &World,
+        world: &ScenarioWorld,
         now: Time,
         server: ServerId,
         event: ReplicaEvent<P::Message>,
@@ -191,7 +191,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 
     fn send(
         &mut self,
-        world: &World,
+        world: &ScenarioWorld,
         now: Time,
         (from, to): (ServerId, ServerId),
         message: P::Message,
@@ -217,7 +217,13 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         }
     }
 
-    fn execute_request(&mut self, world: &World, now: Time, server: ServerId, index: usize) {
+    fn execute_request(
+        &mut self,
+        world: &ScenarioWorld,
+        now: Time,
+        server: ServerId,
+        index: usize,
+    ) {
         let replica = &mut self.servers[server.0 as usize - 1];
         let request = &mut self.history.requests[index];
         let (response, delta) = self
@@ -240,7 +246,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         self.record_state(world, now, server);
     }
 
-    fn gossip(&mut self, world: &World, now: Time, server: ServerId) {
+    fn gossip(&mut self, world: &ScenarioWorld, now: Time, server: ServerId) {
         let others: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
         let others = others.iter().filter(|id| **id != server);
         let skip = world.colocated_random(server, now.0, others.clone().count() as u64) as usize;
@@ -266,7 +272,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     }
 
     /// Records the server's displayed value, and the time at which all replicas have caught up.
-    fn record_state(&mut self, world: &World, now: Time, server: ServerId) {
+    fn record_state(&mut self, world: &ScenarioWorld, now: Time, server: ServerId) {
         let Some(value) = self.data(server).map(|data| self.app.display_value(data)) else {
             return;
         };
@@ -276,7 +282,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         self.track_catch_up(world, now);
     }
 
-    fn track_catch_up(&mut self, world: &World, now: Time) {
+    fn track_catch_up(&mut self, world: &ScenarioWorld, now: Time) {
         let Some(catch_up_target) = self
             .catch_up_target
             .as_ref()
@@ -292,7 +298,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 }
 
 /// Returns the servers that are up, including paused ones.
-pub(super) fn running_servers(world: &World) -> impl Iterator<Item = ServerId> {
+pub(super) fn running_servers(world: &ScenarioWorld) -> impl Iterator<Item = ServerId> {
     let hosts = world.hosts().iter().filter(|host| host.is_up());
     hosts.map(raftworks_sim::Host::id)
 }

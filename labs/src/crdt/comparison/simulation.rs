@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::mem::replace;
 
 use raftworks_sim::{
-    ClientId, CommandKind, Effect, EventKind, Index, Invocation, OperationRecord, Run, Selector,
-    ServerId, Time, World,
+    ClientId, CommandKind, Effect, EventKind, Index, Invocation, OperationRecord, Run,
+    ScenarioWorld, Selector, ServerId, Time,
 };
 use serde::Serialize;
 
@@ -100,14 +100,14 @@ fn compare_with<P: SyncProtocol<AppData, Message: Serialize>>(
 }
 
 /// Returns the running servers that apply commands: voters and learners.
-fn applying_servers(world: &World) -> impl Iterator<Item = ServerId> {
+fn applying_servers(world: &ScenarioWorld) -> impl Iterator<Item = ServerId> {
     let members = [Selector::Voters, Selector::Learners]
         .map(|selector| world.resolve(&selector))
         .concat();
     running_servers(world).filter(move |id| members.contains(id))
 }
 
-fn record_of<'a>(world: &'a World, request: &RequestRecord) -> Option<&'a OperationRecord> {
+fn record_of<'a>(world: &'a ScenarioWorld, request: &RequestRecord) -> Option<&'a OperationRecord> {
     let input = &request.input;
     world
         .history()
@@ -298,7 +298,7 @@ impl RaftSystem {
 
     /// Applies the entries up to `last` to the server's state machine. If `last` is not ahead of
     /// it, the server has restarted and the state is rebuilt from scratch.
-    fn advance(&mut self, world: &World, server: ServerId, last: Index) {
+    fn advance(&mut self, world: &ScenarioWorld, server: ServerId, last: Index) {
         self.locate_requests(world);
         let slot = (server.0 as usize).checked_sub(1);
         let Some(machine) = slot.and_then(|slot| self.servers.get_mut(slot)) else {
@@ -333,7 +333,7 @@ impl RaftSystem {
 
     /// Looks up the log indexes at which requests have taken effect. They come from the client
     /// history, because a snapshot may already have replaced the entries.
-    fn locate_requests(&mut self, world: &World) {
+    fn locate_requests(&mut self, world: &ScenarioWorld) {
         self.unapplied.retain(|&slot| {
             let record = record_of(world, &self.history.requests[slot]);
             let effect = record.and_then(|record| record.effect.as_ref());
@@ -346,7 +346,7 @@ impl RaftSystem {
 
     /// Follows an action: a new server gets a state machine, a restart resets one, and a forced
     /// reconfiguration can discard entries that were applied.
-    fn on_action(&mut self, world: &World) {
+    fn on_action(&mut self, world: &ScenarioWorld) {
         let servers = world.hosts().len();
         self.servers.resize_with(servers, AppStateMachine::default);
         self.incarnations.resize(servers, 0);
@@ -369,7 +369,7 @@ impl RaftSystem {
     }
 
     /// Returns whether all running servers that apply commands have the same state.
-    fn has_converged(&self, world: &World) -> bool {
+    fn has_converged(&self, world: &ScenarioWorld) -> bool {
         let mut running = applying_servers(world).filter_map(|id| self.data(id));
         let first = running.next();
         running.all(|data| Some(data) == first)

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{DeliveryOutcome, Run, Scenario, World};
+use raftworks_sim::{DeliveryOutcome, Run, Scenario, ScenarioWorld};
 
 use super::*;
 
@@ -218,7 +218,8 @@ fn parse(text: &str) -> Arc<Scenario> {
 
 #[test]
 fn both_systems_see_the_same_delays_and_losses() {
-    let mut world = World::new(parse("application likes\nlatency 1ms..40ms\nloss 30%\n"), 1);
+    let mut world =
+        ScenarioWorld::new(parse("application likes\nlatency 1ms..40ms\nloss 30%\n"), 1);
     let mut lost = 0;
     for _ in 0..2_000 {
         world.step();
@@ -249,7 +250,10 @@ fn every_sync_protocol_converges() {
         }
         assert!(all[1].1.traffic.bytes < all[0].1.traffic.bytes, "{name}");
     }
-    assert_eq!(APPS.map(|entry| entry.0), raftworks_sim::net::APPLICATIONS);
+    assert_eq!(
+        APPS.map(|entry| entry.0),
+        raftworks_sim::settings::APPLICATIONS
+    );
 }
 
 #[test]
@@ -272,7 +276,7 @@ fn adapted_scenario_uses_the_current_cluster_settings() {
         .map(|report| report.final_value);
     assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(-60)]);
     assert_eq!(
-        ExampleApp::Bank.adapt_to(&World::new(parse("servers 2"), 1)),
+        ExampleApp::Bank.adapt_to(&ScenarioWorld::new(parse("servers 2"), 1)),
         None
     );
 }

@@ -3,8 +3,9 @@
 
 use std::ops::RangeInclusive;
 
-use raftworks_sim::scenario::{DisplayMicros, parse_time};
-use raftworks_sim::{DelayDistribution, World};
+use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::scenario::parse_time;
+use raftworks_sim::{DelayDistribution, ScenarioWorld};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::i18n;
@@ -38,7 +39,7 @@ impl LabParameters for ElectionParameters {
             .collect()
     }
 
-    fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs, world: &ScenarioWorld) -> Result<Option<Self>, LinkError> {
         let own = ElectionTiming::of(&Cluster::of(world));
         Ok(Some(ElectionParameters {
             timing: parse_parameter(query, TIMING_PARAM, |text| parse_timing(text, own))?,

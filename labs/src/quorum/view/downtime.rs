@@ -1,7 +1,7 @@
 //! Computes the expected downtime per year for clusters of 3 to 7 servers. The quorum lab shows
 //! these figures, and advises the user whether to add or remove voters.
 
-use raftworks_sim::{Action, Host, Members, ServerId, World};
+use raftworks_sim::{Action, Host, Members, ScenarioWorld, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::describe::servers;
 use raftworks_view::panels::members::effective_configuration;
@@ -76,7 +76,10 @@ pub fn downtime_reading(downtimes: &[AnnualDowntime]) -> Option<String> {
 /// improve availability.
 ///
 /// `failure_probability` is the fraction of the time that each server is down.
-pub fn voter_advice(world: &World, failure_probability: f64) -> Option<(String, LabButton)> {
+pub fn voter_advice(
+    world: &ScenarioWorld,
+    failure_probability: f64,
+) -> Option<(String, LabButton)> {
     let configuration = effective_configuration(world)?;
     let members = configuration
         .members()

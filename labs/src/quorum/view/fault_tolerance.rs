@@ -1,7 +1,7 @@
 //! The quorum lab's view of fault tolerance. The user marks servers as stopped or links as cut,
 //! without changing the run. The view then shows how many more servers can fail.
 
-use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
+use raftworks_sim::{Action, Configuration, Host, ScenarioWorld, Selector, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe::{capitalize, servers};
@@ -17,7 +17,7 @@ use crate::quorum::tolerance::TooManyVoters;
 use crate::t;
 
 /// Returns the actions that would apply `what_if` to the cluster.
-fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {
+fn actions(world: &ScenarioWorld, what_if: &WhatIf) -> Vec<Action> {
     let servers = what_if.servers.iter().filter_map(|&id| {
         let (host, server) = (world.host(id)?, Selector::Server(id));
         Some(match (host.is_up(), host.is_paused()) {
@@ -40,7 +40,7 @@ fn actions(world: &World, what_if: &WhatIf) -> Vec<Action> {
 
 /// Builds the view of the cluster's fault tolerance under `what_if`.
 pub(super) fn view(
-    world: &World,
+    world: &ScenarioWorld,
     configuration: &Configuration,
     what_if: &WhatIf,
     cache: &QuorumCache,
@@ -135,7 +135,7 @@ pub(super) fn view(
 /// Explains a lost quorum, and offers to count the running voters only.
 fn no_quorum(
     mut view: QuorumLabView,
-    world: &World,
+    world: &ScenarioWorld,
     what_if: &WhatIf,
     running_voters: &[ServerId],
     down_voters: &[ServerId],

@@ -2,7 +2,8 @@
 //! should be voters, sees the steps that lead there, and executes them one at a time.
 
 use raftworks_sim::{
-    Action, AdminRefusal, Configuration, Host, MemberChange, Selector, ServerId, SkipReason, World,
+    Action, AdminRefusal, Configuration, Host, MemberChange, ScenarioWorld, Selector, ServerId,
+    SkipReason,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, UiChange};
@@ -22,7 +23,7 @@ const FAILURE_PROBABILITY: f64 = 0.01;
 
 /// Builds the view of the plan that leads to the `target` voters.
 pub(super) fn view(
-    world: &World,
+    world: &ScenarioWorld,
     configuration: &Configuration,
     (target, strategy): (&[ServerId], ChangeStrategy),
     cache: &QuorumCache,
@@ -121,7 +122,11 @@ pub(super) fn view(
 }
 
 /// Returns an overlay that highlights the target voters and labels the servers that join or leave.
-fn membership_overlay(world: &World, current: &[ServerId], target: &[ServerId]) -> WhatIfOverlay {
+fn membership_overlay(
+    world: &ScenarioWorld,
+    current: &[ServerId],
+    target: &[ServerId],
+) -> WhatIfOverlay {
     let labels = |id: &ServerId| match (current.contains(id), target.contains(id)) {
         (false, true) => Some((*id, t!("quorum-joining").to_owned())),
         (true, false) => Some((*id, t!("quorum-leaving").to_owned())),

@@ -17,7 +17,7 @@ pub use downtime::{
     AnnualDowntime, annual_downtimes, downtime_reading, downtime_ticks, voter_advice,
 };
 pub use question::{MAX_EXTRA_DELAY_MS, QuorumQuestion, WhatIf};
-use raftworks_sim::{Action, EventKind, Members, Quorums, Scenario, ServerId, World};
+use raftworks_sim::{Action, EventKind, Members, Quorums, Scenario, ScenarioWorld, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
@@ -113,7 +113,7 @@ pub struct PlanStepView {
 
 /// Builds the view that answers `question` for the cluster in `world`.
 pub fn quorum_lab_view(
-    world: &World,
+    world: &ScenarioWorld,
     question: &QuorumQuestion,
     cache: &QuorumCache,
 ) -> QuorumLabView {
@@ -155,7 +155,7 @@ pub fn quorum_lab_view(
 
 /// Returns the reason that the leader would refuse `action` now, for example because the previous
 /// change is not yet committed.
-fn refusal_reason(world: &World, action: &Action) -> Option<String> {
+fn refusal_reason(world: &ScenarioWorld, action: &Action) -> Option<String> {
     let mut dry_run = world.clone();
     match &dry_run.act(dry_run.now(), action.clone()).kind {
         EventKind::Acted { skipped, .. } => skipped.as_ref().map(describe::skip_reason),
@@ -164,7 +164,7 @@ fn refusal_reason(world: &World, action: &Action) -> Option<String> {
 }
 
 /// Appends a caveat to the explanation if chance can change the answer.
-fn with_caveat(mut view: QuorumLabView, world: &World) -> QuorumLabView {
+fn with_caveat(mut view: QuorumLabView, world: &ScenarioWorld) -> QuorumLabView {
     if depends_on_chance(world) {
         view.explanation = [&view.explanation, " ", t!("quorum-depends-on-chance")].concat();
     }
@@ -175,7 +175,7 @@ fn with_caveat(mut view: QuorumLabView, world: &World) -> QuorumLabView {
 /// a run that demonstrates the resulting violation.
 fn show_disjoint_quorums(
     mut view: QuorumLabView,
-    world: &World,
+    world: &ScenarioWorld,
     voters: &[ServerId],
     disjoint: &DisjointPair,
 ) -> QuorumLabView {

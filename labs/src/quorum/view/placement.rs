@@ -2,7 +2,7 @@
 //! server, it shows the estimated commit latency if that server were the leader.
 
 use raftworks_sim::{
-    Action, Configuration, DelayDistribution, Host, LinkChange, Selector, ServerId, World,
+    Action, Configuration, DelayDistribution, Host, LinkChange, ScenarioWorld, Selector, ServerId,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
@@ -19,7 +19,7 @@ const MIN_IMPROVEMENT: f64 = 0.1;
 
 /// Builds the view for a cluster whose servers are further away by `extra_delays_ms`.
 pub(super) fn view(
-    world: &World,
+    world: &ScenarioWorld,
     configuration: &Configuration,
     extra_delays_ms: &[u64],
 ) -> QuorumLabView {
@@ -45,7 +45,7 @@ pub(super) fn view(
 }
 
 /// Returns a copy of `world` in which each link is slower by the delays of both of its ends.
-fn with_delays(world: &World, delays_ms: &[u64]) -> World {
+fn with_delays(world: &ScenarioWorld, delays_ms: &[u64]) -> ScenarioWorld {
     let mut delayed = world.clone();
     let servers = || (1..).map(ServerId).zip(delays_ms);
     for ((from, from_ms), (to, to_ms)) in servers().flat_map(|a| servers().map(move |b| (a, b))) {
@@ -64,7 +64,7 @@ fn with_delays(world: &World, delays_ms: &[u64]) -> World {
 }
 
 /// Formats the median latency from each server to each other one, in milliseconds.
-fn link_latencies(world: &World) -> Vec<Vec<String>> {
+fn link_latencies(world: &ScenarioWorld) -> Vec<Vec<String>> {
     let ids = || world.hosts().iter().map(Host::id);
     let cell = |from, to| {
         let link = world.link(from, to).filter(|_| from != to)?;
@@ -88,7 +88,7 @@ fn describe_ties(estimates: &[(ServerId, u64)]) -> Option<String> {
 }
 
 /// Labels each server with its commit latency and recommends a leader.
-fn recommend(world: &World, configuration: &Configuration) -> QuorumLabView {
+fn recommend(world: &ScenarioWorld, configuration: &Configuration) -> QuorumLabView {
     let estimates = rank_leaders(world, configuration);
     let view = QuorumLabView {
         overlay: WhatIfOverlay {

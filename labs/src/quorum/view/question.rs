@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::{Host, Quorums, ServerId, World};
+use raftworks_sim::{Host, Quorums, ScenarioWorld, ServerId};
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange, toggle_server};
 use raftworks_view::panels::members::effective_configuration;
@@ -57,7 +57,7 @@ impl QuorumQuestion {
     /// Returns the question with which a section opens, or `None` if `tab` is not one of this lab.
     ///
     /// The membership plan makes every server a voter, and the quorums are just short of a majority.
-    pub fn initial(tab: Tab, world: &World) -> Option<QuorumQuestion> {
+    pub fn initial(tab: Tab, world: &ScenarioWorld) -> Option<QuorumQuestion> {
         Some(match tab {
             TOLERANCE_TAB => QuorumQuestion::default(),
             PLACEMENT_TAB => QuorumQuestion::Leader {
@@ -81,7 +81,7 @@ impl QuorumQuestion {
     }
 
     /// Returns the question of the open section, or `None` if another lab is open.
-    pub fn of(app: &AppState, world: &World) -> Option<QuorumQuestion> {
+    pub fn of(app: &AppState, world: &ScenarioWorld) -> Option<QuorumQuestion> {
         let stored = app
             .lab_state(app.tab)
             .and_then(|state| state.parameters.downcast_ref());

@@ -2,7 +2,7 @@
 //! they are, the view shows how many failures the cluster tolerates. Otherwise it shows two quorums
 //! that do not overlap.
 
-use raftworks_sim::{Action, Configuration, MemberChange, Quorums, World};
+use raftworks_sim::{Action, Configuration, MemberChange, Quorums, ScenarioWorld};
 use raftworks_view::app::commands::UiCommand;
 
 use super::{LabButton, LabDetails, QuorumLabView, refusal_reason, show_disjoint_quorums};
@@ -15,7 +15,11 @@ use crate::t;
 
 /// Builds the view for `sizes`: two disjoint quorums if the sizes are unsafe, and otherwise their
 /// fault tolerance.
-pub(super) fn view(world: &World, configuration: &Configuration, sizes: Quorums) -> QuorumLabView {
+pub(super) fn view(
+    world: &ScenarioWorld,
+    configuration: &Configuration,
+    sizes: Quorums,
+) -> QuorumLabView {
     let voters = configuration.voters();
     let sizes = Quorums {
         election: sizes.election.clamp(1, voters.len().max(1)),

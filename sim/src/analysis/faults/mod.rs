@@ -19,16 +19,14 @@
 mod undo;
 
 use raftworks_core::{Mode, ServerId};
-pub use undo::undo;
 
-use crate::check::availability::QuorumAnalysis;
-use crate::net::link::{Link, LinkSettings};
-use crate::node::disk::DiskState;
-use crate::node::host::Host;
+use crate::host::{DiskState, Host};
+use crate::net::link::Link;
 use crate::rng::MILLION;
-use crate::world::World;
-use crate::world::rule::Rule;
-use crate::world::settings::ServerOverride;
+use crate::scenario::ScenarioWorld;
+use crate::settings::{LinkSettings, Rule, ServerOverride};
+use crate::world::availability::QuorumAnalysis;
+pub use undo::undo;
 
 /// A fault that is in effect.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -123,7 +121,7 @@ impl LinkFault {
 
 /// Returns the faults that affect the cluster's [members](QuorumAnalysis::members), grouped by
 /// kind: first those of servers, then those of links, then the rest.
-pub fn active_faults(world: &World) -> Vec<ActiveFault> {
+pub fn active_faults(world: &ScenarioWorld) -> Vec<ActiveFault> {
     let analysis = QuorumAnalysis::new(world);
     let authority = analysis.authority();
     let members = analysis.members();
@@ -165,7 +163,12 @@ pub fn active_faults(world: &World) -> Vec<ActiveFault> {
     faults
 }
 
-fn server_has_fault(world: &World, authority: &Host, host: &Host, fault: ServerFault) -> bool {
+fn server_has_fault(
+    world: &ScenarioWorld,
+    authority: &Host,
+    host: &Host,
+    fault: ServerFault,
+) -> bool {
     let node = host.node();
     let disk = host.disk();
     match fault {
@@ -197,7 +200,7 @@ fn server_has_fault(world: &World, authority: &Host, host: &Host, fault: ServerF
 /// Returns the links between `members` that may have a fault. Most links have none, and this runs
 /// for every caption.
 fn unusual_links<'a>(
-    world: &'a World,
+    world: &'a ScenarioWorld,
     members: &[ServerId],
 ) -> Vec<((ServerId, ServerId), &'a Link)> {
     let default = world.settings().link;
@@ -217,7 +220,7 @@ fn unusual_links<'a>(
     unusual
 }
 
-fn link_has_fault(world: &World, link: &Link, fault: LinkFault) -> bool {
+fn link_has_fault(world: &ScenarioWorld, link: &Link, fault: LinkFault) -> bool {
     let settings = &link.settings;
     let loss_ppm = settings.loss_ppm.max(settings.corrupt_ppm);
     match fault {
@@ -246,7 +249,7 @@ fn longest_delay_us(link: &LinkSettings) -> u64 {
 }
 
 /// Returns the rules that are disabled on the whole cluster or on a single server.
-fn disabled_rules(world: &World) -> Vec<Rule> {
+fn disabled_rules(world: &ScenarioWorld) -> Vec<Rule> {
     let mut rules = world.disabled_rules();
     for (_, custom) in &world.settings().options.overrides {
         if let ServerOverride::Rule(rule, false) = *custom

@@ -3,21 +3,18 @@
 use raftworks_core::ServerId;
 
 use super::{ActiveFault, LinkFault, ServerFault};
-use crate::check::availability::QuorumAnalysis;
-use crate::fault::{ClockFault, DiskFault, Fault};
-use crate::net::link::LinkChange;
-use crate::node::disk::DiskState;
-use crate::node::host::Host;
-use crate::world::World;
-use crate::world::action::{Action, Selector};
-use crate::world::rule::Rule;
-use crate::world::settings::{DelayDistribution, ServerOverride, Setting};
+use crate::action::{Action, ClockFault, DiskFault, Fault, Selector};
+use crate::host::{DiskState, Host};
+use crate::rng::DelayDistribution;
+use crate::scenario::ScenarioWorld;
+use crate::settings::{LinkChange, Rule, ServerOverride, Setting};
+use crate::world::availability::QuorumAnalysis;
 
 /// Returns the actions that undo `fault`, to be performed together. They remove the fault, and
 /// promise nothing else.
 ///
 /// Returns `None` if the fault cannot be undone, or if undoing it could violate safety.
-pub fn undo(world: &World, fault: &ActiveFault) -> Option<Vec<Action>> {
+pub fn undo(world: &ScenarioWorld, fault: &ActiveFault) -> Option<Vec<Action>> {
     match fault {
         ActiveFault::RulesDisabled(rules) => Some(enable_rules(world, rules)),
         // Even reconnecting a server could expose the damage.
@@ -29,7 +26,7 @@ pub fn undo(world: &World, fault: &ActiveFault) -> Option<Vec<Action>> {
 }
 
 /// Returns whether everything that Raft's safety rests on has held so far.
-fn assumptions_hold(world: &World) -> bool {
+fn assumptions_hold(world: &ScenarioWorld) -> bool {
     if !world.violations().is_empty()
         || !world.settings().options.rules.never_disabled()
         || world.is_attacked()
@@ -38,14 +35,14 @@ fn assumptions_hold(world: &World) -> bool {
     }
     // The servers that a forced reconfiguration left behind can form a second cluster, and the
     // forced log can lack committed entries.
-    if !world.forced_terms.is_empty() {
+    if world.has_forced_reconfiguration() {
         return false;
     }
     let timeout_us = world.settings().election_timeout.min_us;
     world.hosts().iter().all(|host| {
         let config = host.node().config();
         let has_run_without_data = host
-            .lost_data_in
+            .lost_data_in()
             .is_some_and(|incarnation| incarnation < host.incarnation());
         let could_outlive_lease = config.lease_reads
             && (!host.clock().is_accurate() || config.election_timeout_min_us != timeout_us);
@@ -53,7 +50,11 @@ fn assumptions_hold(world: &World) -> bool {
     })
 }
 
-fn undo_server_fault(world: &World, fault: ServerFault, ids: &[ServerId]) -> Option<Action> {
+fn undo_server_fault(
+    world: &ScenarioWorld,
+    fault: ServerFault,
+    ids: &[ServerId],
+) -> Option<Action> {
     let target = selector(ids.iter().copied());
     Some(match fault {
         ServerFault::Down => {
@@ -86,10 +87,14 @@ fn undo_server_fault(world: &World, fault: ServerFault, ids: &[ServerId]) -> Opt
 /// Returns whether `host` has a working disk that still holds its votes and entries (§5.2, §5.3).
 fn can_restart(host: &Host) -> bool {
     let disk = host.disk();
-    host.lost_data_in.is_none() && !disk.is_corrupt() && disk.state() != DiskState::Failing
+    host.lost_data_in().is_none() && !disk.is_corrupt() && disk.state() != DiskState::Failing
 }
 
-fn undo_link_fault(world: &World, fault: LinkFault, links: &[(ServerId, ServerId)]) -> Action {
+fn undo_link_fault(
+    world: &ScenarioWorld,
+    fault: LinkFault,
+    links: &[(ServerId, ServerId)],
+) -> Action {
     let from = selector(links.iter().map(|&(from, _)| from));
     let to = selector(links.iter().map(|&(_, to)| to));
     let mut change = LinkChange::default();
@@ -120,7 +125,7 @@ fn undo_link_fault(world: &World, fault: LinkFault, links: &[(ServerId, ServerId
     Action::SetLink { from, to, change }
 }
 
-fn enable_rules(world: &World, rules: &[Rule]) -> Vec<Action> {
+fn enable_rules(world: &ScenarioWorld, rules: &[Rule]) -> Vec<Action> {
     let mut changes: Vec<Setting> = rules
         .iter()
         .map(|&rule| Setting::Rule(rule, true))

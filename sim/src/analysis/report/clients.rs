@@ -4,9 +4,8 @@
 use serde::Serialize;
 
 use crate::check::history::{KeyAnalysis, Moment, OperationRecord, OperationStatus};
-use crate::client::{Invocation, ReadMode};
-use crate::node::command::{CommandKind, CommandResult};
-use crate::world::World;
+use crate::kv::{CommandKind, CommandResult, Invocation, ReadMode};
+use crate::scenario::ScenarioWorld;
 
 /// Step budget of the linearizability search, per key.
 const MAX_SEARCH_STEPS: u64 = 5_000_000;
@@ -203,7 +202,7 @@ impl SearchReport {
 
 impl LinearizabilityReport {
     /// Checks the client history of `world` up to its latest event.
-    pub fn new(world: &World) -> LinearizabilityReport {
+    pub fn new(world: &ScenarioWorld) -> LinearizabilityReport {
         let linearizability = world.linearizability(MAX_SEARCH_STEPS);
         let searched = linearizability.searched.iter();
         let suspicions = world.suspicions().iter();

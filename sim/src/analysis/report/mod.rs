@@ -12,7 +12,8 @@ use raftworks_core::{Configuration, Index, Members, Payload, Role, ServerId};
 use serde::Serialize;
 
 use crate::check::safety::Violation;
-use crate::node::host::Host;
+use crate::host::Host;
+
 pub use clients::{
     LinearizabilityReport, MomentReport, OperationReport, SearchReport, SuspicionReport,
 };

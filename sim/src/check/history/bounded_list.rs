@@ -1,7 +1,7 @@
 //! An append-only list of limited size, used for the history of client operations. When the list is
 //! full, it drops its older half. Clones of the list share their storage.
 
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::chunked_vec::ChunkedVec;
 
 /// Capacity of each half, and so the minimum number of recent elements retained.
 const HALF_CAPACITY: usize = 50_000;

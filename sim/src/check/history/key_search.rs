@@ -8,8 +8,7 @@ use super::{History, OperationRecord, OperationStatus};
 use crate::check::linearizability::{
     LinearizabilitySearch, RegisterCall, RegisterOp, RegisterValue, SearchVerdict,
 };
-use crate::client::Invocation;
-use crate::node::command::{CommandKind, CommandResult};
+use crate::kv::{CommandKind, CommandResult, Invocation};
 
 /// Result of a linearizability check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,12 +7,11 @@
 mod bounded_list;
 mod key_search;
 
-use bounded_list::SlidingWindow;
-pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
 use raftworks_core::{Index, ServerId, Time};
 
-use crate::client::{ClientId, Invocation, ReadMode};
-use crate::node::command::{Command, CommandResult};
+use crate::kv::{ClientId, Command, CommandResult, Invocation, ReadMode};
+use bounded_list::SlidingWindow;
+pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
 
 /// A position in a run: an event index and its time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -8,7 +8,7 @@
 //! collisions cannot affect the result.
 
 use super::RegisterValue;
-use crate::replay::digest::{avalanche, mix};
+use crate::digest::{avalanche, mix};
 
 /// Hash set with linear probing, whose variable-length keys are stored back to back in `words`.
 #[derive(Clone, Debug)]

@@ -13,8 +13,9 @@
 
 use raftworks_core::{Backoff, Config, ServerId};
 
-use crate::fault::HealedQuorum;
-use crate::world::settings::{ApplyLatency, ClusterSettings, DelayDistribution, ResourceLimit};
+use crate::rng::DelayDistribution;
+use crate::settings::{ApplyLatency, ClusterSettings, ResourceLimit};
+use crate::world::HealedQuorum;
 
 /// Accepted probability that a correct cluster misses the limit, in parts per 10^18.
 const FALSE_ALARM_PROBABILITY: u128 = 1_000_000_000;

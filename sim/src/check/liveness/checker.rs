@@ -8,11 +8,11 @@ use super::{
     LivenessBounds, LivenessFailure, LivenessRequirement, LivenessVerdict, REQUIREMENTS,
     ReplicationLag, RequirementResult, operations,
 };
-use crate::client::{Client, ClientId};
-use crate::fault::HealedQuorum;
-use crate::node::host::Host;
-use crate::replay::digest::Digest;
-use crate::world::World;
+use crate::client::Client;
+use crate::digest::Digest;
+use crate::host::Host;
+use crate::kv::ClientId;
+use crate::world::{HealedQuorum, World};
 
 /// Number of times a leaderless cluster must return to the same state to count as livelocked.
 const LIVELOCK_RETURNS: u32 = 3;

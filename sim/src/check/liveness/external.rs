@@ -13,9 +13,9 @@
 use raftworks_core::{Index, Role, ServerId, Term, Time};
 
 use super::{LivenessFailure, LivenessRequirement, LivenessVerdict, RequirementResult};
-use crate::client::{Client, Invocation, PendingOperation};
-use crate::node::disk::DiskState;
-use crate::node::host::Host;
+use crate::client::{Client, PendingOperation};
+use crate::host::{DiskState, Host};
+use crate::kv::Invocation;
 use crate::world::World;
 
 /// The number of maximum election timeouts that a cluster gets to elect a leader.

@@ -14,11 +14,9 @@
 
 use raftworks_core::{Members, Role, ServerId};
 
-use crate::fault::HealedQuorum;
-use crate::node::disk::DiskState;
-use crate::node::host::Host;
-use crate::world::World;
-use crate::world::settings::ResourceLimit;
+use crate::host::{DiskState, Host};
+use crate::settings::ResourceLimit;
+use crate::world::{HealedQuorum, World};
 
 /// Number of servers whose subsets are searched for a fully connected quorum. Further servers are
 /// always included.

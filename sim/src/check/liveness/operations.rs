@@ -11,13 +11,13 @@ use raftworks_core::{Index, Quorums, ServerId, Term};
 
 use super::guarantee::{Guarantee, can_send, is_following, is_fully_connected};
 use super::{LivenessFailure, Operation};
-use crate::client::{ClientId, ReadMode};
-use crate::node::host::Host;
+use crate::action::{Action, Author, MemberChange, Selector};
+use crate::event::{Effect, EventKind};
+use crate::host::{Host, host_index};
+use crate::kv::{ClientId, ReadMode};
 use crate::rng::MILLION;
+use crate::settings::{MemberSettings, ResourceLimit, Setting};
 use crate::world::World;
-use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::event::{Effect, EventKind};
-use crate::world::settings::{MemberSettings, ResourceLimit, Setting};
 
 /// Limits on resources that an idle cluster does not use.
 const BUDGETS: [ResourceLimit; 3] = [
@@ -66,23 +66,18 @@ impl Operator<'_> {
     /// Stops the clients, waits for the cluster to become idle, and lowers its limits.
     fn quiesce(&mut self) -> Outcome {
         self.act(Action::TakeOver);
-        for client in &mut self.world.clients {
-            client.automatic = false;
-            client.queued.clear();
-            client.in_flight.clear();
-            // Never retry within the time limit, even after a refusal.
-            client.settings.timeout_us = 8 * self.limit_us;
-        }
+        // Never retry within the time limit, even after a refusal.
+        self.world.stop_clients(8 * self.limit_us);
         let config = self.leader().node().config();
         // Reads whose messages were lost stay pending until they time out.
         let idle_us = config.election_timeout_max_us + config.read_timeout_us;
         let end = self.world.now().after_us(idle_us);
-        while self.world.next_event_by(end).is_some() {
+        while self.world.next_event_by(end, &mut ()).is_some() {
             self.check_leader()?;
         }
         // A read keeps the deadline that it started with, even if the timeout was lowered since.
         let end = end.after_us(MAX_READ_WAIT_US);
-        while self.has_pending_reads() && self.world.next_event_by(end).is_some() {
+        while self.has_pending_reads() && self.world.next_event_by(end, &mut ()).is_some() {
             self.check_leader()?;
         }
         self.catch_up()?;
@@ -179,7 +174,7 @@ impl Operator<'_> {
         self.act(Action::TimeOut(id.into()));
         let end = self.world.now().after_us(self.limit_us);
         // A heartbeat could end the pre-vote early, which only makes this test weaker.
-        while self.check_leader().is_err() && self.world.next_event_by(end).is_some() {}
+        while self.check_leader().is_err() && self.world.next_event_by(end, &mut ()).is_some() {}
         self.check_leader()
     }
 
@@ -302,7 +297,7 @@ impl Operator<'_> {
         self.start_transfer(target);
         let end = self.world.now().after_us(self.limit_us);
         while !self.guarantee.acknowledges(&self.world, self.host(target)) {
-            if self.world.next_event_by(end).is_none() {
+            if self.world.next_event_by(end, &mut ()).is_none() {
                 return Err(LivenessFailure::Operation(Operation::Transfer(target)));
             }
         }
@@ -329,7 +324,7 @@ impl Operator<'_> {
         let (before, mut served) = (completed(&self.world), false);
         self.act(request);
         self.wait_for(operation, |operator| {
-            served |= operator.world.event.effects.iter().any(&is_served);
+            served |= operator.world.event().effects.iter().any(&is_served);
             served && completed(&operator.world) > before
         })
     }
@@ -342,7 +337,7 @@ impl Operator<'_> {
     ) -> Outcome {
         let end = self.world.now().after_us(self.limit_us);
         while !is_done(self) {
-            if self.world.next_event_by(end).is_none() {
+            if self.world.next_event_by(end, &mut ()).is_none() {
                 return Err(LivenessFailure::Operation(operation));
             }
             self.check_leader()?;
@@ -360,7 +355,7 @@ impl Operator<'_> {
 
     /// Performs an action, and returns whether it took effect.
     fn act(&mut self, action: Action) -> bool {
-        let event = self.world.act(self.world.now(), action);
+        let event = self.world.act(action, Author::User, &mut ());
         matches!(event.kind, EventKind::Acted { skipped: None, .. })
     }
 
@@ -381,6 +376,6 @@ impl Operator<'_> {
     }
 
     fn host(&self, id: ServerId) -> &Host {
-        &self.world.hosts()[World::host_index(id)]
+        &self.world.hosts()[host_index(id)]
     }
 }

@@ -7,10 +7,9 @@
 
 use super::external::ExternalLiveness;
 use super::{LivenessChecker, LivenessVerdict};
-use crate::fault::{DiskFault, Fault};
+use crate::action::{Action, DiskFault, Fault};
+use crate::event::EventKind;
 use crate::world::World;
-use crate::world::action::Action;
-use crate::world::event::EventKind;
 
 /// Watches a run from its start, and checks liveness once a quorum is healed.
 #[derive(Clone, Debug, Default)]

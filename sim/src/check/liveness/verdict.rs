@@ -6,7 +6,7 @@ use std::fmt;
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
 
-use crate::scenario::DisplayMicros;
+use crate::notation::DisplayMicros;
 
 /// Display name of the liveness property.
 pub const NAME: &str = "Liveness";

@@ -14,7 +14,7 @@ use raftworks_core::{ServerId, Time};
 use super::linearizability_fast_path::Guarantee;
 use super::{Checker, Property, ViolationDetail};
 use crate::check::history::{History, KeyAnalysis, KeySearch, LinearizabilityResult, Moment};
-use crate::client::{ClientId, Invocation, ResponseBody};
+use crate::kv::{ClientId, Invocation, ResponseBody};
 
 /// Step budget for a search during the run. A search that exceeds it has an unknown result.
 const SEARCH_STEP_BUDGET: u64 = 200_000;

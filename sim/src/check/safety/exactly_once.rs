@@ -4,10 +4,8 @@
 use raftworks_core::Index;
 
 use super::write_once_map::WriteOnceMap;
-use crate::client::ClientId;
-use crate::node::command::{Command, CommandResult};
-use crate::node::kv_store::{ApplyResult, hash_of_outcome};
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::chunked_vec::ChunkedVec;
+use crate::kv::{ApplyResult, ClientId, Command, CommandResult, hash_of_outcome};
 
 /// Summary of how a state machine handled a command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -19,10 +19,10 @@ use super::quorum::{QuorumConfig, ServerSet, server_bit};
 use super::server_record::{ObservedState, ReceivedVotes};
 use super::violation::{ConfigurationRule, SnapshotFault, ViolationDetail};
 use super::{ApplySummary, Checker, Property, server_slot};
-use crate::external::node::ExternalNode;
+use crate::check::safety::Requirement;
 use crate::external::{Capabilities, MembershipModel, MessageInfo};
-use crate::node::command::Command;
-use crate::node::disk::PendingWrite;
+use crate::host::{ExternalNode, PendingWrite};
+use crate::kv::Command;
 
 /// The number of a node's past terms whose acknowledgements can still be verified.
 const PAST_TERMS: usize = 16;
@@ -89,7 +89,8 @@ impl Checker {
     pub(crate) fn set_external(&mut self, capabilities: Capabilities) {
         self.external = Some(capabilities);
         let unchecked = super::PROPERTIES.into_iter();
-        let unchecked = unchecked.filter(|&property| capabilities.missing_for(property).is_some());
+        let unchecked = unchecked
+            .filter(|&property| Requirement::missing_for(property, &capabilities).is_some());
         self.results.disable(unchecked);
     }
 

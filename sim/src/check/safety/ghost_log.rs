@@ -11,7 +11,7 @@ use raftworks_core::{Index, Term};
 
 use super::hashed_log::HashedLog;
 use super::quorum::QuorumConfig;
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::chunked_vec::ChunkedVec;
 
 /// The committed log, with the term in which each entry was committed.
 #[derive(Clone, Debug)]

@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 use raftworks_core::{Entry, Index, Position, ServerId, Term};
 
 use super::quorum::{ServerSet, server_bit};
-use crate::node::command::Command;
-use crate::replay::chunked_vec::ChunkedVec;
-use crate::replay::digest::mix;
-use crate::replay::event_hash::payload_hash;
+use crate::chunked_vec::ChunkedVec;
+use crate::digest::mix;
+use crate::hash::payload_hash;
+use crate::kv::Command;
 
 /// A log entry, reduced to its term and prefix hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

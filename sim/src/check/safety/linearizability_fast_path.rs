@@ -16,9 +16,8 @@ use raftworks_core::{Index, ServerId};
 use super::ViolationDetail;
 use super::exactly_once::FirstPending;
 use crate::check::history::{CommandEffect, History, Moment, OperationStatus};
-use crate::client::{ClientId, Invocation, ResponseBody};
-use crate::node::command::{Command, CommandKind, CommandResult};
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::chunked_vec::ChunkedVec;
+use crate::kv::{ClientId, Command, CommandKind, CommandResult, Invocation, ResponseBody};
 
 /// Client history, plus a reference key-value store to compare responses with.
 #[derive(Clone, Debug, Default)]

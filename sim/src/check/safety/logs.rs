@@ -8,13 +8,13 @@ use std::sync::Arc;
 use raftworks_core::{Configuration, Entry, HardState, Index, Payload, ServerId, Snapshot, Term};
 
 use super::election_history::WonElection;
-use super::hashed_log::HashedLog;
+use super::hashed_log::{self, HashedLog};
 use super::property::Property;
 use super::quorum::{QuorumConfig, server_bit};
 use super::violation::ViolationDetail;
-use super::{Checker, ObservedState, hashed_log, server_slot};
-use crate::node::command::Command;
-use crate::node::disk::PendingWrite;
+use super::{Checker, ObservedState, server_slot};
+use crate::host::PendingWrite;
+use crate::kv::Command;
 
 /// Server startup.
 impl Checker {

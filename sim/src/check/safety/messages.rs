@@ -8,7 +8,7 @@ use raftworks_core::{Body, Entry, HardState, Index, Message, Position, ServerId,
 use super::property::Property;
 use super::violation::ViolationDetail;
 use super::{Checker, server_slot};
-use crate::node::command::Command;
+use crate::kv::Command;
 
 impl Checker {
     /// Checks a message that a server has just sent.

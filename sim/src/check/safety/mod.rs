@@ -19,6 +19,8 @@
 //! ```
 
 mod clients;
+#[cfg(feature = "monitor")]
+mod contract;
 mod election_history;
 mod exactly_once;
 mod external;
@@ -29,10 +31,12 @@ mod linearizability_fast_path;
 mod logs;
 mod membership;
 mod messages;
+#[cfg(feature = "monitor")]
 mod monitor;
-mod promises;
+mod promise;
 mod property;
 mod quorum;
+mod requirement;
 mod results;
 mod server_record;
 mod server_state;
@@ -40,6 +44,11 @@ mod state_machines;
 mod violation;
 mod write_once_map;
 
+use raftworks_core::{Configuration, Index, ServerId, Term, Time};
+
+use crate::chunked_vec::ChunkedVec;
+use crate::event::AbortReason;
+use crate::external::Capabilities;
 use clients::Suspicions;
 pub use clients::{Linearizability, Suspicion};
 use election_history::ElectionHistory;
@@ -49,21 +58,17 @@ use forced_reconfiguration::ForcedEntries;
 use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
 use linearizability_fast_path::ResponseChecker;
-pub(crate) use monitor::Monitor;
-pub use monitor::Promise;
-use promises::Faults;
+#[cfg(feature = "monitor")]
+use monitor::Monitor;
+pub use promise::Promise;
 pub use property::{PROPERTIES, Property, Severity};
 use quorum::QuorumConfig;
-use raftworks_core::{Configuration, Index, ServerId, Term, Time};
+pub use requirement::Requirement;
 use results::CheckResults;
 use server_record::ServerRecord;
 pub(crate) use server_record::{ObservedProgress, ObservedState};
 use state_machines::AppliedEntry;
 pub use violation::{ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
-
-use crate::external::Capabilities;
-use crate::replay::chunked_vec::ChunkedVec;
-use crate::world::abort::AbortReason;
 
 /// The checker's records of the cluster, and the violations found so far.
 #[derive(Clone, Debug)]
@@ -79,11 +84,26 @@ pub(crate) struct Checker {
     responses: ResponseChecker,
     suspicions: Suspicions,
     faults: Faults,
+    /// One per server.
+    #[cfg(feature = "monitor")]
+    monitors: Vec<Monitor>,
     results: CheckResults,
     /// The nodes' capabilities, if they are external.
     external: Option<Capabilities>,
     /// Explanations of violations by external nodes, each with the violation's position.
     causes: Vec<(usize, String)>,
+}
+
+/// The faults that have occurred in a run and that void some promises.
+#[cfg_attr(not(feature = "monitor"), allow(dead_code))]
+#[derive(Clone, Copy, Debug, Default)]
+struct Faults {
+    /// Whether a disk has lost durable data, or a configuration was forced.
+    data_lost: bool,
+    /// Whether a clock has been faulty, or the settings have changed.
+    timing_changed: bool,
+    /// Whether the cluster has been attacked.
+    attacked: bool,
 }
 
 impl Checker {
@@ -109,6 +129,8 @@ impl Checker {
             responses: ResponseChecker::default(),
             suspicions: Suspicions::default(),
             faults: Faults::default(),
+            #[cfg(feature = "monitor")]
+            monitors: Vec::new(),
             results: CheckResults::new(),
             external: None,
             causes: Vec::new(),
@@ -162,7 +184,18 @@ impl Checker {
             });
     }
 
+    /// Records a clock fault or a change of settings, after which leases may overlap.
+    pub(crate) fn on_timing_changed(&mut self) {
+        self.faults.timing_changed = true;
+    }
+
+    /// Records an attack. The library promises nothing once messages can be forged.
+    pub(crate) fn on_attack(&mut self) {
+        self.faults.attacked = true;
+    }
+
     /// Records whether `item`, a part of the core's API, behaved as documented.
+    #[cfg(feature = "monitor")]
     pub(crate) fn check_contract(&mut self, server: ServerId, item: &'static str, holds: bool) {
         self.results.check(Property::ApiContract, holds, || {
             ViolationDetail::ContractBroken { server, item }

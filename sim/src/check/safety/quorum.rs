@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raftworks_core::{Configuration, Index, Members, ServerId};
 
-use crate::replay::event_hash::configuration_hash;
+use crate::hash::configuration_hash;
 
 /// Set of servers, with one bit per server.
 pub(super) type ServerSet = u128;

@@ -10,8 +10,8 @@ use super::property::Property;
 use super::quorum::QuorumConfig;
 use super::violation::{SnapshotFault, ViolationDetail};
 use super::{Checker, hashed_log, server_slot};
-use crate::node::command::Command;
-use crate::replay::event_hash::payload_hash;
+use crate::hash::payload_hash;
+use crate::kv::Command;
 
 /// Result of the first application of a log index. Every later application must match it.
 #[derive(Clone, Copy, Debug)]

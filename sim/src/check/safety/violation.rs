@@ -5,10 +5,10 @@ use std::fmt;
 
 use raftworks_core::{Index, Position, ServerId, Term, Time};
 
-use super::monitor::Promise;
+use super::Promise;
 use super::property::Property;
-use crate::client::ClientId;
-use crate::world::abort::AbortReason;
+use crate::event::AbortReason;
+use crate::kv::ClientId;
 
 /// A failure of a property at a specific event.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::replay::chunked_vec::ChunkedVec;
+use crate::chunked_vec::ChunkedVec;
 
 /// A map that keeps the first value inserted for each key. It is optimized for ascending keys.
 #[derive(Clone, Debug)]

@@ -8,7 +8,7 @@ use crate::check::liveness;
 use crate::check::safety::Property;
 use crate::external::NodeErrorKind;
 use crate::fuzz::shrink::ShrinkTarget;
-use crate::world::World;
+use crate::scenario::ScenarioWorld;
 
 /// A failure in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -69,7 +69,7 @@ pub(super) enum Treatment {
 
 impl Failure {
     /// Creates a failure at the world's last event.
-    pub(super) fn now(world: &World, kind: FailureKind, detail: String) -> Failure {
+    pub(super) fn now(world: &ScenarioWorld, kind: FailureKind, detail: String) -> Failure {
         Failure {
             kind,
             event: world.events().saturating_sub(1),
@@ -80,7 +80,7 @@ impl Failure {
     }
 
     /// Creates the failure for the violation at `position` among those of `world`.
-    pub(super) fn from_violation(world: &World, position: usize) -> Failure {
+    pub(super) fn from_violation(world: &ScenarioWorld, position: usize) -> Failure {
         let violation = &world.violations()[position];
         let mut failure = Failure {
             kind: FailureKind::Violation(violation.property),

@@ -10,16 +10,17 @@ mod failure;
 
 use std::sync::Arc;
 
-pub use failure::{Failure, FailureKind, Filter};
 use raftworks_core::Time;
 
 use self::failure::Treatment;
-pub use super::swarm::external::generate;
 use super::{InconclusiveReason, Verdict};
 use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
 use crate::external::NodeErrorKind;
-use crate::scenario::{ExpectationChecker, ExpectationResult, Scenario};
-use crate::world::World;
+use crate::scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
+
+pub use failure::{Failure, FailureKind, Filter};
+
+pub use super::swarm::external::generate;
 
 /// Event limit for a given scenario. It bounds the memory that the nodes' tapes take.
 const MAX_EVENTS: u64 = 3_000_000;
@@ -28,7 +29,7 @@ const MAX_EVENTS: u64 = 3_000_000;
 #[derive(Debug)]
 pub struct Outcome {
     /// The cluster at the end of the run.
-    pub world: World,
+    pub world: ScenarioWorld,
     /// The failure that ended the run, if any.
     pub failure: Option<Failure>,
     /// The first failure of each kind that the filter ignored or set aside.
@@ -54,9 +55,9 @@ pub fn run(scenario: &Arc<Scenario>, filter: &Filter) -> Outcome {
 pub(super) fn run_until(
     scenario: &Arc<Scenario>,
     filter: &Filter,
-    stop: impl Fn(&World, &RecoveryMonitor) -> bool,
+    stop: impl Fn(&ScenarioWorld, &RecoveryMonitor) -> bool,
 ) -> Outcome {
-    let mut world = World::new(Arc::clone(scenario), scenario.seed);
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
     world.omit_packets();
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
     if let Some(capabilities) = world.capabilities()
@@ -110,7 +111,7 @@ impl<'a> Monitor<'a> {
     }
 
     /// Simulates and inspects the next event. Returns `false` if the run has ended instead.
-    pub(super) fn step(&mut self, world: &mut World, until: Time) -> bool {
+    pub(super) fn step(&mut self, world: &mut ScenarioWorld, until: Time) -> bool {
         let Some(next_time) = world.next_time() else {
             return false;
         };
@@ -124,7 +125,7 @@ impl<'a> Monitor<'a> {
     }
 
     /// Inspects the cluster at its start or after an event.
-    pub fn observe(&mut self, world: &World) {
+    pub fn observe(&mut self, world: &ScenarioWorld) {
         // After an adapter error, the violations of the same event mean nothing.
         if let Some(error) = world.node_error()
             && error.kind != NodeErrorKind::Panic
@@ -165,7 +166,7 @@ impl<'a> Monitor<'a> {
     }
 
     /// Returns the result of the run, in which an unmet expectation is a failure too.
-    pub fn finish(mut self, world: World, expectations: Vec<ExpectationResult>) -> Outcome {
+    pub fn finish(mut self, world: ScenarioWorld, expectations: Vec<ExpectationResult>) -> Outcome {
         let hit_event_limit = world.events() >= self.max_events;
         let ended_at_known_failure =
             self.is_over && self.failure.is_none() && !self.ignored.is_empty() && !hit_event_limit;

@@ -6,12 +6,11 @@ use std::sync::Arc;
 
 use super::passes::PassResult;
 use super::target_failure::FailurePoint;
-use crate::net::link::LinkChange;
-use crate::net::message::DeliveryOutcome;
-use crate::scenario::{Directive, Scenario, ScenarioStep};
-use crate::world::World;
-use crate::world::action::Action;
-use crate::world::event::EventKind;
+use crate::action::Action;
+use crate::event::EventKind;
+use crate::message::DeliveryOutcome;
+use crate::scenario::{Directive, Scenario, ScenarioStep, ScenarioWorld};
+use crate::settings::LinkChange;
 
 /// Maximum number of explicit steps. Beyond this, the probabilities are the simpler description.
 const MAX_EXPLICIT_STEPS: usize = 300;
@@ -78,7 +77,7 @@ fn remove_random_faults(scenario: &mut Scenario) {
 /// Returns one step per message that was randomly lost or duplicated, or `None` if there are too
 /// many.
 fn random_faults_as_steps(best: &Scenario, failure: &FailurePoint) -> Option<Vec<ScenarioStep>> {
-    let mut world = World::new(Arc::new(best.clone()), best.seed);
+    let mut world = ScenarioWorld::new(Arc::new(best.clone()), best.seed);
     let mut steps = Vec::new();
     while world.events() <= failure.event {
         world.step()?;

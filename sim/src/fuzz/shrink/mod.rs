@@ -22,11 +22,12 @@ mod times;
 use std::sync::Arc;
 
 use self::passes::{PASSES, PassResult};
-pub use self::target_failure::{FailurePoint, ShrinkTarget};
-use crate::client::ReadMode;
-use crate::client::workload::ClientSettings;
 use crate::fuzz::external::Filter;
+use crate::kv::ReadMode;
 use crate::scenario::{Condition, Expectation, Scenario, TimeConstraint};
+use crate::settings::ClientSettings;
+
+pub use self::target_failure::{FailurePoint, ShrinkTarget};
 
 /// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
 const EVENT_BUDGET_FACTOR: u64 = 2;

@@ -5,12 +5,10 @@ use raftworks_core::ServerId;
 
 use super::passes::PassResult;
 use super::target_failure::FailurePoint;
-use crate::fault::{Fault, Topology};
-use crate::net::message::{Address, MessageId};
+use crate::action::{Action, Attack, Fault, MemberChange, Selector, Topology};
+use crate::message::{Address, MessageId};
 use crate::scenario::{Directive, Scenario, ScenarioStep, Schedule};
-use crate::security::attack::Attack;
-use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::settings::{MemberSettings, Setting};
+use crate::settings::{MemberSettings, Setting};
 
 /// Number of seeds tried per removal. Random values are keyed by server ID, so removing a server
 /// changes the timing of the run, and the failure may need another seed.

@@ -4,8 +4,9 @@
 
 use super::passes::PassResult;
 use super::target_failure::FailurePoint;
+use crate::rng::DelayDistribution;
 use crate::scenario::Scenario;
-use crate::world::settings::{ClusterSettings, DelayDistribution};
+use crate::settings::ClusterSettings;
 
 /// Number of small seeds, starting at 1, to try in place of a larger one.
 const SMALL_SEEDS: usize = 8;

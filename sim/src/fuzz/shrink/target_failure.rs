@@ -5,15 +5,14 @@ use std::sync::Arc;
 
 use raftworks_core::Time;
 
+use crate::action::Action;
 use crate::check::liveness::{self, LivenessRequirement};
 use crate::check::safety::{PROPERTIES, Property, ViolationDetail};
+use crate::event::AbortReason;
 use crate::fuzz::external::{self, FailureKind, Filter};
 use crate::fuzz::swarm::{self, SwarmResult};
-use crate::node::host::Host;
-use crate::scenario::{Scenario, ScenarioStep};
-use crate::world::World;
-use crate::world::abort::AbortReason;
-use crate::world::action::Action;
+use crate::host::Host;
+use crate::scenario::{Scenario, ScenarioStep, ScenarioWorld};
 
 /// A failure that a shrunk scenario must reproduce.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,7 +55,7 @@ impl FailurePoint {
 impl ShrinkTarget {
     /// Runs `scenario` with `seed` and returns its first failure, if any.
     pub fn first_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<ShrinkTarget> {
-        let mut world = World::new(Arc::clone(scenario), seed);
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
         world.omit_packets();
         loop {
             if let Some(violation) = world.violations().first() {
@@ -140,7 +139,7 @@ impl ShrinkTarget {
         if self == ShrinkTarget::DoesNotRecover {
             return liveness_failure(scenario, scenario.seed);
         }
-        let mut world = World::new(Arc::clone(scenario), scenario.seed);
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
         world.omit_packets();
         loop {
             if let Some(found) = self.detect(&world) {
@@ -192,7 +191,7 @@ impl ShrinkTarget {
 
     /// Runs `scenario` to its end and returns the other properties that it violates.
     pub(super) fn other_violations(self, scenario: &Arc<Scenario>) -> Vec<Property> {
-        let mut world = World::new(Arc::clone(scenario), scenario.seed);
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
         world.omit_packets();
         while world.next_event_by(scenario.until).is_some() {}
         let all = world
@@ -206,7 +205,7 @@ impl ShrinkTarget {
         others
     }
 
-    fn detect(self, world: &World) -> Option<FailurePoint> {
+    fn detect(self, world: &ScenarioWorld) -> Option<FailurePoint> {
         if let ShrinkTarget::Violates(property) = self {
             let mut all = world.violations().iter();
             let violation = all.find(|violation| violation.property == property)?;
@@ -233,7 +232,7 @@ impl ShrinkTarget {
     }
 }
 
-fn is_forced_unsafely(world: &World) -> bool {
+fn is_forced_unsafely(world: &ScenarioWorld) -> bool {
     let hosts = world.hosts().iter();
     let mut lost = hosts.flat_map(|host| host.node().configuration().locked_out());
     let mut details = world.violations().iter().map(|violation| &violation.detail);

@@ -8,13 +8,13 @@ use raftworks_core::{Backoff, ServerId};
 
 use super::rng::SwarmRng;
 use super::{SwarmProfile, membership};
-use crate::client::ReadMode;
-use crate::client::workload::{ClientSettings, KeyDistribution};
-use crate::net::link::{LinkChange, LinkSettings};
+use crate::action::Selector;
+use crate::kv::ReadMode;
+use crate::rng::DelayDistribution;
 use crate::scenario::InitialLink;
-use crate::world::action::Selector;
-use crate::world::settings::{
-    ClusterSettings, DelayDistribution, ResourceLimit, ServerOverride, Setting,
+use crate::settings::{
+    ClientSettings, ClusterSettings, KeyDistribution, LinkChange, LinkSettings, ResourceLimit,
+    ServerOverride, Setting,
 };
 
 /// Cluster sizes to sample from.

@@ -12,13 +12,11 @@ use super::faults::{FaultKind, select};
 use super::injector::FaultInjector;
 use super::rng::SwarmRng;
 use super::{cluster_settings, inject_faults};
+use crate::action::{Action, Selector};
 use crate::external::{Capabilities, External, MembershipModel};
 use crate::fuzz::external::{Filter, Monitor, Outcome};
-use crate::net::link::LinkSettings;
-use crate::scenario::Scenario;
-use crate::world::World;
-use crate::world::action::{Action, Selector};
-use crate::world::settings::{ClusterSettings, MemberSettings, Options};
+use crate::scenario::{Scenario, ScenarioWorld};
+use crate::settings::{ClusterSettings, LinkSettings, MemberSettings, Options};
 
 /// Cluster sizes to sample from.
 const SIZES: [u64; 20] = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5];
@@ -31,7 +29,7 @@ const MAX_EVENTS: u64 = 300_000;
 
 /// Generates and runs the scenario for `seed`, up to the first failure that `filter` reports.
 ///
-/// The [scenario](World::scenario) of the resulting world replays the run.
+/// The [scenario](ScenarioWorld::scenario) of the resulting world replays the run.
 pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcome {
     let capabilities = implementation.capabilities();
     let mut rng = SwarmRng::new(seed);
@@ -43,7 +41,7 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
         ..Scenario::default()
     };
     let leases = scenario.cluster.options.lease_drift_ppm.is_some();
-    let mut world = World::new(Arc::new(scenario), seed);
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     world.omit_packets();
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| is_allowed(kind, capabilities, leases);
@@ -136,11 +134,11 @@ fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> Memb
 ///
 /// It heals the cluster and sends a write. In between, it may crash a minority permanently, because a
 /// spare server can hide that the others are stuck.
-fn append_recovery(rng: &mut SwarmRng, world: &mut World, start: Time) -> Time {
+fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -> Time {
     let mut voters = world.resolve(&Selector::Voters);
     let tolerated = voters.len().saturating_sub(1) / 2;
     let mut time = start;
-    world.script.append(time, Action::SettleAll);
+    world.append_step(time, Action::SettleAll);
     if tolerated > 0 && rng.percent(60) {
         let take_one = |_| Some(voters.remove(rng.index(voters.len())?));
         let mut lost: Vec<ServerId> = (0..tolerated).filter_map(take_one).collect();
@@ -151,14 +149,14 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut World, start: Time) -> Time {
             (select(&lost), 0)
         };
         time = time.after_us(delay_us);
-        world.script.append(time, Action::Crash(target));
+        world.append_step(time, Action::Crash(target));
     }
     let write = Action::Write {
         key: "x".to_owned(),
         value: "last".to_owned(),
         to: None,
     };
-    world.script.append(time, Action::Abandon);
-    world.script.append(time, write);
+    world.append_step(time, Action::Abandon);
+    world.append_step(time, write);
     time
 }

@@ -5,14 +5,14 @@ use raftworks_core::ServerId;
 
 use super::rng::SwarmRng;
 use super::{cluster_settings, membership};
-use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
-use crate::net::link::LinkChange;
-use crate::net::message::{DeliveryOutcome, MessageId};
-use crate::node::host::Host;
-use crate::node::raft::{NodeInput, NodeReply};
-use crate::world::World;
-use crate::world::action::{Action, Selector};
-use crate::world::settings::{ClusterSettings, DelayDistribution};
+use crate::action::{
+    Action, ClockFault, DiskFault, DutyCycle, Fault, Selector, SurvivingWrites, Topology,
+};
+use crate::host::{Host, NodeInput, NodeReply};
+use crate::message::{DeliveryOutcome, MessageId};
+use crate::rng::DelayDistribution;
+use crate::scenario::ScenarioWorld;
+use crate::settings::{ClusterSettings, LinkChange};
 
 /// The key of the user's requests. Every workload uses it too.
 const KEY: &str = "x";
@@ -94,7 +94,7 @@ impl Injection {
 /// Generator for a single fault.
 pub(super) struct FaultGenerator<'a> {
     pub(super) rng: &'a mut SwarmRng,
-    pub(super) world: &'a World,
+    pub(super) world: &'a ScenarioWorld,
     /// The settings from before the first fault.
     pub(super) original: &'a ClusterSettings,
     /// The servers that are not permanently lost.

@@ -16,12 +16,11 @@ use raftworks_core::{Note, ServerId, Term, Time};
 use super::faults::{FAULT_KINDS, FaultGenerator, FaultKind, Focus, select};
 use super::membership;
 use super::rng::SwarmRng;
-use crate::fault::{DiskFault, Fault};
-use crate::net::message::{MessageId, MessageKind};
-use crate::world::World;
-use crate::world::action::{Action, Selector};
-use crate::world::event::{Effect, EventKind, ReplyKind};
-use crate::world::settings::{ClusterSettings, MemberSettings};
+use crate::action::{Action, DiskFault, Fault, Selector};
+use crate::event::{Effect, EventKind, ReplyKind};
+use crate::message::{MessageId, MessageKind};
+use crate::scenario::ScenarioWorld;
+use crate::settings::{ClusterSettings, MemberSettings};
 
 /// Maximum number of faults in one run, which keeps its scenario within the parser's step limit.
 const MAX_FAULTS: u64 = 400;
@@ -110,7 +109,7 @@ impl FaultInjector {
     /// Creates an injector that uses a random subset of the allowed faults.
     pub(super) fn new(
         mut rng: SwarmRng,
-        world: &World,
+        world: &ScenarioWorld,
         is_allowed: impl Fn(FaultKind) -> bool,
     ) -> FaultInjector {
         let mut kinds = Vec::new();
@@ -184,7 +183,11 @@ impl FaultInjector {
     /// Returns the action to perform before the world's next event, if one is due before `until`.
     ///
     /// A scenario step at the returned time runs at exactly this point of the run.
-    pub(super) fn next_action(&mut self, world: &World, until: Time) -> Option<(Time, Action)> {
+    pub(super) fn next_action(
+        &mut self,
+        world: &ScenarioWorld,
+        until: Time,
+    ) -> Option<(Time, Action)> {
         if let Some(action) = self.ready.pop_front() {
             return Some((world.now(), action));
         }
@@ -210,7 +213,7 @@ impl FaultInjector {
     }
 
     /// Looks for triggers in the world's last event.
-    pub(super) fn observe(&mut self, world: &World) {
+    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
         let Some(event) = world.last_event() else {
             return;
         };
@@ -251,7 +254,7 @@ impl FaultInjector {
 
     /// Sometimes delivers a held message just as its receiver, having since restarted or changed
     /// terms, contacts the sender again. That is when it is most easily mistaken for a current one.
-    fn deliver_stale_message(&mut self, world: &World, sent: MessageId) {
+    fn deliver_stale_message(&mut self, world: &ScenarioWorld, sent: MessageId) {
         let is_stale = |held: &HeldMessage| {
             (held.id.to, held.id.from) == (sent.from, sent.to)
                 && held.id.kind.is_reply() != sent.kind.is_reply()
@@ -266,7 +269,7 @@ impl FaultInjector {
         }
     }
 
-    fn react(&mut self, world: &World, trigger: Trigger, focus: Focus) {
+    fn react(&mut self, world: &ScenarioWorld, trigger: Trigger, focus: Focus) {
         let now = world.now();
         let known = self
             .reactions
@@ -323,7 +326,7 @@ impl FaultInjector {
     }
 
     /// Returns no delay, or one within which a write and a round trip could still be pending.
-    fn short_delay_us(&mut self, world: &World) -> u64 {
+    fn short_delay_us(&mut self, world: &ScenarioWorld) -> u64 {
         let settings = world.settings();
         let window_us = 2 * settings.link.latency.max_us + settings.disk.max_us;
         let max_us = self.rng.choose([0, window_us / 2, window_us]);
@@ -335,7 +338,7 @@ impl FaultInjector {
         self.agenda.insert(index, (time, task));
     }
 
-    fn run_task(&mut self, world: &World, now: Time, task: Task) {
+    fn run_task(&mut self, world: &ScenarioWorld, now: Time, task: Task) {
         match task {
             Task::Tick => {
                 let gap_us = self.rng.between(1, 2 * self.pace.period_us);
@@ -371,7 +374,7 @@ impl FaultInjector {
         }
     }
 
-    fn inject(&mut self, world: &World, now: Time, kind: FaultKind, focus: Focus) {
+    fn inject(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind, focus: Focus) {
         if self.is_exhausted() {
             return;
         }
@@ -420,7 +423,7 @@ impl FaultInjector {
     }
 
     /// Sometimes plans another fault right away, often of the same kind and on the same server.
-    fn continue_burst(&mut self, world: &World, now: Time, kind: FaultKind) {
+    fn continue_burst(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind) {
         if self.rng.percent(self.pace.burst_percent) {
             let task = Task::Inject(self.usually(kind, 30), self.focus);
             let delay_us = self.short_delay_us(world);
@@ -459,7 +462,7 @@ impl FaultInjector {
         self.agenda.push((now, Task::Force));
     }
 
-    fn force(&mut self, world: &World) {
+    fn force(&mut self, world: &ScenarioWorld) {
         let Some(survivors) = membership::survivors(&mut self.rng, world) else {
             return;
         };
@@ -481,13 +484,13 @@ impl FaultInjector {
     }
 }
 
-fn receiver_epoch(world: &World, message: MessageId) -> Option<(Term, u32)> {
+fn receiver_epoch(world: &ScenarioWorld, message: MessageId) -> Option<(Term, u32)> {
     let receiver = world.host(message.servers()?.1)?;
     Some((receiver.node.term(), receiver.incarnation()))
 }
 
 /// Returns whether a repair still has something to repair.
-fn is_needed(world: &World, repair: &Action) -> bool {
+fn is_needed(world: &ScenarioWorld, repair: &Action) -> bool {
     let selects = |state, target| {
         let servers = world.resolve(&state);
         world.resolve(target).iter().any(|id| servers.contains(id))

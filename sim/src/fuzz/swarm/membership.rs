@@ -4,13 +4,12 @@
 use raftworks_core::{Configuration, Quorums, ServerId};
 
 use super::rng::SwarmRng;
+use crate::action::{Action, MemberChange, Selector};
 use crate::external::Capabilities;
-use crate::node::host::Host;
-use crate::node::raft::{NodeInput, NodeReply};
-use crate::world::World;
-use crate::world::action::{Action, MemberChange, Selector};
-use crate::world::admin::to_core_change;
-use crate::world::settings::MemberSettings;
+use crate::host::{Host, NodeInput, NodeReply};
+use crate::scenario::ScenarioWorld;
+use crate::settings::MemberSettings;
+use crate::world::to_core_change;
 
 /// Number of random changes to offer to a leader before giving up.
 const ATTEMPTS: usize = 12;
@@ -51,7 +50,7 @@ fn quorums(rng: &mut SwarmRng, voters: usize) -> Quorums {
 /// its own, which would hide a bug that makes the core accept too much.
 pub(super) fn change(
     rng: &mut SwarmRng,
-    world: &World,
+    world: &ScenarioWorld,
     leader: &Host,
     servers: &[ServerId],
 ) -> Option<MemberChange> {
@@ -135,7 +134,7 @@ fn replacement(rng: &mut SwarmRng, servers: &[ServerId]) -> MemberSettings {
 ///
 /// They include the server with the most up-to-date log, so that no committed entry is lost. They
 /// form no quorum of any configuration in use.
-pub(super) fn survivors(rng: &mut SwarmRng, world: &World) -> Option<Vec<ServerId>> {
+pub(super) fn survivors(rng: &mut SwarmRng, world: &ScenarioWorld) -> Option<Vec<ServerId>> {
     let newest = world.host(*world.resolve(&Selector::Newest).first()?)?;
     let active = world.active_configurations();
     let lack_quorum = |servers: &[ServerId]| {

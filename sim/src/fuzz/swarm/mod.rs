@@ -44,17 +44,15 @@ use self::faults::FaultKind;
 use self::injector::FaultInjector;
 use self::rng::SwarmRng;
 use super::{InconclusiveReason, Verdict};
+use crate::action::Action;
 use crate::check::coverage::Coverage;
 use crate::check::liveness::{LivenessVerdict, RecoveryMonitor};
 use crate::check::safety::{Property, Violation};
-use crate::replay::digest::Digest;
-use crate::scenario::Scenario;
-use crate::security::equivocation::EquivocationProof;
-use crate::world::World;
-use crate::world::abort::AbortReason;
-use crate::world::action::Action;
-use crate::world::event::EventKind;
-use crate::world::settings::Setting;
+use crate::digest::Digest;
+use crate::event::{AbortReason, EventKind};
+use crate::net::security::EquivocationProof;
+use crate::scenario::{Scenario, ScenarioWorld};
+use crate::settings::Setting;
 
 /// Event limit for one run, far above what the busiest run needs.
 const MAX_EVENTS: u64 = 5_000_000;
@@ -168,7 +166,7 @@ pub fn generate(
         links: cluster_settings::links(&mut rng),
         ..Scenario::default()
     };
-    let mut world = World::new(Arc::new(scenario), seed);
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     world.omit_packets();
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| profile.membership || kind != FaultKind::MembershipChange;
@@ -177,17 +175,17 @@ pub fn generate(
     if profile.membership {
         injector.plan_loss_of_quorum(settle_at);
     }
-    let is_over = |world: &World| world.events() >= MAX_EVENTS || has_failed(world, target);
+    let is_over = |world: &ScenarioWorld| world.events() >= MAX_EVENTS || has_failed(world, target);
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, is_over);
     for action in injector.settings_to_restore() {
-        world.script.append(settle_at, action.clone());
+        world.append_step(settle_at, action.clone());
     }
     for (time_us, action) in recovery::steps(&mut recovery_rng, &world, settle_at.0) {
-        world.script.append(Time(time_us), action);
+        world.append_step(Time(time_us), action);
     }
     let mut scenario = Scenario {
         until: Time(2 * settle_at.0),
-        ..world.script.scenario().clone()
+        ..world.extended_scenario().clone()
     };
     let result = finish(world, scenario.until, target);
     // Recovery can outlast the planned end, and the scenario must include a failure during it.
@@ -201,14 +199,14 @@ pub fn generate(
 /// Runs `world` up to `until` or until it `is_over`, and adds the injector's actions to its script.
 /// Returns the time at which the faults end, which is earlier if the injector runs out.
 fn inject_faults(
-    world: &mut World,
+    world: &mut ScenarioWorld,
     injector: &mut FaultInjector,
     mut until: Time,
-    mut is_over: impl FnMut(&World) -> bool,
+    mut is_over: impl FnMut(&ScenarioWorld) -> bool,
 ) -> Time {
     while !is_over(world) {
         if let Some((time, action)) = injector.next_action(world, until) {
-            world.script.append(time, action);
+            world.append_step(time, action);
         }
         if !world.step_before(Some(until)) {
             break;
@@ -221,7 +219,7 @@ fn inject_faults(
     until
 }
 
-fn has_failed(world: &World, target: Option<Property>) -> bool {
+fn has_failed(world: &ScenarioWorld, target: Option<Property>) -> bool {
     let mut violations = world.violations().iter();
     violations.any(|violation| target.is_none_or(|target| violation.property == target))
 }
@@ -240,13 +238,13 @@ pub fn run_scenario_until(
     target: Option<Property>,
 ) -> SwarmResult {
     let until = scenario.until;
-    let mut world = World::new(scenario, seed);
+    let mut world = ScenarioWorld::new(scenario, seed);
     world.omit_packets();
     finish(world, until, target)
 }
 
 /// Runs `world` to the end of its scenario, which is at `until` unless it has a recovery phase.
-fn finish(mut world: World, until: Time, target: Option<Property>) -> SwarmResult {
+fn finish(mut world: ScenarioWorld, until: Time, target: Option<Property>) -> SwarmResult {
     let mut recovery = RecoveryMonitor::default();
     let mut recovery_skipped = false;
     while world.events() < MAX_EVENTS && !has_failed(&world, target) {
@@ -267,8 +265,7 @@ fn finish(mut world: World, until: Time, target: Option<Property>) -> SwarmResul
         }
         recovery.observe(&world);
         // A later step may inject a lasting fault, which restarts the check.
-        let is_final =
-            |verdict: &LivenessVerdict| !verdict.holds() || world.script.next_time().is_none();
+        let is_final = |verdict: &LivenessVerdict| !verdict.holds() || !world.has_scheduled_step();
         if recovery.verdict().is_some_and(is_final) || (late && !recovery.is_pending()) {
             break;
         }

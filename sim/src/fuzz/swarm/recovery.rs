@@ -8,10 +8,9 @@
 use raftworks_core::ServerId;
 
 use super::rng::SwarmRng;
-use crate::fault::{DiskFault, Fault};
-use crate::world::World;
-use crate::world::action::{Action, Selector};
-use crate::world::settings::{ResourceLimit, ServerOverride, Setting};
+use crate::action::{Action, DiskFault, Fault, Selector};
+use crate::scenario::ScenarioWorld;
+use crate::settings::{ResourceLimit, ServerOverride, Setting};
 
 /// Longest time from healing to the lasting faults, in microseconds. A new leader usually exists by
 /// then.
@@ -19,7 +18,11 @@ const MAX_DELAY_US: u64 = 800_000;
 
 /// Generates the recovery phase, which starts at `start_us` and injects its faults within as much
 /// time again. Returns `(time_us, action)` pairs in order.
-pub(super) fn steps(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> {
+pub(super) fn steps(
+    rng: &mut SwarmRng,
+    world: &ScenarioWorld,
+    start_us: u64,
+) -> Vec<(u64, Action)> {
     let options = &world.settings().options;
     // A follower can receive new snapshots faster than it loads them. That is an overload, not a
     // bug.
@@ -32,7 +35,7 @@ pub(super) fn steps(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u6
     steps
 }
 
-fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> {
+fn heal(rng: &mut SwarmRng, world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
     let mut generator = Generator {
         rng,
         servers: world.settings().servers,
@@ -69,7 +72,7 @@ fn heal(rng: &mut SwarmRng, world: &World, start_us: u64) -> Vec<(u64, Action)> 
         .collect()
 }
 
-fn heal_quorum(world: &World, start_us: u64) -> Vec<(u64, Action)> {
+fn heal_quorum(world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
     let mut passive = world.resolve(&Selector::All);
     passive.retain(|&id| !world.settings().server_config(id).campaigns);
     // A membership change can leave too few voters that may campaign.

@@ -1,19 +1,16 @@
 //! Parses and prints the actions in a scenario file that simulate a network attacker, such as
 //! `replay` and `forge`.
 
-use std::fmt::{self, Display, Formatter};
-
 use raftworks_core::Term;
 
 use super::Parsed;
 use super::action::{member_change, one_way, selector};
-use super::value::{MaybeQuoted, number, value_text};
-use crate::net::message::MessageKind;
+use super::value::{number, value_text};
+use crate::action::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
+use crate::message::MessageKind;
+use crate::notation::{MESSAGE_KEYWORDS, kind_keyword};
 use crate::scenario::expected_input::{InputLimit, SyntaxElement};
-use crate::scenario::keywords::{MESSAGE_KEYWORDS, kind_keyword};
 use crate::scenario::lexer::{Token, TokenCursor};
-use crate::security::attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
-use crate::security::protection::Protection;
 
 /// Keywords that start a membership change.
 const MEMBER_CHANGE_VERBS: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
@@ -107,46 +104,4 @@ fn forgery(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
         forgery.committed = line.take_word("committed");
     }
     Ok((message, forgery))
-}
-
-impl Display for Attack {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Attack::Tap { from, to } => write!(f, "tap {from} -> {to}"),
-            Attack::Replay(message) => write!(f, "replay {message}"),
-            Attack::Redirect { message, to } => write!(f, "redirect {message} to {to}"),
-            Attack::Alter { message, forgery } => write!(f, "alter {message}{forgery}"),
-            Attack::Forge { message, forgery } => write!(f, "forge {message}{forgery}"),
-            Attack::ForgeChange(change) => write!(f, "forge {change}"),
-            Attack::Hold(message) => write!(f, "hold {message}"),
-            Attack::Release(message) => write!(f, "release {message}"),
-            Attack::StealKeys(target) => write!(f, "steal-keys {target}"),
-            Attack::RenewKeys => f.write_str("rotate-keys"),
-        }
-    }
-}
-
-impl Display for MessageFilter {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let kind = kind_keyword(self.kind);
-        write!(f, "{kind} from {} to {}", self.from, self.to)
-    }
-}
-
-impl Display for Forgery {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        if let Some(term) = self.term {
-            write!(f, " in term {term}")?;
-        }
-        if let Some((key, value)) = &self.entry {
-            write!(f, " entry {}={}", MaybeQuoted(key), MaybeQuoted(value))?;
-        }
-        f.write_str(if self.committed { " committed" } else { "" })
-    }
-}
-
-impl Display for Protection {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
 }

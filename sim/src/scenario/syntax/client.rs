@@ -1,17 +1,16 @@
 //! Parses and prints the `client` lines of a scenario file, such as `client pause 10ms..20ms`.
 //! These lines configure the requests that a simulated client sends.
 
-use std::fmt::{self, Display, Formatter};
-
 use super::action::server;
-use super::value::{DisplayMicros, Percent, percentage, span, time};
+use super::value::{percentage, span, time};
 use super::{Parsed, checked};
-use crate::client::workload::{ClientSettings, MAX_KEYS};
+use crate::notation::{KEY_DISTRIBUTIONS, READ_MODES};
 use crate::rng::MILLION;
 use crate::scenario::error::nearest;
 use crate::scenario::expected_input::{InputLimit, SyntaxElement};
-use crate::scenario::keywords::{CLIENT_CLAUSES, KEY_DISTRIBUTIONS, READ_MODES, keyword_for};
+use crate::scenario::keywords::CLIENT_CLAUSES;
 use crate::scenario::lexer::TokenCursor;
+use crate::settings::{ClientSettings, MAX_KEYS};
 
 /// Default limit on the concurrent operations of an open-loop client.
 const DEFAULT_OUTSTANDING: u32 = 8;
@@ -91,39 +90,4 @@ fn keys(line: &mut TokenCursor<'_>, client: &mut ClientSettings) -> Parsed<()> {
         .take_one_of(&KEY_DISTRIBUTIONS)
         .unwrap_or(client.key_distribution);
     Ok(())
-}
-
-impl Display for ClientSettings {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let defaults = ClientSettings::default();
-        match self.open_loop_limit {
-            None => write!(f, "pause {}", self.think_time)?,
-            Some(max) => write!(f, "every {} outstanding {max}", self.think_time)?,
-        }
-        write!(f, " timeout {}", DisplayMicros(self.timeout_us))?;
-        if let Some(server) = self.colocated_with {
-            write!(f, " near {server}")?;
-        }
-        if (self.keys, self.key_distribution) != (defaults.keys, defaults.key_distribution) {
-            let distribution = keyword_for(&KEY_DISTRIBUTIONS, &self.key_distribution);
-            write!(f, " keys {} {distribution}", self.keys)?;
-        }
-        if self.reads_ppm > 0 || self.read_mode != defaults.read_mode {
-            let mode = keyword_for(&READ_MODES, &self.read_mode);
-            write!(f, " reads {} {mode}", Percent(self.reads_ppm))?;
-        }
-        if self.cas_ppm > 0 {
-            write!(f, " cas {}", Percent(self.cas_ppm))?;
-        }
-        if !self.retry {
-            f.write_str(" retry off")?;
-        }
-        if self.duplicate_ppm > 0 {
-            write!(f, " duplicate {}", Percent(self.duplicate_ppm))?;
-        }
-        if self.abandon_ppm > 0 {
-            write!(f, " abandon {}", Percent(self.abandon_ppm))?;
-        }
-        Ok(())
-    }
 }

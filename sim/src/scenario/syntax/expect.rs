@@ -8,16 +8,17 @@ use raftworks_core::{Index, Term, Time};
 use super::action::{selector, server};
 use super::option::servers;
 use super::step::trigger;
-use super::value::{DisplayMicros, MaybeQuoted, number, time, value_text};
+use super::value::{number, time, value_text};
 use super::{Parsed, checked, terms};
+use crate::action::Selector;
 use crate::check::safety::{PROPERTIES, Property};
+use crate::notation::{DisplayMicros, MaybeQuoted, keyword_for};
 use crate::scenario::error::{ParseError, nearest};
 use crate::scenario::expected_input::{InputLimit, SyntaxElement};
-use crate::scenario::keywords::{CONDITIONS, COUNTS, keyword_for};
+use crate::scenario::keywords::{CONDITIONS, COUNTS};
 use crate::scenario::lexer::{Token, TokenCursor};
 use crate::scenario::validate::ReferenceKind;
 use crate::scenario::{Condition, Expectation, ServerScope, TimeConstraint};
-use crate::world::action::Selector;
 
 /// Parses the rest of a line after the `expect` keyword.
 pub(super) fn expectation(line: &mut TokenCursor<'_>) -> Parsed<Expectation> {

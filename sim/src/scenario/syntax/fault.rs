@@ -1,20 +1,15 @@
 //! Parses and prints the actions in a scenario file that inject a fault into a network link, a
 //! server, a disk or a clock. Examples are `crash` and `delay`.
 
-use std::fmt::{self, Display, Formatter};
-
 use raftworks_core::Index;
 
 use super::Parsed;
 use super::action::{message, one_way, selector};
-use super::value::{
-    DisplayMicros, Percent, delay_distribution, number, percentage, positive_time_us,
-};
-use crate::fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
+use super::value::{delay_distribution, number, percentage, positive_time_us};
+use crate::action::{Action, ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 use crate::scenario::expected_input::SyntaxElement;
 use crate::scenario::keywords::{CLOCK_FAULTS, DISK_FAULTS};
 use crate::scenario::lexer::TokenCursor;
-use crate::world::action::Action;
 
 /// Parses the arguments of `crash`.
 pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
@@ -135,74 +130,4 @@ fn rate(line: &mut TokenCursor<'_>) -> Parsed<u32> {
         let rate = whole.parse::<u32>().ok()? * 10 + tenth.parse::<u32>().ok()?;
         Some(rate).filter(|rate| *rate <= MAX_PERMILLE)
     })
-}
-
-impl Display for Fault {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Fault::Clog { from, to } => write!(f, "clog {from} -> {to}"),
-            Fault::Unclog { from, to } => write!(f, "unclog {from} -> {to}"),
-            Fault::Flap {
-                from,
-                to,
-                duty_cycle,
-            } => {
-                let (period, up) = (
-                    DisplayMicros(duty_cycle.period_us),
-                    Percent(duty_cycle.up_ppm),
-                );
-                write!(f, "flap {from} -> {to} every {period} up {up}")
-            }
-            Fault::Shape(Topology::Bridge(target)) => write!(f, "bridge {target}"),
-            Fault::Shape(Topology::Ring) => f.write_str("ring"),
-            Fault::Shape(Topology::Chain) => f.write_str("chain"),
-            Fault::Delay(id, us) => write!(f, "delay {id} by {}", DisplayMicros(*us)),
-            Fault::Deliver(id) => write!(f, "deliver {id}"),
-            Fault::Crash { target, surviving } => write!(f, "crash {target}{surviving}"),
-            Fault::Slow { target, us: 0 } => write!(f, "slow {target} off"),
-            Fault::Slow { target, us } => write!(f, "slow {target} {}", DisplayMicros(*us)),
-            Fault::Backup(target) => write!(f, "backup {target}"),
-            Fault::RollBack(target) => write!(f, "rollback {target}"),
-            Fault::Disk { target, fault } => write!(f, "disk {target} {fault}"),
-            Fault::Clock { target, fault } => write!(f, "clock {target} {fault}"),
-        }
-    }
-}
-
-impl Display for SurvivingWrites {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self.writes {
-            0 => {}
-            u32::MAX => f.write_str(" keeping all")?,
-            writes => write!(f, " keeping {writes}")?,
-        }
-        f.write_str(if self.torn { " torn" } else { "" })
-    }
-}
-
-impl Display for DiskFault {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            DiskFault::Latency(latency) => write!(f, "latency {latency}"),
-            DiskFault::Stuck => f.write_str("stuck"),
-            DiskFault::Full => f.write_str("full"),
-            DiskFault::Failing => f.write_str("failing"),
-            DiskFault::Lying => f.write_str("lying"),
-            DiskFault::Corrupt => f.write_str("corrupt"),
-            DiskFault::Truncate(index) => write!(f, "truncate {index}"),
-            DiskFault::Healthy => f.write_str("ok"),
-        }
-    }
-}
-
-impl Display for ClockFault {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            // Converting parts per thousand to parts per million is exact.
-            ClockFault::Rate(permille) => write!(f, "rate {}", Percent(permille * 1_000)),
-            ClockFault::Ahead(us) => write!(f, "ahead {}", DisplayMicros(*us)),
-            ClockFault::Back(us) => write!(f, "back {}", DisplayMicros(*us)),
-            ClockFault::Reset => f.write_str("reset"),
-        }
-    }
 }

@@ -20,25 +20,27 @@ mod value;
 use std::borrow::Cow;
 use std::fmt::{self, Display, Formatter};
 
-use action::{action, endpoints, link_change, server};
-use client::client;
-use expect::expectation;
-use option::{heartbeat, members, option, rule, server_override};
 use raftworks_core::{ServerId, Term};
-use step::step;
-use value::{delay_distribution, number, percentage, quoted_text, span, time};
 
-pub(super) use self::value::Quoted;
-pub use self::value::{DisplayMicros, OrOff, Percent, parse_time};
 use super::error::ParseError;
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
 use super::validate::{Reference, ReferenceKind, validate};
 use super::{InitialLink, Scenario};
-use crate::replay::run::RunAction;
-use crate::world::action::Action;
-use crate::world::settings::{ClusterSettings, InitialLog, MAX_SERVERS, Setting};
+use crate::action::Action;
+use crate::notation::{DisplayMicros, Percent};
+use crate::scenario::syntax_tree::RunAction;
+use crate::settings::{ClusterSettings, InitialLog, MAX_SERVERS, Setting};
+use action::{action, endpoints, link_change, server};
+use client::client;
+use expect::expectation;
+use option::{heartbeat, members, option, rule, server_override};
+use step::step;
+use value::{delay_distribution, number, percentage, quoted_text, span, time};
+
+pub use self::value::parse_time;
+pub(super) use crate::notation::Quoted;
 
 /// Maximum size of the input text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64 * 1024;
@@ -273,7 +275,7 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
         "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
         "disk" => cluster.disk = delay_distribution(line)?,
         "application" => {
-            let names = crate::net::APPLICATIONS.map(|name| (name, name));
+            let names = crate::settings::APPLICATIONS.map(|name| (name, name));
             cluster.application = Some(line.require_one_of(SyntaxElement::Application, &names)?);
         }
         "client" => {

@@ -2,22 +2,17 @@
 //! (`1 2 3 learners 4`), options for all servers, and options for a single server
 //! (`3 campaign off`).
 
-use std::fmt::{self, Display, Formatter};
-
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 
 use super::action::server;
-use super::value::{DisplayMicros, Percent, number, percentage, positive_time_us, span, time};
+use super::value::{number, percentage, positive_time_us, span, time};
 use super::{Parsed, checked};
+use crate::notation::LIMIT_KEYWORDS;
 use crate::scenario::expected_input::{Expected, InputLimit, SyntaxElement};
-use crate::scenario::keywords::{LIMITS, OPTIONS, OVERRIDES, keyword_for};
+use crate::scenario::keywords::{OPTIONS, OVERRIDES};
 use crate::scenario::lexer::TokenCursor;
 use crate::scenario::validate::ReferenceKind;
-use crate::security::protection::PROTECTIONS;
-use crate::world::rule::Rule;
-use crate::world::settings::{
-    DelayDistribution, MAX_SERVERS, MemberSettings, ServerOverride, Setting,
-};
+use crate::settings::{MAX_SERVERS, MemberSettings, PROTECTIONS, Rule, ServerOverride, Setting};
 
 /// Parses a configuration, such as `1 2 3 learners 4 quorums 2 2`.
 pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
@@ -163,7 +158,7 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "poll-delay" => Setting::PollDelay(time(line)?.0),
         "api-fuzzing" => Setting::ApiFuzzing(on_or_off(line)?),
         "limit" => {
-            let limit = line.require_one_of(SyntaxElement::LimitName, &LIMITS)?;
+            let limit = line.require_one_of(SyntaxElement::LimitName, &LIMIT_KEYWORDS)?;
             let is_valid = |n: &u64| (1..1 << 32).contains(n);
             let max = line.require(SyntaxElement::Maximum, |word| {
                 word.parse().ok().filter(is_valid)
@@ -214,95 +209,4 @@ fn backoff(line: &mut TokenCursor<'_>) -> Parsed<Backoff> {
     } else {
         Backoff::Both { min_us, max_us }
     })
-}
-
-impl Display for MemberSettings {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let list = |ids: &[ServerId]| {
-            let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
-            ids.join(" ")
-        };
-        f.write_str(&list(&self.voters))?;
-        if !self.learners.is_empty() {
-            write!(f, " learners {}", list(&self.learners))?;
-        }
-        match self.quorums {
-            Some(quorums) => write!(f, " quorums {} {}", quorums.election, quorums.commit),
-            None => Ok(()),
-        }
-    }
-}
-
-/// Formats the option and its value, such as `pre-vote on`.
-impl Display for Setting {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match *self {
-            Setting::PreVote(on) => write!(f, "pre-vote {}", on_off_keyword(on)),
-            Setting::CheckQuorum(on) => write!(f, "check-quorum {}", on_off_keyword(on)),
-            Setting::Stickiness(on) => write!(f, "stickiness {}", on_off_keyword(on)),
-            Setting::CatchUp(on) => write!(f, "catch-up {}", on_off_keyword(on)),
-            Setting::Lease(None) => f.write_str("lease off"),
-            Setting::Lease(Some(drift)) => write!(f, "lease drift {}", Percent(drift)),
-            Setting::Backoff(Backoff::Redraw) => f.write_str("backoff redraw"),
-            Setting::Backoff(Backoff::Exponential) => f.write_str("backoff exponential"),
-            Setting::Backoff(Backoff::CandidateRange { min_us, max_us }) => {
-                write!(
-                    f,
-                    "backoff candidates {}",
-                    DelayDistribution::between(min_us, max_us)
-                )
-            }
-            Setting::Backoff(Backoff::Both { min_us, max_us }) => {
-                write!(
-                    f,
-                    "backoff both {}",
-                    DelayDistribution::between(min_us, max_us)
-                )
-            }
-            Setting::Batch(entries) => write!(f, "batch {entries}"),
-            Setting::Window(messages) => write!(f, "window {messages}"),
-            Setting::Snapshots(None) => f.write_str("snapshots off"),
-            Setting::Snapshots(Some(every)) => write!(f, "snapshots {every}"),
-            Setting::Trailing(entries) => write!(f, "trailing {entries}"),
-            Setting::Chunk(bytes) => write!(f, "chunk {bytes}"),
-            Setting::ReadTimeout(us) => write!(f, "read-timeout {}", DisplayMicros(us)),
-            Setting::Limit(limit, max) => {
-                write!(f, "limit {} {max}", keyword_for(&LIMITS, &limit))
-            }
-            Setting::Apply(us) => write!(f, "apply {}", DisplayMicros(us)),
-            Setting::Load(us) => write!(f, "load {}", DisplayMicros(us)),
-            Setting::PollDelay(us) => write!(f, "poll-delay {}", DisplayMicros(us)),
-            Setting::ApiFuzzing(on) => write!(f, "api-fuzzing {}", on_off_keyword(on)),
-            Setting::Override(server, server_override) => {
-                write!(f, "server {server} {server_override}")
-            }
-            Setting::Rule(rule, on) => write!(f, "rule {} {}", rule.name(), on_off_keyword(on)),
-            Setting::ElectionTimeout(span) => write!(f, "election-timeout {span}"),
-            Setting::Heartbeat(us) => write!(f, "heartbeat {}", DisplayMicros(us)),
-            Setting::Protection(protection) => write!(f, "protection {protection}"),
-        }
-    }
-}
-
-/// Formats the override without its server, such as `campaign off`.
-impl Display for ServerOverride {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match *self {
-            ServerOverride::ElectionTimeout(span) => Setting::ElectionTimeout(span).fmt(f),
-            ServerOverride::Heartbeat(us) => Setting::Heartbeat(us).fmt(f),
-            ServerOverride::PreVote(on) => Setting::PreVote(on).fmt(f),
-            ServerOverride::CheckQuorum(on) => Setting::CheckQuorum(on).fmt(f),
-            ServerOverride::Stickiness(on) => Setting::Stickiness(on).fmt(f),
-            ServerOverride::Apply(us) => Setting::Apply(us).fmt(f),
-            ServerOverride::Load(us) => Setting::Load(us).fmt(f),
-            ServerOverride::Rule(rule, on) => {
-                write!(f, "rule {} {}", rule.name(), on_off_keyword(on))
-            }
-            ServerOverride::Campaign(on) => write!(f, "campaign {}", on_off_keyword(on)),
-        }
-    }
-}
-
-fn on_off_keyword(on: bool) -> &'static str {
-    if on { "on" } else { "off" }
 }

@@ -7,10 +7,11 @@ use raftworks_core::Index;
 
 use super::Parsed;
 use super::action::{action, selector};
-use super::value::{DisplayMicros, Quoted, is_name, number, positive_time_us, quoted_text, time};
-use crate::client::ClientId;
+use super::value::{is_name, number, positive_time_us, quoted_text, time};
+use crate::kv::ClientId;
+use crate::notation::{DisplayMicros, Quoted, VERBS, keyword_for};
 use crate::scenario::expected_input::SyntaxElement;
-use crate::scenario::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS, VERBS, keyword_for};
+use crate::scenario::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS};
 use crate::scenario::lexer::TokenCursor;
 use crate::scenario::validate::ReferenceKind;
 use crate::scenario::{

@@ -1,17 +1,15 @@
 //! Parses and prints literals: numbers, names, strings, times and percentages. Decimals are
 //! converted exactly, without floating point.
 
-use std::fmt::{self, Display, Formatter, Write as _};
-
 use raftworks_core::Time;
 
 use super::{Parsed, checked};
-use crate::node::command;
-use crate::rng::MILLION;
+use crate::kv;
+use crate::notation::SELECTORS;
+use crate::rng::{DelayDistribution, MILLION};
 use crate::scenario::expected_input::{InputLimit, SyntaxElement};
-use crate::scenario::keywords::{RESERVED, SELECTORS};
+use crate::scenario::keywords::RESERVED;
 use crate::scenario::lexer::{Token, TokenCursor};
-use crate::world::settings::{DelayDistribution, DistributionShape};
 
 const MAX_TEXT_CHARS: u64 = 500;
 const MAX_NAME_CHARS: usize = 32;
@@ -48,7 +46,7 @@ pub(super) fn quoted_text(line: &mut TokenCursor<'_>) -> Parsed<String> {
 
 /// Parses a key or value, given as a word or a quoted string.
 pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: InputLimit) -> Parsed<String> {
-    let max_bytes = command::MAX_TEXT_BYTES;
+    let max_bytes = kv::MAX_TEXT_BYTES;
     let text = match line.peek() {
         Some(Token::Word(text)) => Some((*text).to_owned()),
         Some(Token::Text(text)) => Some(text.clone().into_owned()),
@@ -154,88 +152,4 @@ fn scaled(number: &str, unit: u64) -> Option<u64> {
     let total = whole.checked_mul(scale)?.checked_add(fraction)?;
     let total = total.checked_mul(unit)?;
     total.is_multiple_of(scale).then_some(total / scale)
-}
-
-/// Displays a duration in microseconds in the largest unit that is exact: `2s`, `150ms` or `7us`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct DisplayMicros(pub u64);
-
-impl Display for DisplayMicros {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self.0 {
-            us if us % 1_000_000 == 0 => write!(f, "{}s", us / 1_000_000),
-            us if us % 1_000 == 0 => write!(f, "{}ms", us / 1_000),
-            us => write!(f, "{us}us"),
-        }
-    }
-}
-
-/// Displays a number, or `off` for 0.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct OrOff(pub u64);
-
-impl Display for OrOff {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self.0 {
-            0 => f.write_str("off"),
-            number => number.fmt(f),
-        }
-    }
-}
-
-/// Displays parts per million as a percentage, such as `0.1%`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Percent(pub u32);
-
-impl Display for Percent {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (whole, fraction) = (self.0 / 10_000, self.0 % 10_000);
-        if fraction == 0 {
-            return write!(f, "{whole}%");
-        }
-        let digits = format!("{fraction:04}");
-        write!(f, "{whole}.{}%", digits.trim_end_matches('0'))
-    }
-}
-
-impl Display for DelayDistribution {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (from, to) = (DisplayMicros(self.min_us), DisplayMicros(self.max_us));
-        match self.shape {
-            DistributionShape::LogNormal => write!(f, "{from}~{to}"),
-            DistributionShape::Uniform if self.min_us == self.max_us => from.fmt(f),
-            DistributionShape::Uniform => write!(f, "{from}..{to}"),
-        }
-    }
-}
-
-/// Displays a key or value, quoting it if necessary.
-pub(super) struct MaybeQuoted<'a>(pub(super) &'a str);
-
-impl Display for MaybeQuoted<'_> {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '/' | '+');
-        if !self.0.is_empty() && self.0.chars().all(plain) {
-            return f.write_str(self.0);
-        }
-        Quoted(self.0).fmt(f)
-    }
-}
-
-/// Displays a string in quotes, escaping quotes, backslashes and line breaks.
-pub(in crate::scenario) struct Quoted<'a>(pub(in crate::scenario) &'a str);
-
-impl Display for Quoted<'_> {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_char('"')?;
-        for c in self.0.chars() {
-            match c {
-                '"' | '\\' => write!(f, "\\{c}")?,
-                '\n' => f.write_str("\\n")?,
-                '\r' => f.write_str("\\r")?,
-                c => f.write_char(c)?,
-            }
-        }
-        f.write_char('"')
-    }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use cpu_time::ThreadTime;
 use raftworks_core::Time;
 use raftworks_sim::{
-    ClientSettings, ClusterSettings, DelayDistribution, EventKind, Packet, Scenario, World,
+    ClientSettings, ClusterSettings, DelayDistribution, EventKind, Packet, Scenario, ScenarioWorld,
 };
 
 use crate::heartbeats::{HEARTBEAT_INTERVAL, LATENCY, NODES};
@@ -28,12 +28,12 @@ fn cluster() -> ClusterSettings {
     cluster
 }
 
-fn world(cluster: ClusterSettings, seed: u64) -> World {
+fn world(cluster: ClusterSettings, seed: u64) -> ScenarioWorld {
     let scenario = Scenario {
         cluster,
         ..Scenario::default()
     };
-    World::new(Arc::new(scenario), seed)
+    ScenarioWorld::new(Arc::new(scenario), seed)
 }
 
 /// Simulates a cluster without clients and returns the number of Raft messages delivered.
@@ -67,7 +67,7 @@ pub fn print_commits() {
         ];
         let mut world = world(busy, round);
         let start = ThreadTime::now();
-        let committed = |world: &World| {
+        let committed = |world: &ScenarioWorld| {
             let hosts = world.hosts().iter();
             hosts.map(|host| host.node().commit_index().0).max()
         };

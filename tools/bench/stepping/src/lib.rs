@@ -5,19 +5,19 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use raftworks_sim::{Scenario, World};
+use raftworks_sim::{Scenario, ScenarioWorld};
 
 const BUSY: &str = include_str!("../../../../sim/examples/busy.raft");
 
 thread_local! {
-    static WORLD: RefCell<Option<World>> = const { RefCell::new(None) };
+    static WORLD: RefCell<Option<ScenarioWorld>> = const { RefCell::new(None) };
 }
 
 /// Starts a new simulation with the given seed.
 #[unsafe(no_mangle)]
 pub extern "C" fn reset(seed: u64) {
     let world = Scenario::parse(BUSY).ok().map(|busy| {
-        let mut world = World::new(Arc::new(busy), seed);
+        let mut world = ScenarioWorld::new(Arc::new(busy), seed);
         world.omit_packets();
         world
     });

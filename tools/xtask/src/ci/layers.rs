@@ -16,9 +16,8 @@ use serde_json::Value;
 use crate::TaskResult;
 use crate::process::{cargo, files_in, output};
 
-/// The crates that may have cycles. The core's modules are the parts of one state machine. The
-/// simulator's `World` is still implemented across its network, host and client modules.
-const EXEMPT_CRATES: [&str; 2] = ["raftworks-core", "raftworks-sim"];
+/// The crate that may have cycles: its modules are the parts of one state machine.
+const EXEMPT_CRATE: &str = "raftworks-core";
 
 /// Checks every crate of the workspace. The error lists the cycles.
 pub(super) fn check() -> TaskResult {
@@ -40,7 +39,7 @@ fn crate_roots() -> TaskResult<Vec<PathBuf>> {
     let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
     let mut roots = Vec::new();
     for package in metadata["packages"].as_array().into_iter().flatten() {
-        if EXEMPT_CRATES.iter().any(|name| package["name"] == *name) {
+        if package["name"] == EXEMPT_CRATE {
             continue;
         }
         let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());

@@ -1,7 +1,8 @@
 //! The commands in the context menu of a selected server, link, message or client.
 
 use raftworks_sim::{
-    Action, Client, EventKind, Fault, Host, LinkChange, MemberChange, Selector, ServerId, World,
+    Action, Client, EventKind, Fault, Host, LinkChange, MemberChange, ScenarioWorld, Selector,
+    ServerId,
 };
 
 use super::{CommandCategory, CommandItem, UiCommand, next_write};
@@ -14,13 +15,13 @@ use crate::selection::Selection;
 ///
 /// The remaining controls are in the panel that
 /// [`UiChange::ShowControls`](crate::app::state::UiChange::ShowControls) opens.
-pub fn context_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
+pub fn context_commands(world: &ScenarioWorld, selection: Selection) -> Vec<CommandItem> {
     let mut items = selection_commands(world, selection);
     items.retain(|item| item.command.is_supported(world));
     items
 }
 
-fn selection_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
+fn selection_commands(world: &ScenarioWorld, selection: Selection) -> Vec<CommandItem> {
     match selection {
         _ if world.is_recording() => Vec::new(),
         Selection::Server(id) => {
@@ -92,7 +93,7 @@ fn selection_commands(world: &World, selection: Selection) -> Vec<CommandItem> {
 
 /// Returns a server's commands, whether or not they are possible. Those that come and go during
 /// playback are last, so that the others do not move under the pointer.
-fn server_commands(world: &World, host: &Host) -> Vec<CommandItem> {
+fn server_commands(world: &ScenarioWorld, host: &Host) -> Vec<CommandItem> {
     let id = host.id();
     let item = |label, key, action: fn(Selector) -> Action| {
         CommandItem::act(&label, key, [action(Selector::Server(id))])
@@ -128,7 +129,7 @@ fn server_commands(world: &World, host: &Host) -> Vec<CommandItem> {
 
 /// Returns whether an item for server `id` would have an effect, by trying it on a copy of the
 /// cluster.
-fn is_possible(world: &World, id: ServerId, item: &CommandItem) -> bool {
+fn is_possible(world: &ScenarioWorld, id: ServerId, item: &CommandItem) -> bool {
     let UiCommand::Act(actions) = &item.command else {
         return true;
     };
@@ -150,7 +151,7 @@ fn is_possible(world: &World, id: ServerId, item: &CommandItem) -> bool {
 
 /// Returns the command that sends a write to server `id`. The user's client has one request in
 /// flight at a time, so it first stops waiting for any other.
-fn write_here(world: &World, id: ServerId) -> CommandItem {
+fn write_here(world: &ScenarioWorld, id: ServerId) -> CommandItem {
     let ((key, value), to) = (next_write(world), Some(Selector::Server(id)));
     let pending = world.clients().first().and_then(Client::current);
     let actions = pending.map(|_| Action::Abandon).into_iter();
@@ -159,7 +160,7 @@ fn write_here(world: &World, id: ServerId) -> CommandItem {
 }
 
 /// Returns the command that cuts all of a server's links, or restores them if all are cut.
-fn isolate_or_reconnect(world: &World, id: ServerId) -> CommandItem {
+fn isolate_or_reconnect(world: &ScenarioWorld, id: ServerId) -> CommandItem {
     let mut others = world
         .hosts()
         .iter()
@@ -177,7 +178,7 @@ fn isolate_or_reconnect(world: &World, id: ServerId) -> CommandItem {
     }
 }
 
-fn membership_commands(world: &World, id: ServerId) -> Vec<CommandItem> {
+fn membership_commands(world: &ScenarioWorld, id: ServerId) -> Vec<CommandItem> {
     let item = |label, change: fn(Selector) -> MemberChange| {
         let change = change(Selector::Server(id));
         CommandItem::act(&label, "", [Action::Change { change, by: None }])
@@ -200,17 +201,17 @@ fn membership_commands(world: &World, id: ServerId) -> Vec<CommandItem> {
     }
 }
 
-fn is_cut(world: &World, from: ServerId, to: ServerId) -> bool {
+fn is_cut(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
     world.link(from, to).is_some_and(|link| link.cut)
 }
 
 /// Returns whether any link between two servers is cut.
-pub fn has_cut_links(world: &World) -> bool {
+pub fn has_cut_links(world: &ScenarioWorld) -> bool {
     let ids = || world.hosts().iter().map(Host::id);
     ids().any(|from| ids().any(|to| is_cut(world, from, to)))
 }
 
-fn link_commands(world: &World, a: ServerId, b: ServerId) -> Vec<CommandItem> {
+fn link_commands(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Vec<CommandItem> {
     let (one, other) = (|| Selector::Server(a), || Selector::Server(b));
     let change = |change: LinkChange| {
         [(one(), other()), (other(), one())].map(|(from, to)| Action::SetLink { from, to, change })

@@ -16,7 +16,7 @@ mod palette;
 pub use context_menu::{context_commands, has_cut_links};
 pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
-use raftworks_sim::{Action, CommandKind, Invocation, Rule, World};
+use raftworks_sim::{Action, CommandKind, Invocation, Rule, ScenarioWorld};
 
 use crate::app::state::{Dialog, Panel, RECORDING_PANELS, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
@@ -64,7 +64,7 @@ pub enum UiCommand {
 
 impl UiCommand {
     /// Returns the health check's note to show beside the command, such as "Leaves no majority".
-    pub fn health_note(&self, world: &World) -> Option<String> {
+    pub fn health_note(&self, world: &ScenarioWorld) -> Option<String> {
         match self {
             UiCommand::Act(actions) => health_note(world, actions),
             _ => None,
@@ -111,7 +111,7 @@ impl UiCommand {
 
     /// Returns whether the servers of `world` support the command. A running external
     /// implementation has only some of the actions, and none of the views that depend on the core.
-    pub fn is_supported(&self, world: &World) -> bool {
+    pub fn is_supported(&self, world: &ScenarioWorld) -> bool {
         let has_writes = || {
             let (key, value, to) = (String::new(), String::new(), None);
             world.supports(&Action::Write { key, value, to })
@@ -254,7 +254,7 @@ impl CommandItem {
 ///
 /// The key is that of the user's last completed operation, or `x`. The value is one more than the
 /// highest number that any server stores under that key, or that the user is still writing.
-pub fn next_write(world: &World) -> (String, String) {
+pub fn next_write(world: &ScenarioWorld) -> (String, String) {
     let user = world.clients().first();
     let last = user.and_then(|client| client.last_completed());
     let key = last

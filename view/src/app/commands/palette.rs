@@ -1,7 +1,7 @@
 //! The command palette (`/`): collects all available commands and filters them by a search query.
 
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Rule, Run, Selector, ServerId, Setting, World};
+use raftworks_sim::{Action, Rule, Run, ScenarioWorld, Selector, ServerId, Setting};
 
 use super::{CommandCategory, CommandItem, UiCommand, context_commands, global_commands};
 use crate::app::state::{Tab, UiChange};
@@ -92,7 +92,7 @@ fn cluster_commands(run: &Run) -> Vec<CommandItem> {
 }
 
 /// Returns the command that toggles `rule`. Its keywords are the symptoms of disabling the rule.
-fn rule_command(world: &World, rule: Rule) -> CommandItem {
+fn rule_command(world: &ScenarioWorld, rule: Rule) -> CommandItem {
     let text = describe::rule_text(rule);
     let is_enabled = world.settings().options.rules.is_enabled(rule);
     CommandItem {

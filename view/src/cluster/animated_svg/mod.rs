@@ -10,7 +10,7 @@ mod steps;
 
 use std::fmt::Write as _;
 
-use raftworks_sim::{Run, Time, World};
+use raftworks_sim::{Run, ScenarioWorld, Time};
 pub use scene::ImageSubject;
 use scene::Scene;
 use sprite::{AnimationSheet, Keyframe, Sprite};
@@ -211,7 +211,7 @@ impl Recorder {
     }
 
     /// Records the current caption and returns its text.
-    fn record_caption(&mut self, world: &World) -> String {
+    fn record_caption(&mut self, world: &ScenarioWorld) -> String {
         let text = world
             .caption()
             .map(|caption| emphasis::plain(&caption.text));
@@ -225,7 +225,7 @@ impl Recorder {
     /// `from` and `until` are its bounds in simulated time.
     fn record_interval(
         &mut self,
-        world: &World,
+        world: &ScenarioWorld,
         draw_options: DrawOptions<'_>,
         shown: (f64, f64),
         (from, until): (Time, Time),
@@ -332,7 +332,7 @@ impl Recorder {
 }
 
 /// Returns the opacity of a part at `time`. Only messages fade.
-fn opacity(world: &World, part: &SvgPart, time: Time) -> f64 {
+fn opacity(world: &ScenarioWorld, part: &SvgPart, time: Time) -> f64 {
     let Motion::Message(id) = part.motion else {
         return 1.0;
     };

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Run, Time, World};
+use raftworks_sim::{Run, ScenarioWorld, Time};
 
 use crate::cluster::logs::LogTable;
 use crate::cluster::{
@@ -78,7 +78,7 @@ impl Scene {
         }
     }
 
-    pub(super) fn parts(&self, world: &World, options: &DrawOptions<'_>) -> Vec<SvgPart> {
+    pub(super) fn parts(&self, world: &ScenarioWorld, options: &DrawOptions<'_>) -> Vec<SvgPart> {
         match self {
             Scene::Cluster(layout) => draw_cluster(world, layout, options),
             Scene::Logs(table) => table.parts(world),
@@ -87,7 +87,12 @@ impl Scene {
     }
 
     /// Returns the translation of `part` at `time`, or `None` if it has none.
-    pub(super) fn position_of(&self, world: &World, part: &SvgPart, time: Time) -> Option<Point> {
+    pub(super) fn position_of(
+        &self,
+        world: &ScenarioWorld,
+        part: &SvgPart,
+        time: Time,
+    ) -> Option<Point> {
         match self {
             Scene::Cluster(layout) => position_of(world, layout, part, AnimationFrame::at(time)),
             Scene::Sequence(sequence) if part.key == sequence.overlay.key => {

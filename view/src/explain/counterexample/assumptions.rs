@@ -4,8 +4,8 @@
 //! things that happened. Whether one of them caused the violation is not examined.
 
 use raftworks_sim::{
-    Action, ClockFault, DataLoss, DiskFault, EventKind, Fault, Host, MarkKind, Rule, Run, ServerId,
-    World,
+    Action, ClockFault, DataLoss, DiskFault, EventKind, Fault, Host, MarkKind, Rule, Run,
+    ScenarioWorld, ServerId,
 };
 
 use crate::explain::news::describe_data_loss;
@@ -108,7 +108,7 @@ pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumptio
 }
 
 /// Returns the assumptions that the latest event of `world` breaks.
-fn broken_by_last_event(world: &World) -> Vec<BrokenAssumption> {
+fn broken_by_last_event(world: &ScenarioWorld) -> Vec<BrokenAssumption> {
     let Some(EventKind::Acted {
         action,
         groups,
@@ -142,7 +142,7 @@ fn broken_by_last_event(world: &World) -> Vec<BrokenAssumption> {
 }
 
 /// Returns the clocks that run at a wrong rate, if two rates differ by more than the bound.
-fn drifting_clocks(world: &World) -> Option<BrokenAssumption> {
+fn drifting_clocks(world: &ScenarioWorld) -> Option<BrokenAssumption> {
     let hosts = world.hosts().iter();
     let rates = hosts.clone().map(|host| host.clock().rate_permille());
     let (slowest, fastest) = (rates.clone().min()?, rates.max()?);
@@ -156,7 +156,7 @@ fn drifting_clocks(world: &World) -> Option<BrokenAssumption> {
 
 /// Returns whether two clocks that differ by `error` after `period` exceed the drift bound. Only
 /// lease reads assume a bound (dissertation §6.4.1).
-fn exceeds_drift_bound(world: &World, error: u64, period: u64) -> bool {
+fn exceeds_drift_bound(world: &ScenarioWorld, error: u64, period: u64) -> bool {
     let Some(bound_ppm) = world.settings().options.lease_drift_ppm else {
         return false;
     };

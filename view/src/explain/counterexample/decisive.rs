@@ -9,7 +9,7 @@
 //! with the same actions. Random choices are keyed by their cause, so the rule is the only
 //! difference between the replay and the original.
 
-use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Violation, World};
+use raftworks_sim::{Action, Rule, Run, Scenario, ScenarioWorld, Setting, Violation};
 
 use crate::scenarios::rule_examples::example;
 
@@ -65,7 +65,7 @@ fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
         .iter()
         .filter(|recorded| recorded.number >= moment)
         .peekable();
-    let is_violated = |world: &World| {
+    let is_violated = |world: &ScenarioWorld| {
         let mut all = world.violations().iter();
         all.any(|other| other.property == violation.property)
     };

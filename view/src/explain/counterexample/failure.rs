@@ -4,7 +4,7 @@
 
 use std::cmp::Reverse;
 
-use raftworks_sim::{Property, Run, Time, Violation, World};
+use raftworks_sim::{Property, Run, ScenarioWorld, Time, Violation};
 
 /// How far to simulate past the first violation in search of a harmful one, in virtual
 /// microseconds.
@@ -59,7 +59,7 @@ fn impact(property: Property) -> Impact {
 }
 
 /// Returns the earliest of the most serious violations in `world`.
-pub fn worst_violation(world: &World) -> Option<&Violation> {
+pub fn worst_violation(world: &ScenarioWorld) -> Option<&Violation> {
     most_serious(world.violations())
 }
 

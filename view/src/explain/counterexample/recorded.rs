@@ -4,7 +4,7 @@
 //! and marks each step that violated a property. It predicts no consequences.
 
 use raftworks_sim::check::liveness::{self, LivenessFailure};
-use raftworks_sim::external::ReportedFailure;
+use raftworks_sim::recording::ReportedFailure;
 use raftworks_sim::{Event, EventKind, Note, Run, ServerId, Violation, ViolationDetail};
 
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Action, Rule, Run, Setting, World};
+use raftworks_sim::{Action, Rule, Run, ScenarioWorld, Setting};
 
 use super::decisive::{bisect, demonstrated_rule};
 
@@ -38,7 +38,7 @@ pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
 fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
     let scenario = run.scenario();
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
-    let mut world = World::new(Arc::clone(scenario), run.seed());
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), run.seed());
     checker.observe(&world);
     while world.next_time().is_some_and(|time| time <= scenario.until) {
         if world.events() == moment {

@@ -2,8 +2,8 @@
 //! by relevance, and the best ones are shown to the user as a counterexample.
 
 use raftworks_sim::{
-    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Role, Run, ServerId,
-    Term, Time, ViolationDetail, World,
+    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Role, Run, ScenarioWorld,
+    ServerId, Term, Time, ViolationDetail,
 };
 
 use crate::describe;
@@ -40,7 +40,7 @@ pub(super) enum Repair {
 }
 
 /// Returns the repairs that `world` needs.
-fn faults(world: &World) -> Vec<Repair> {
+fn faults(world: &ScenarioWorld) -> Vec<Repair> {
     let down = world.hosts().iter().filter(|host| !host.is_up());
     let is_cut = world.links().any(|link| link.cut);
     let restarts = down.map(|host| Repair::Restart(host.id()));
@@ -49,7 +49,7 @@ fn faults(world: &World) -> Vec<Repair> {
 
 impl KeyEvent {
     /// Creates the key event for `event`, which led to `world`. `before` lists the earlier faults.
-    fn new(event: &Event, world: &World, before: &[Repair]) -> KeyEvent {
+    fn new(event: &Event, world: &ScenarioWorld, before: &[Repair]) -> KeyEvent {
         let is_partition = matches!(
             event.kind,
             EventKind::Acted {

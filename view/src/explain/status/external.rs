@@ -3,12 +3,12 @@
 //! The status of our own core relies on its rules and its internal state. This one states only who
 //! leads and who has stopped.
 
-use raftworks_sim::{Host, ServerId, World};
+use raftworks_sim::{Host, ScenarioWorld, ServerId};
 
 use crate::{about_servers, i18n, t};
 
 /// Returns a headline and its details.
-pub fn observed_status(world: &World) -> (String, String) {
+pub fn observed_status(world: &ScenarioWorld) -> (String, String) {
     let ids = |is_included: fn(&Host) -> bool| -> Vec<ServerId> {
         let hosts = world.hosts().iter();
         hosts

@@ -2,8 +2,8 @@
 //! them.
 
 use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
-use raftworks_sim::check::availability::QuorumAnalysis;
-use raftworks_sim::{ServerId, World};
+use raftworks_sim::world::availability::QuorumAnalysis;
+use raftworks_sim::{ScenarioWorld, ServerId};
 
 use super::Claim;
 use crate::describe::{number_word, servers_or_count};
@@ -25,7 +25,7 @@ pub enum Route {
 }
 
 /// Returns the claim that states `fault`.
-pub(super) fn fault_claim(world: &World, fault: &ActiveFault) -> Claim {
+pub(super) fn fault_claim(world: &ScenarioWorld, fault: &ActiveFault) -> Claim {
     match fault {
         ActiveFault::Servers(fault, ids) => Claim::Servers(*fault, ids.clone()),
         ActiveFault::Links(fault, links) => {

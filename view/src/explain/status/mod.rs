@@ -20,7 +20,7 @@ pub use claim::{Claim, RequestState};
 pub use external::observed_status;
 pub use faults::Route;
 use raftworks_sim::analysis::faults::{ActiveFault, active_faults, undo};
-use raftworks_sim::{Action, World};
+use raftworks_sim::{Action, ScenarioWorld};
 pub use request::describe_request;
 
 /// A plain-language summary of the cluster's status.
@@ -50,7 +50,7 @@ pub struct Repair {
 }
 
 /// Returns the status of `world`.
-pub fn cluster_status(world: &World) -> ClusterStatus {
+pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     let faults = active_faults(world);
     let summary = summary::summarize(world, &faults);
     let text = |claims: &[Claim]| crate::i18n::join(claims.iter().map(Claim::text), " ");
@@ -63,7 +63,7 @@ pub fn cluster_status(world: &World) -> ClusterStatus {
     }
 }
 
-fn repair(world: &World, fault: ActiveFault) -> Option<Repair> {
+fn repair(world: &ScenarioWorld, fault: ActiveFault) -> Option<Repair> {
     Some(Repair {
         actions: undo(world, &fault)?,
         label: faults::repair_label(&fault)?,

@@ -2,7 +2,7 @@
 
 use raftworks_sim::analysis::pending_request::{RequestLocation, locate_request};
 use raftworks_sim::{
-    Client, ClientId, Command, CommandKind, Host, Invocation, Position, ReadMode, World,
+    Client, ClientId, Command, CommandKind, Host, Invocation, Position, ReadMode, ScenarioWorld,
 };
 
 use super::{Claim, RequestState};
@@ -19,7 +19,7 @@ pub(super) struct OverdueRequest {
 
 /// Describes the user's request if it is older than the client's timeout, or is held by a server
 /// other than `leader`.
-pub(super) fn overdue_request(world: &World, leader: &Host) -> Option<OverdueRequest> {
+pub(super) fn overdue_request(world: &ScenarioWorld, leader: &Host) -> Option<OverdueRequest> {
     let client = user(world)?;
     let waited_us = world.now().0 - client.current()?.first_sent_at?.0;
     let state = request_state(world, client, leader);
@@ -36,17 +36,17 @@ pub(super) fn overdue_request(world: &World, leader: &Host) -> Option<OverdueReq
 }
 
 /// States that the user is waiting for a response, if they are.
-pub(super) fn waiting_claim(world: &World) -> Option<Claim> {
+pub(super) fn waiting_claim(world: &ScenarioWorld) -> Option<Claim> {
     let request = user(world)?.current()?;
     let since = request.first_sent_at?;
     Some(Claim::Waiting(request.invocation.clone(), since))
 }
 
-fn user(world: &World) -> Option<&Client> {
+fn user(world: &ScenarioWorld) -> Option<&Client> {
     world.clients().get(ClientId::USER.0 as usize)
 }
 
-fn request_state(world: &World, client: &Client, leader: &Host) -> Option<RequestState> {
+fn request_state(world: &ScenarioWorld, client: &Client, leader: &Host) -> Option<RequestState> {
     let request = client.current()?;
     let needs_lease = matches!(
         request.invocation,

@@ -2,9 +2,9 @@
 //! how the working voters compare with a quorum.
 
 use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
-use raftworks_sim::check::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::check::downtime::Downtime;
-use raftworks_sim::{Configuration, Host, Role, ServerId, Time, World};
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::{Configuration, Host, Role, ScenarioWorld, ServerId, Time};
 
 use super::Claim;
 use super::faults::fault_claim;
@@ -20,7 +20,7 @@ pub(super) struct Summary {
     pub(super) is_serving: bool,
 }
 
-pub(super) fn summarize(world: &World, faults: &[ActiveFault]) -> Summary {
+pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
     let cluster = Cluster::new(world, faults);
     let serving = cluster.serving_leader();
     let overdue = serving.and_then(|leader| overdue_request(world, leader));
@@ -73,7 +73,7 @@ pub(super) fn summarize(world: &World, faults: &[ActiveFault]) -> Summary {
 }
 
 struct Cluster<'a> {
-    world: &'a World,
+    world: &'a ScenarioWorld,
     faults: &'a [ActiveFault],
     analysis: QuorumAnalysis<'a>,
     /// The running leader that the status names. If there are several, this is one with a quorum,
@@ -84,7 +84,7 @@ struct Cluster<'a> {
 }
 
 impl<'a> Cluster<'a> {
-    fn new(world: &'a World, faults: &'a [ActiveFault]) -> Cluster<'a> {
+    fn new(world: &'a ScenarioWorld, faults: &'a [ActiveFault]) -> Cluster<'a> {
         let analysis = QuorumAnalysis::new(world);
         let leader = running(world)
             .filter(|host| host.is_leader())
@@ -274,7 +274,7 @@ impl<'a> Cluster<'a> {
     }
 }
 
-fn running(world: &World) -> impl Iterator<Item = &Host> {
+fn running(world: &ScenarioWorld) -> impl Iterator<Item = &Host> {
     world.hosts().iter().filter(|host| host.is_running())
 }
 

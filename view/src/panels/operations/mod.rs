@@ -6,7 +6,7 @@
 
 use raftworks_sim::check::history::{OperationRecord, OperationStatus};
 use raftworks_sim::{
-    CommandResult, Index, Invocation, LinearizabilityResult, ResponseBody, Run, World,
+    CommandResult, Index, Invocation, LinearizabilityResult, ResponseBody, Run, ScenarioWorld,
 };
 
 use crate::describe::{client_name, outcome};
@@ -191,7 +191,7 @@ impl HistoryDiagram {
         diagram
     }
 
-    fn find_linearization_points(&mut self, world: &World, to_us: u64) {
+    fn find_linearization_points(&mut self, world: &ScenarioWorld, to_us: u64) {
         let history = world.history();
         let records = history.records();
         let effects = effects(records.take_while(|record| record.invoked.time.0 <= to_us));
@@ -398,7 +398,7 @@ fn is_read(invocation: &Invocation) -> bool {
 }
 
 /// Returns the numbers of the operations implicated in a linearizability violation.
-fn violating(world: &World) -> Vec<u64> {
+fn violating(world: &ScenarioWorld) -> Vec<u64> {
     let suspicions = world.suspicions().iter();
     let proven = suspicions
         .filter(|suspicion| suspicion.analysis.result == LinearizabilityResult::NotLinearizable);

@@ -5,7 +5,7 @@ mod replication_and_failure_detection;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raftworks_sim::{ClientId, CommandKind, Host, Index, Run, ServerId, World};
+use raftworks_sim::{ClientId, CommandKind, Host, Index, Run, ScenarioWorld, ServerId};
 
 use crate::panels::logs::role_label;
 use crate::{describe, t};
@@ -159,7 +159,7 @@ fn pending_writes(host: &Host) -> BTreeMap<String, UnappliedWrite> {
     pending
 }
 
-fn sessions(world: &World, reference: Option<&Host>) -> Vec<StateRow> {
+fn sessions(world: &ScenarioWorld, reference: Option<&Host>) -> Vec<StateRow> {
     let hosts = world.hosts();
     let clients = hosts.iter().flat_map(|host| host.store().sessions());
     let clients: BTreeSet<ClientId> = clients.map(|(client, _)| client).collect();

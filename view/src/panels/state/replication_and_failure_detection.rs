@@ -3,7 +3,7 @@
 //! leader has failed.
 
 use raftworks_sim::{
-    EventTag, FollowerProgress, Host, Role, RoleChange, Run, ServerId, Time, World,
+    EventTag, FollowerProgress, Host, Role, RoleChange, Run, ScenarioWorld, ServerId, Time,
 };
 
 use super::{StateCell, StateRow};
@@ -30,7 +30,7 @@ fn mode_label(progress: &FollowerProgress) -> String {
 }
 
 /// Returns the leader's replication progress for each follower, or no rows if there is no leader.
-pub(super) fn replication_rows(world: &World) -> Vec<StateRow> {
+pub(super) fn replication_rows(world: &ScenarioWorld) -> Vec<StateRow> {
     let hosts = world.hosts();
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return Vec::new();

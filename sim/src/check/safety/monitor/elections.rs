@@ -7,8 +7,8 @@ use super::follower::ResponseKind;
 use super::input::{Input, Received, Rpc, VoteRequest};
 use super::{Monitor, Promise, Step};
 use crate::check::safety::quorum::{ServerSet, server_bit};
-use crate::node::command::Command;
-use crate::node::raft::CoreNode;
+use crate::host::CoreNode;
+use crate::kv::Command;
 
 /// Largest factor by which exponential backoff extends a timeout.
 const MAX_BACKOFF: u64 = 64;

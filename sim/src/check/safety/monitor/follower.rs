@@ -11,7 +11,7 @@ use raftworks_core::{Body, Index, Message, Position, Round, ServerId, Term};
 use super::input::{Input, Rpc};
 use super::storage::STUCK_TIMEOUTS;
 use super::{Monitor, Promise, Step};
-use crate::node::command::Command;
+use crate::kv::Command;
 
 /// Number of held responses at which the monitor stops checking responses until the next restart.
 /// The server itself drops messages when too many are held.

@@ -8,8 +8,8 @@ use raftworks_core::{
 
 use super::snapshots::SnapshotId;
 use crate::check::safety::quorum::{ServerSet, server_bit};
-use crate::node::command::Command;
-use crate::node::raft::{CoreNode, NodeInput};
+use crate::host::{CoreNode, NodeInput};
+use crate::kv::Command;
 
 /// A summary of a [`NodeInput`].
 #[derive(Clone, Copy, Debug)]

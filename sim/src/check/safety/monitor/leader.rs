@@ -11,10 +11,10 @@ use super::elections::wakes_by;
 use super::input::{Input, Outcome, Received, Rpc, locked_out};
 use super::snapshots::Transfer;
 use super::{Monitor, Promise, Step};
+use crate::action::AdminRefusal;
 use crate::check::safety::quorum::{ServerSet, server_bit};
-use crate::node::command::Command;
-use crate::node::raft::{CoreNode, NodeReply};
-use crate::world::action::AdminRefusal;
+use crate::host::{CoreNode, NodeReply};
+use crate::kv::Command;
 
 /// Number of rounds whose send times are kept. An older round counts as the oldest one kept.
 const MAX_ROUNDS: usize = 128;

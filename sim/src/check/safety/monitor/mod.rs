@@ -8,11 +8,11 @@
 //!
 //! To add a check, add a [`Promise`] and call [`Monitor::check`].
 
+mod cluster;
 mod elections;
 mod follower;
 mod input;
 mod leader;
-mod promise;
 mod reads;
 mod snapshots;
 mod storage;
@@ -25,15 +25,13 @@ use self::elections::Elections;
 use self::follower::Responses;
 use self::input::{Input, Received, Rpc};
 use self::leader::Leadership;
-pub use self::promise::Promise;
 use self::reads::Reads;
 use self::snapshots::Snapshots;
 use self::storage::Storage;
-use super::Property;
 use super::quorum::QuorumConfig;
-use crate::node::command::Command;
-use crate::node::disk::Disk;
-use crate::node::raft::{CoreNode, NodeInput, NodeReply};
+use super::{Promise, Property};
+use crate::host::{CoreNode, Disk, NodeInput, NodeReply};
+use crate::kv::Command;
 
 /// The properties that consist of promises, in order.
 pub(super) const MONITORED: [Property; 5] = [
@@ -141,6 +139,8 @@ pub(crate) struct Monitor {
     /// The latest time that was passed to the server.
     now: Time,
     state: State,
+    /// The latest input.
+    input: Input,
     /// The quorums of the server's configuration. Not kept current for a follower.
     quorums: QuorumConfig,
     elections: Elections,
@@ -161,6 +161,7 @@ impl Monitor {
             config: node.config().clone(),
             now,
             state: State::of(node),
+            input: Input::Other,
             quorums: QuorumConfig::new(node.configuration_index(), node.configuration()),
             elections: Elections::new(node, now),
             responses: Responses::default(),
@@ -186,23 +187,18 @@ impl Monitor {
 
     /// Records the parts of `input` that [`Monitor::after_input`] needs.
     #[inline]
-    pub(crate) fn before_input(&mut self, node: &CoreNode, input: &NodeInput) -> Input {
+    pub(crate) fn before_input(&mut self, node: &CoreNode, input: &NodeInput) {
         match input {
             NodeInput::SetConfig(config) => self.reconfigure(config),
             NodeInput::ApplyUpTo(limit) => self.storage.apply_limit = *limit,
             _ => {}
         }
-        Input::of(node, input)
+        self.input = Input::of(node, input);
     }
 
-    /// Checks the effect of an input that the node handled at `now` on its own clock.
-    pub(crate) fn after_input(
-        &mut self,
-        node: &CoreNode,
-        now: Time,
-        mut input: Input,
-        reply: &NodeReply,
-    ) {
+    /// Checks the effect of that input, which the node handled at `now` on its own clock.
+    pub(crate) fn after_input(&mut self, node: &CoreNode, now: Time, reply: &NodeReply) {
+        let mut input = self.input;
         if let Input::Message(message) = &input {
             let rejected = *reply == NodeReply::Ignored;
             self.check(Promise::Membership, rejected || !message.locked_out);

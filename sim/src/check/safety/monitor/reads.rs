@@ -8,7 +8,7 @@ use raftworks_core::{Index, ReadId, ReadKind, ReadRefusal, Round, ServerId, Term
 use super::elections::wakes_by;
 use super::input::{Input, Received, Rpc};
 use super::{Monitor, Promise, Step};
-use crate::node::raft::{CoreNode, NodeReply};
+use crate::host::{CoreNode, NodeReply};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Stage {

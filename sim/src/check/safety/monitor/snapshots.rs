@@ -7,7 +7,7 @@ use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotW
 
 use super::input::Chunk;
 use super::{Monitor, Promise};
-use crate::node::raft::CoreNode;
+use crate::host::CoreNode;
 
 /// Number of snapshot changes without a write at which a server accepts no more.
 const MAX_QUEUED_CHANGES: usize = 64;

@@ -7,8 +7,7 @@ use raftworks_core::{HardState, Index, Install, Position, SnapshotWrite, Time, W
 
 use super::input::Input;
 use super::{Monitor, Promise, Step};
-use crate::node::disk::Disk;
-use crate::node::raft::{CoreNode, NodeReply};
+use crate::host::{CoreNode, Disk, NodeReply};
 
 /// Number of pending writes at which a server stops issuing more.
 const MAX_PENDING_WRITES: usize = 256;

@@ -9,27 +9,53 @@ use raftworks_core::{Body, Index, Message, Position, ReadId, Round, ServerId, Te
 
 use super::snapshots::Snapshots;
 use super::{Monitor, Promise};
-use crate::node::command::Command;
-use crate::node::host::Host;
-use crate::{Scenario, ViolationDetail, World};
+use crate::host::{CoreNode, NodeInput};
+use crate::kv::Command;
+use crate::scenario::Script;
+use crate::{
+    Action, Author, Checks, ClockFault, Fault, Observer, Scenario, Selector, ViolationDetail, World,
+};
 
-/// Runs a scenario, calling `tamper` before each event.
-fn run(text: &str, tamper: impl Fn(&mut World)) -> World {
-    let scenario = Arc::new(Scenario::parse(text).expect("a valid scenario"));
-    let mut world = World::new(Arc::clone(&scenario), scenario.seed);
-    loop {
-        tamper(&mut world);
-        if world.next_event_by(scenario.until).is_none() {
-            return world;
+/// A cluster and its checks.
+struct Tested {
+    world: World,
+    checks: Checks,
+}
+
+impl Tested {
+    /// Calls `tamper` with the monitor and the node of each server.
+    fn tamper(&mut self, tamper: impl Fn(&mut Monitor, &CoreNode)) {
+        for (monitor, host) in self
+            .checks
+            .safety
+            .monitors
+            .iter_mut()
+            .zip(self.world.hosts())
+        {
+            tamper(monitor, host.node().core());
         }
     }
 }
 
-fn broken(world: &World) -> Vec<Promise> {
-    world
-        .hosts
-        .iter()
-        .flat_map(|host| host.monitor.broken().to_vec())
+/// Runs a scenario, calling `tamper` before each event.
+fn run(text: &str, tamper: impl Fn(&mut Tested)) -> Tested {
+    let scenario = Arc::new(Scenario::parse(text).expect("a valid scenario"));
+    let mut checks = Checks::new(&scenario.cluster);
+    let (mut script, world) = Script::start(Arc::clone(&scenario), scenario.seed, &mut checks);
+    let mut run = Tested { world, checks };
+    let end = Some(scenario.until.after_us(1));
+    loop {
+        tamper(&mut run);
+        if !script.step_before(&mut run.world, end, &mut run.checks) {
+            return run;
+        }
+    }
+}
+
+fn broken(run: &Tested) -> Vec<Promise> {
+    let monitors = run.checks.safety.monitors.iter();
+    monitors
+        .flat_map(|monitor| monitor.broken().to_vec())
         .collect()
 }
 
@@ -62,12 +88,16 @@ fn disabled_rules_break_promises_without_being_reported() {
             "{}/../scenarios/rules/{rule}.raft",
             env!("CARGO_MANIFEST_DIR")
         );
-        let world = run(&std::fs::read_to_string(path).expect("a scenario"), |_| {});
-        if !broken(&world).contains(&promise) {
-            missed.push((rule, broken(&world)));
+        let tested = run(&std::fs::read_to_string(path).expect("a scenario"), |_| {});
+        if !broken(&tested).contains(&promise) {
+            missed.push((rule, broken(&tested)));
         }
-        let mut details = world.violations().iter().map(|it| it.detail);
-        assert!(!details.any(|it| matches!(it, ViolationDetail::PromiseBroken { .. })));
+        let mut details = tested
+            .checks
+            .violations()
+            .iter()
+            .map(|violation| violation.detail);
+        assert!(!details.any(|detail| matches!(detail, ViolationDetail::PromiseBroken { .. })));
     }
     assert_eq!(missed, []);
 }
@@ -94,10 +124,10 @@ at 1200ms isolate leader
 
 #[test]
 fn correct_servers_keep_every_promise() {
-    let world = run(BUSY, |_| {});
-    assert_eq!(world.violations(), []);
+    let tested = run(BUSY, |_| {});
+    assert_eq!(tested.checks.violations(), []);
     for property in super::MONITORED {
-        assert!(world.evaluations(property) > 0, "{property:?}");
+        assert!(tested.checks.evaluations(property) > 0, "{property:?}");
     }
 }
 
@@ -105,41 +135,42 @@ fn correct_servers_keep_every_promise() {
 fn behavior_that_contradicts_the_records_is_a_breach() {
     type Tamper = fn(&mut Monitor);
     let cases: [(Promise, Tamper); 10] = [
-        (Promise::VoteRequest, |it| {
-            it.check_vote_request(&message(Body::RequestPreVote {
+        (Promise::VoteRequest, |monitor| {
+            monitor.check_vote_request(&message(Body::RequestPreVote {
                 term: Term(9),
                 last: Position::default(),
             }));
         }),
-        (Promise::Timeout, |it| it.state.transfer = None),
-        (Promise::Campaign, |it| it.config.pre_vote = true),
-        (Promise::Role, |it| it.state.leader = None),
-        (Promise::LeaseLength, |it| {
-            it.config.max_clock_drift_ppm = 500_000;
+        (Promise::Timeout, |monitor| monitor.state.transfer = None),
+        (Promise::Campaign, |monitor| monitor.config.pre_vote = true),
+        (Promise::Role, |monitor| monitor.state.leader = None),
+        (Promise::LeaseLength, |monitor| {
+            monitor.config.max_clock_drift_ppm = 500_000;
         }),
-        (Promise::Compaction, |it| it.config.trailing_entries = 3),
-        (Promise::StepDown, |it| it.config.check_quorum = true),
-        (Promise::Admission, |it| it.config.max_command_bytes = 0),
-        (Promise::FlowControl, |it| {
-            it.config.max_entries_per_message = 0;
+        (Promise::Compaction, |monitor| {
+            monitor.config.trailing_entries = 3;
         }),
-        (Promise::ReadOutcome, |it| {
-            it.check_read_index(it.config.id, ReadId(1), Some(Index(1)));
+        (Promise::StepDown, |monitor| {
+            monitor.config.check_quorum = true;
+        }),
+        (Promise::Admission, |monitor| {
+            monitor.config.max_command_bytes = 0;
+        }),
+        (Promise::FlowControl, |monitor| {
+            monitor.config.max_entries_per_message = 0;
+        }),
+        (Promise::ReadOutcome, |monitor| {
+            monitor.check_read_index(monitor.config.id, ReadId(1), Some(Index(1)));
         }),
     ];
     for (promise, tamper) in cases {
-        let world = run(BUSY, |world| {
-            world
-                .hosts
-                .iter_mut()
-                .for_each(|host| tamper(&mut host.monitor));
-        });
+        let tested = run(BUSY, |run| run.tamper(|monitor, _| tamper(monitor)));
         assert!(
-            broken(&world).contains(&promise),
+            broken(&tested).contains(&promise),
             "{promise:?}: {:?}",
-            broken(&world)
+            broken(&tested)
         );
-        assert!(!world.violations().is_empty());
+        assert!(!tested.checks.violations().is_empty());
     }
 }
 
@@ -157,42 +188,40 @@ at 500ms restart 4 5
 
 #[test]
 fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
-    type Tamper = fn(&mut Host);
+    type Tamper = fn(&mut Monitor, &CoreNode);
     let cases: [(Promise, Tamper); 8] = [
-        (Promise::Chunk, |it| {
-            it.monitor.snapshots = Snapshots::default();
+        (Promise::Chunk, |monitor, _| {
+            monitor.snapshots = Snapshots::default();
         }),
-        (Promise::Durable, |it| {
-            it.monitor.storage.stable = Index::ZERO;
+        (Promise::Durable, |monitor, _| {
+            monitor.storage.stable = Index::ZERO;
         }),
-        (Promise::SnapshotDurable, |it| {
-            it.monitor.snapshots.durable = 0;
+        (Promise::SnapshotDurable, |monitor, _| {
+            monitor.snapshots.durable = 0;
         }),
-        (Promise::SnapshotDurable, |it| {
-            if let Some((sent, _)) = it.node.core().outgoing_snapshot(ServerId(4)) {
-                it.monitor.snapshots.on_taken(sent.last.index);
-                it.monitor
-                    .check_chunk_sent(it.node.core(), ServerId(4), sent, 0, Round(1));
+        (Promise::SnapshotDurable, |monitor, node| {
+            if let Some((sent, _)) = node.outgoing_snapshot(ServerId(4)) {
+                monitor.snapshots.on_taken(sent.last.index);
+                monitor.check_chunk_sent(node, ServerId(4), sent, 0, Round(1));
             }
         }),
-        (Promise::SnapshotProgress, |it| {
-            it.monitor
-                .check_chunk_ack(it.node.core(), ServerId(4), Round(1), 0, 1);
+        (Promise::SnapshotProgress, |monitor, node| {
+            monitor.check_chunk_ack(node, ServerId(4), Round(1), 0, 1);
         }),
-        (Promise::SnapshotSlot, |it| {
-            it.monitor.config.max_snapshots_in_flight = 3;
+        (Promise::SnapshotSlot, |monitor, _| {
+            monitor.config.max_snapshots_in_flight = 3;
         }),
-        (Promise::FlowControl, |it| {
-            it.monitor.config.snapshot_chunk_bytes = 1;
+        (Promise::FlowControl, |monitor, _| {
+            monitor.config.snapshot_chunk_bytes = 1;
         }),
-        (Promise::Admission, |it| {
-            it.monitor.config.max_snapshot_bytes = 0;
+        (Promise::Admission, |monitor, _| {
+            monitor.config.max_snapshot_bytes = 0;
         }),
     ];
     assert_eq!(broken(&run(TRANSFERS, |_| {})), []);
     for (promise, tamper) in cases {
-        let world = run(TRANSFERS, |world| world.hosts.iter_mut().for_each(tamper));
-        assert!(broken(&world).contains(&promise), "{promise:?}");
+        let tested = run(TRANSFERS, |run| run.tamper(tamper));
+        assert!(broken(&tested).contains(&promise), "{promise:?}");
     }
 }
 
@@ -202,27 +231,29 @@ fn held_chunk_is_valid_after_the_chunk_size_changes() {
     let text = "servers 3\nuntil 2s\nat 1ms campaign 1\nat 100ms crash 3\nat 110ms write x=1\n\
         at 300ms disk 1 stuck\nat 310ms snapshot 1\nat 320ms restart 3\n\
         at 600ms switch chunk 2\nat 610ms disk 1 ok\n";
-    let world = run(text, |_| {});
-    assert_eq!(broken(&world), []);
-    assert!(world.hosts[2].node.snapshot().is_some());
+    let tested = run(text, |_| {});
+    assert_eq!(broken(&tested), []);
+    assert!(tested.world.hosts()[2].node.snapshot().is_some());
 }
 
 #[test]
 fn unrequested_timeout_now_is_a_breach() {
-    let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
-    let host = &mut world.hosts[0];
-    host.monitor
-        .check_sent(host.node.core(), &message(Body::TimeoutNow));
-    assert_eq!(broken(&world), [Promise::Transfer]);
+    let mut tested = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
+    let node = tested.world.hosts()[0].node().core();
+    tested.checks.safety.monitors[0].check_sent(node, &message(Body::TimeoutNow));
+    assert_eq!(broken(&tested), [Promise::Transfer]);
 }
 
 #[test]
 fn lost_heartbeat_is_a_breach() {
-    let mut world = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
-    let host = &mut world.hosts[0];
-    host.step(Time(200_000), crate::node::raft::NodeInput::Timer);
-    host.monitor.after_poll(host.node.core(), None);
-    assert_eq!(broken(&world), [Promise::Heartbeat]);
+    let mut tested = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
+    let mut node = tested.world.hosts()[0].node().core().clone();
+    let monitor = &mut tested.checks.safety.monitors[0];
+    monitor.before_input(&node, &NodeInput::Timer);
+    let reply = node.step(Time(200_000), NodeInput::Timer);
+    monitor.after_input(&node, Time(200_000), &reply);
+    monitor.after_poll(&node, None);
+    assert_eq!(broken(&tested), [Promise::Heartbeat]);
 }
 
 /// The followers' clocks are fast, so they elect a successor while the lease is valid.
@@ -230,23 +261,28 @@ fn lost_heartbeat_is_a_breach() {
 fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
     let text = "servers 3\nlatency 1ms\nelection-timeout 1s..1200ms\nserver 1 election-timeout 1s..1s\noption lease drift 1%\nuntil 3s\nat 1500ms isolate 1\n";
     for fault_is_known in [false, true] {
-        let world = run(text, |world| {
-            let now = world.now;
-            if now > Time(1_200_000) {
-                world.hosts[1..]
-                    .iter_mut()
-                    .for_each(|host| host.clock.set_rate(now, 2_500));
-                if fault_is_known {
-                    world.checker.on_timing_changed();
-                }
+        let tested = run(text, |run| {
+            let is_fast = run.world.hosts()[1].clock().rate_permille() > 1_000;
+            if run.world.now() <= Time(1_200_000) || is_fast {
+                return;
             }
+            let fault = Action::Fault(Fault::Clock {
+                target: Selector::Followers,
+                fault: ClockFault::Rate(2_500),
+            });
+            let observer: &mut dyn Observer = if fault_is_known {
+                &mut run.checks
+            } else {
+                &mut ()
+            };
+            run.world.act(fault, Author::User, observer);
         });
         let expected: &[Promise] = if fault_is_known {
             &[]
         } else {
             &[Promise::LeaseExclusive]
         };
-        assert_eq!(broken(&world), expected);
+        assert_eq!(broken(&tested), expected);
     }
 }
 
@@ -255,9 +291,9 @@ fn leader_may_step_down_during_a_transfer_without_leaving_the_joint_configuratio
     let text = "servers 3\nlatency 10ms\ndisk 1ms\noption check-quorum on\nuntil 2s\n\
         at 1ms campaign 1\nat 200ms crash 3\nat 300ms reconfigure 1 2\nat 300ms transfer 3\n\
         at 330ms crash 2\nat 500ms transfer 2\n";
-    let world = run(text, |_| {});
-    assert_eq!(broken(&world), []);
-    let node = world.hosts[0].node.core();
+    let tested = run(text, |_| {});
+    assert_eq!(broken(&tested), []);
+    let node = tested.world.hosts()[0].node.core();
     assert!(!node.is_leader() && node.configuration().is_joint());
     assert!(node.configuration_index() <= node.commit_index());
 }
@@ -266,8 +302,8 @@ fn leader_may_step_down_during_a_transfer_without_leaving_the_joint_configuratio
 fn expired_lease_may_reappear_after_a_transfer_under_new_members() {
     let text = "servers 3\nlatency 10ms\ndisk 1ms\noption lease drift 10%\nuntil 2s\n\
         at 200ms campaign 3\nat 500ms pause 2\nat 1s reconfigure 1 2\nat 1s transfer 2\n";
-    let world = run(text, |_| {});
-    assert_eq!(broken(&world), []);
-    let leader = world.host(ServerId(3)).expect("server 3");
+    let tested = run(text, |_| {});
+    assert_eq!(broken(&tested), []);
+    let leader = tested.world.host(ServerId(3)).expect("server 3");
     assert!(leader.node.lease_until().is_some());
 }

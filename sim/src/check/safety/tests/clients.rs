@@ -8,8 +8,9 @@ use raftworks_core::{Entry, Index, Payload, ServerId, Term, Time};
 use super::{S1, all_violations, checker_for, details_of, executed};
 use crate::check::history::{LinearizabilityResult, OperationStatus};
 use crate::check::safety::{Checker, Property, Suspicion, ViolationDetail};
-use crate::client::{ClientId, Invocation, ReadMode, ResponseBody};
-use crate::node::command::{Command, CommandKind, CommandResult};
+use crate::kv::{
+    ClientId, Command, CommandKind, CommandResult, Invocation, ReadMode, ResponseBody,
+};
 
 const ONE: ClientId = ClientId(1);
 const TWO: ClientId = ClientId(2);

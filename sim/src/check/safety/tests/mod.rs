@@ -15,8 +15,7 @@ use raftworks_core::{
 };
 
 use super::{ApplySummary, Checker, ObservedState, PROPERTIES, Property, ViolationDetail};
-use crate::client::ClientId;
-use crate::node::command::Command;
+use crate::kv::{ClientId, Command};
 
 const S1: ServerId = ServerId(1);
 const S2: ServerId = ServerId(2);

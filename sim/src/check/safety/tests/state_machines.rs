@@ -6,7 +6,7 @@ use raftworks_core::Snapshot;
 
 use super::*;
 use crate::check::safety::SnapshotFault;
-use crate::world::abort::AbortReason;
+use crate::event::AbortReason;
 
 #[test]
 fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
@@ -154,7 +154,7 @@ fn i21_a_command_changes_the_state_once() {
 #[test]
 fn i21_duplicate_gets_the_original_response() {
     let command = |index, sequence, first_pending| {
-        let kind = crate::node::command::CommandKind::Get;
+        let kind = crate::kv::CommandKind::Get;
         let command = Command::with_kind(ClientId(1), sequence, first_pending, "x".into(), kind);
         Entry {
             index: Index(index),

@@ -1,0 +1,473 @@
+//! Actions on a simulated cluster: faults, client requests and administrative commands.
+//!
+//! An [`Action`] comes from a scenario or from the user. It names servers with a [`Selector`], such
+//! as "the leader", which is resolved only when the action runs. An action that cannot be performed
+//! is still recorded as an event, with a [`SkipReason`].
+//!
+//! ```
+//! use raftworks_sim::{Action, Author, ClusterSettings, Selector, ServerId, World};
+//!
+//! let mut world = World::new(ClusterSettings::default(), &[], None, 42, &mut ());
+//! world.act(Action::Crash(ServerId(2).into()), Author::User, &mut ());
+//! assert_eq!(world.resolve(&Selector::Down), [ServerId(2)]);
+//! ```
+
+mod attack;
+mod fault;
+
+pub use attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
+pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
+
+use std::fmt;
+
+use raftworks_core::{
+    ChangeRefusal, ConfigError, ConfigurationError, Index, ServerId, TransferRefusal,
+};
+
+use crate::kv::ReadMode;
+use crate::message::MessageId;
+use crate::settings::{LinkChange, MemberSettings, Setting};
+
+/// An operation on the simulated cluster. Each action is recorded as one event.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Action {
+    /// Crashes the servers. Their pending disk writes are lost.
+    Crash(Selector),
+    /// Restarts crashed servers from their durable state.
+    Restart(Selector),
+    /// Pauses the servers. They keep their in-memory state but process nothing.
+    Pause(Selector),
+    /// Resumes paused servers. Overdue timers, writes and messages are processed immediately.
+    Resume(Selector),
+    /// Expires the servers' election timeouts immediately.
+    TimeOut(Selector),
+    /// Makes the servers start an election immediately, skipping pre-vote.
+    Campaign(Selector),
+    /// Cuts every link from `from` to `to`. The reverse direction is unaffected.
+    Cut {
+        /// The sending servers.
+        from: Selector,
+        /// The receiving servers.
+        to: Selector,
+    },
+    /// Undoes [`Action::Cut`].
+    Restore {
+        /// The sending servers.
+        from: Selector,
+        /// The receiving servers.
+        to: Selector,
+    },
+    /// Changes the settings of every link from `from` to `to`, in that direction only.
+    SetLink {
+        /// The sending servers.
+        from: Selector,
+        /// The receiving servers.
+        to: Selector,
+        /// The settings to change.
+        change: LinkChange,
+    },
+    /// Partitions the network into groups of servers.
+    ///
+    /// Links between groups are cut in both directions, and links within a group are restored.
+    /// Servers in no group are unaffected. If there is only one group, it is isolated from all
+    /// other servers and no other link changes.
+    Partition(Vec<Vec<Selector>>),
+    /// Restores all links and removes any attacker from them.
+    Heal,
+    /// Starts the recovery phase that ends a fuzzed run and tests liveness.
+    ///
+    /// The simulator chooses a quorum and heals it permanently. The other servers stay faulty.
+    Settle,
+    /// Starts a recovery phase in which every server is healed.
+    ///
+    /// Liveness is then also checked under later faults, if the options guarantee progress.
+    SettleAll,
+    /// Submits a write from the user's client.
+    Write {
+        /// The key to set.
+        key: String,
+        /// The new value.
+        value: String,
+        /// The server to contact first. Defaults to the one that the client believes is the leader.
+        to: Option<Selector>,
+    },
+    /// Submits a read from the user's client.
+    Read {
+        /// The key to read.
+        key: String,
+        /// The read protocol, which determines whether the result can be stale.
+        mode: ReadMode,
+        /// The server to contact first. Defaults to the one that the client believes is the leader.
+        to: Option<Selector>,
+    },
+    /// Submits a compare-and-set from the user's client.
+    CompareAndSet {
+        /// The key to update.
+        key: String,
+        /// The expected current value, or `None` if the key must be absent.
+        expected: Option<String>,
+        /// The new value.
+        value: String,
+        /// The server to contact first. Defaults to the one that the client believes is the leader.
+        to: Option<Selector>,
+    },
+    /// Resends the most recent request of the user's client.
+    SendAgain {
+        /// The server to contact. Defaults to the one that the client believes is the leader.
+        to: Option<Selector>,
+    },
+    /// Abandons the pending request of the user's client, leaving its outcome unknown.
+    Abandon,
+    /// Transfers leadership (dissertation §3.10).
+    Transfer {
+        /// The server that should become leader.
+        to: Selector,
+        /// The server that receives the request. Defaults to the leader.
+        by: Option<Selector>,
+    },
+    /// Requests a membership change (§6).
+    Change {
+        /// The requested change.
+        change: MemberChange,
+        /// The server that receives the request. Defaults to the leader.
+        by: Option<Selector>,
+    },
+    /// Starts a new server with the next free ID. A simulated operator then adds it as a learner,
+    /// and promotes it to voter once it has caught up (dissertation §4.2.1).
+    AddServer,
+    /// Restarts a server with a new configuration, bypassing consensus.
+    ///
+    /// This is an operator's last resort after a quorum is permanently lost. It can lose committed
+    /// entries.
+    ForceMembers {
+        /// The members of the new configuration.
+        members: MemberSettings,
+        /// The server to restart.
+        on: Selector,
+    },
+    /// Makes the servers take a snapshot and compact their logs (§7).
+    Snapshot(Selector),
+    /// Crashes the servers and erases their disks.
+    Wipe(Selector),
+    /// Tells the leader to count these servers toward quorums again after they lost entries that
+    /// they had acknowledged.
+    Readmit(Selector),
+    /// Changes a Raft setting on all servers.
+    Switch(Setting),
+    /// Drops an in-flight message.
+    Drop(MessageId),
+    /// Sends a copy of an in-flight message. The copy gets its own ID.
+    Duplicate(MessageId),
+    /// Holds an in-flight message until it is released.
+    Hold(MessageId),
+    /// Releases a held message.
+    Release(MessageId),
+    /// Injects or reverts a [`Fault`].
+    Fault(Fault),
+    /// Performs an attack or a countermeasure.
+    Attack(Attack),
+    /// Hands control to the user by cancelling the scenario's remaining actions and captions. As a
+    /// line in a scenario, it cancels only the lines above it.
+    TakeOver,
+}
+
+/// The body of [`Action::selectors`] and `Action::selectors_mut`, which differ only in mutability.
+macro_rules! selectors_of {
+    ($action:expr) => {
+        match $action {
+            Action::Crash(target)
+            | Action::Restart(target)
+            | Action::Pause(target)
+            | Action::Resume(target)
+            | Action::TimeOut(target)
+            | Action::Campaign(target)
+            | Action::Snapshot(target)
+            | Action::Wipe(target)
+            | Action::Readmit(target)
+            | Action::ForceMembers { on: target, .. } => [Some(target), None],
+            Action::Cut { from, to }
+            | Action::Restore { from, to }
+            | Action::SetLink { from, to, .. } => [Some(from), Some(to)],
+            Action::Write { to, .. }
+            | Action::Read { to, .. }
+            | Action::CompareAndSet { to, .. }
+            | Action::SendAgain { to } => [to.into(), None],
+            Action::Transfer { to, by } => [Some(to), by.into()],
+            Action::Change { change, by } => match change {
+                MemberChange::AddVoter(target)
+                | MemberChange::AddLearner(target)
+                | MemberChange::Remove(target) => [Some(target), by.into()],
+                MemberChange::Replace { .. } | MemberChange::Leave | MemberChange::Quorums(_) => {
+                    [None, by.into()]
+                }
+            },
+            Action::Partition(_)
+            | Action::Heal
+            | Action::Settle
+            | Action::SettleAll
+            | Action::Abandon
+            | Action::Switch(_)
+            | Action::AddServer
+            | Action::Drop(_)
+            | Action::Duplicate(_)
+            | Action::Hold(_)
+            | Action::Release(_)
+            | Action::Fault(_)
+            | Action::Attack(_)
+            | Action::TakeOver => [None, None],
+        }
+    };
+}
+
+impl Action {
+    /// Returns the action's server arguments: first the servers that it acts on, then the other
+    /// end of a link or the server that receives an operator's request.
+    ///
+    /// Selectors nested in a partition, a [`Fault`] or an [`Attack`] are not included.
+    pub fn selectors(&self) -> [Option<&Selector>; 2] {
+        selectors_of!(self)
+    }
+
+    /// Returns mutable references to the [selectors](Action::selectors).
+    pub(crate) fn selectors_mut(&mut self) -> [Option<&mut Selector>; 2] {
+        selectors_of!(self)
+    }
+
+    /// Returns this action with `server` as its target. Actions without a replaceable target are
+    /// returned unchanged.
+    #[must_use]
+    pub fn with_target(mut self, server: ServerId) -> Action {
+        if let Some(target) = self.target_mut() {
+            *target = Selector::Server(server);
+        }
+        self
+    }
+
+    /// Returns whether this is a client operation rather than a fault or an administrative command.
+    pub fn is_request(&self) -> bool {
+        matches!(
+            self,
+            Action::Write { .. }
+                | Action::Read { .. }
+                | Action::CompareAndSet { .. }
+                | Action::SendAgain { .. }
+                | Action::Abandon
+        )
+    }
+
+    /// Returns the selector that [`Action::with_target`] would replace: the affected servers, or
+    /// the server that a client contacts first.
+    pub(crate) fn target(&self) -> Option<Selector> {
+        self.clone().target_mut().cloned()
+    }
+
+    fn target_mut(&mut self) -> Option<&mut Selector> {
+        match self {
+            Action::Transfer { to: target, .. }
+            | Action::Fault(
+                Fault::Crash { target, .. }
+                | Fault::Slow { target, .. }
+                | Fault::Backup(target)
+                | Fault::RollBack(target)
+                | Fault::Disk { target, .. }
+                | Fault::Clock { target, .. },
+            ) => Some(target),
+            Action::Campaign(_) | Action::Change { .. } | Action::ForceMembers { .. } => None,
+            other => match other.selectors_mut() {
+                [target, None] => target,
+                [_, Some(_)] => None,
+            },
+        }
+    }
+}
+
+/// A membership change.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum MemberChange {
+    /// Adds a voter, or promotes a learner.
+    AddVoter(Selector),
+    /// Adds a learner, or demotes a voter.
+    AddLearner(Selector),
+    /// Removes a server.
+    Remove(Selector),
+    /// Replaces the members using joint consensus.
+    Replace {
+        /// The new members.
+        members: MemberSettings,
+        /// Whether to stay in the joint configuration until [`MemberChange::Leave`] instead of
+        /// leaving it automatically.
+        stay: bool,
+    },
+    /// Leaves a joint configuration.
+    Leave,
+    /// Changes the election and commit quorum sizes.
+    Quorums(raftworks_core::Quorums),
+}
+
+impl MemberChange {
+    /// Returns the server being added or removed, if this is a single-server change.
+    pub fn target(&self) -> Option<&Selector> {
+        match self {
+            MemberChange::AddVoter(target)
+            | MemberChange::AddLearner(target)
+            | MemberChange::Remove(target) => Some(target),
+            _ => None,
+        }
+    }
+}
+
+/// A set of servers, described by ID, role or state and resolved when an action runs.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Selector {
+    /// The server with this ID.
+    Server(ServerId),
+    /// The leader. If several servers are up and consider themselves leader, the one with the
+    /// highest term.
+    Leader,
+    /// The lowest-numbered server that is up and is not a leader.
+    Follower,
+    /// All servers that are up and are not leaders.
+    Followers,
+    /// All crashed servers.
+    Down,
+    /// All servers.
+    All,
+    /// All servers that are up.
+    Up,
+    /// All paused servers.
+    Paused,
+    /// All candidates and pre-candidates that are up.
+    Candidates,
+    /// The voters in the leader's configuration or, if there is no leader, in the latest
+    /// configuration on any server.
+    Voters,
+    /// The learners in the configuration used by [`Selector::Voters`].
+    Learners,
+    /// A minimal majority of the voters. Prefers the leader, then servers that are up, then lower
+    /// IDs.
+    Majority,
+    /// The voters that are not in [`Selector::Majority`].
+    Minority,
+    /// The server with the most up-to-date log (§5.4.1) among those that are up. The lowest ID wins
+    /// a tie.
+    Newest,
+    /// The server with the least up-to-date log among those that are up.
+    Oldest,
+    /// The servers that have an entry at this index, in the log or compacted into a snapshot.
+    With(Index),
+    /// The servers whose logs end before this index.
+    Without(Index),
+    /// In a partition, the servers that no group selects explicitly.
+    Rest,
+    /// The servers that the scenario bound to this name.
+    Named(String),
+    /// The union of several selectors.
+    Several(Vec<Selector>),
+}
+
+impl From<ServerId> for Selector {
+    fn from(id: ServerId) -> Selector {
+        Selector::Server(id)
+    }
+}
+
+/// The origin of an action.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Author {
+    /// A line of the scenario.
+    Scenario,
+    /// The user.
+    User,
+    /// The simulated operator that completes an [`Action::AddServer`].
+    Operator,
+}
+
+/// An unmet precondition that prevents an action from being performed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FailedPrecondition {
+    /// The server is down.
+    Down(ServerId),
+    /// The server is paused.
+    Paused(ServerId),
+    /// The server is the leader, so it has no election timeout.
+    IsLeader(ServerId),
+    /// The server is not eligible to become leader, so it does not start elections.
+    MayNotLead(ServerId),
+    /// The server promised not to campaign during the leader's lease.
+    LeaseActive(ServerId),
+    /// The server has applied no entries since its last snapshot.
+    NothingApplied(ServerId),
+    /// The action names a link from this server to itself.
+    SelfLink(ServerId),
+    /// No set of servers could be healed so that progress is guaranteed.
+    NoViableQuorum,
+    /// The server's disk has no backup.
+    NoBackup(ServerId),
+    /// The user's client has no request to resend or abandon.
+    NoRequest,
+    /// No matching message has been captured, is in flight or is being held.
+    NoSuchMessage,
+    /// The membership change lacks an administrator's signature.
+    NotSigned,
+    /// There are already this many servers, which is the simulator's limit.
+    ServerLimit(u64),
+    /// The external implementation does not declare the feature that the action needs.
+    Unsupported,
+}
+
+/// The reason why an action was skipped. A skipped action is recorded as an event but has no
+/// effect.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SkipReason {
+    /// The selector currently matches no server.
+    NoMatch(Selector),
+    /// The selector matches several servers, but the action needs exactly one.
+    Ambiguous(Selector),
+    /// No server has this ID.
+    NoSuchServer(ServerId),
+    /// No message with this ID is in flight.
+    NoSuchMessage(MessageId),
+    /// The action would change nothing, such as crashing a server that is already down.
+    NothingToDo,
+    /// A precondition of the action does not hold.
+    NotPossible(FailedPrecondition),
+    /// The server's disk is corrupt.
+    CorruptDisk(ServerId),
+    /// The user's client has too many queued requests.
+    ClientBusy,
+    /// The server refused the request.
+    Refused(AdminRefusal),
+}
+
+/// The reason why an administrative request was refused.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum AdminRefusal {
+    /// The server refused to transfer leadership.
+    Transfer(TransferRefusal),
+    /// The server refused the membership change.
+    Change(ChangeRefusal),
+    /// The requested members do not form a valid configuration.
+    Members(ConfigurationError),
+    /// The requested settings are invalid.
+    Settings(ConfigError),
+}
+
+impl fmt::Display for AdminRefusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            AdminRefusal::Transfer(refusal) => refusal.fmt(f),
+            AdminRefusal::Change(refusal) => refusal.fmt(f),
+            AdminRefusal::Members(error) => error.fmt(f),
+            AdminRefusal::Settings(error) => error.fmt(f),
+        }
+    }
+}
+
+/// Returns an error unless an action has `changed` something.
+pub(crate) fn require_change(changed: bool) -> Result<(), SkipReason> {
+    if changed {
+        Ok(())
+    } else {
+        Err(SkipReason::NothingToDo)
+    }
+}

@@ -1,0 +1,40 @@
+//! The state that all parts of the simulator share while they process an event.
+
+use std::sync::Arc;
+
+use raftworks_core::Time;
+
+use crate::event::{AbortReason, Event};
+use crate::rng::KeyedRng;
+use crate::settings::ClusterSettings;
+
+/// The clock, the random source, the settings and the event in progress.
+///
+/// The world lends this to its network, hosts and clients. They read the time from it, and record
+/// in it what they did.
+#[derive(Clone, Debug)]
+pub(crate) struct Context {
+    pub(crate) now: Time,
+    pub(crate) rng: KeyedRng,
+    /// The cluster's settings, including changes made during the run.
+    pub(crate) settings: Arc<ClusterSettings>,
+    /// The number of completed events, which is also the index of the one in progress.
+    pub(crate) events: u64,
+    /// The event in progress or, between events, the last one.
+    pub(crate) event: Event,
+    /// Once this is set, the event in progress is the last.
+    pub(crate) abort_reason: Option<AbortReason>,
+}
+
+impl Context {
+    pub(crate) fn new(settings: ClusterSettings, seed: u64) -> Context {
+        Context {
+            now: Time(0),
+            rng: KeyedRng(seed),
+            settings: Arc::new(settings),
+            events: 0,
+            event: Event::placeholder(),
+            abort_reason: None,
+        }
+    }
+}

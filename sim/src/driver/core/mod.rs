@@ -1,0 +1,402 @@
+//! Connects a server that runs the core to its simulated disk, network and state machine.
+//!
+//! After every input, the driver polls the server until it has no more output. It routes writes to
+//! the disk, messages to the network and committed entries to the state machine, and reports each
+//! change to the observer. With a poll delay, the driver passes in several inputs before it polls,
+//! but the observer still sees the server's state after each of them.
+//!
+//! - `caller`: varies how the driver calls the server, within what the core's API allows.
+//! - `requests`: serves client requests.
+
+mod caller;
+mod requests;
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use raftworks_core::{Index, Message, Output, Role, Snapshot, Term, Write};
+
+use crate::driver::Driver;
+use crate::driver::core::caller::load_image;
+use crate::event::{Effect, EventKind};
+use crate::host::{Caller, NodeInput, NodeReply, PendingWrite, start_node};
+use crate::kv::{Command, Store};
+use crate::message::{Address, Packet};
+use crate::settings::{ApplyLatency, Rule};
+
+impl Driver<'_> {
+    /// Passes `input` to the node, then handles all of the node's outputs.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(super) fn drive(&mut self, input: NodeInput) -> NodeReply {
+        let led_term = self.led_term();
+        let old_role = self.hosts[self.index].node.core().role();
+        let reply = self.step(input);
+        self.process_outputs(led_term, old_role);
+        reply
+    }
+
+    /// Passes `input` to the node, at the time of the host's clock.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(super) fn step(&mut self, input: NodeInput) -> NodeReply {
+        let host = &mut self.hosts[self.index];
+        let now = host.clock.local_time(self.cx.now);
+        let node = host.node.core_mut();
+        self.observer.before_input(host.id, node, &input);
+        let reply = node.step(now, input);
+        self.observer.after_input(host.id, node, now, &reply);
+        reply
+    }
+
+    /// Returns the node's term if it is the leader.
+    #[inline]
+    fn led_term(&self) -> Option<Term> {
+        let node = self.hosts[self.index].node.core();
+        node.is_leader().then(|| node.term())
+    }
+
+    /// Handles the node's pending outputs. Callers that must record a reply before any output is
+    /// handled use [`Driver::step`] followed by this function instead of [`Driver::drive`].
+    pub(super) fn drain_outputs(&mut self) {
+        let role = self.hosts[self.index].node.core().role();
+        self.process_outputs(self.led_term(), role);
+    }
+
+    /// Handles a node's outputs and reports its new state to the observer.
+    ///
+    /// `led_term` is the term in which the node was leader before the input, if any. `old_role` is
+    /// its role before the input.
+    fn process_outputs(&mut self, led_term: Option<Term>, old_role: Role) {
+        let id = self.hosts[self.index].id;
+        let node = self.hosts[self.index].node.core();
+        if node.is_leader() && led_term != Some(node.term()) {
+            self.observer.on_elected(id, node.term());
+        }
+        if let Some(snapshot) = self.hosts[self.index].node.core_mut().installed_snapshot() {
+            self.observer.on_snapshot_installed(id, snapshot);
+        }
+        if self.delays_poll() {
+            self.observer
+                .on_log_current(&self.hosts[self.index], led_term);
+        } else {
+            self.poll_node(led_term);
+        }
+        let new_role = self.hosts[self.index].node.core().role();
+        if new_role != old_role {
+            self.observer.on_role_changed(old_role, new_role);
+            if old_role == Role::Leader {
+                self.on_step_down();
+            }
+        }
+        self.observer
+            .on_step_finished(id, self.hosts, &self.cx.settings);
+        self.hosts[self.index]
+            .node
+            .core_mut()
+            .drain_notes(&mut self.cx.event.notes);
+        if self.cx.settings.options.api_fuzzing {
+            self.sample_api();
+        }
+    }
+
+    /// Polls a node and handles its outputs, until none is left or the loop is interrupted.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn poll_node(&mut self, led_term: Option<Term>) {
+        if self.hosts[self.index].caller.unreported_snapshot.is_some() {
+            self.maybe_report_snapshot();
+        }
+        // The server emits writes first. After them, the log is current, and an observer
+        // can use it to validate sent messages and applied entries.
+        let mut synced = false;
+        loop {
+            let host = &mut self.hosts[self.index];
+            let node = host.node.core_mut();
+            let output = node.poll();
+            self.observer.on_polled(host.id, node, output.as_ref());
+            let Some(output) = output else {
+                if self.start_applying() {
+                    continue;
+                }
+                break;
+            };
+            if !synced && !matches!(output, Output::Write(_)) {
+                self.observer
+                    .on_log_current(&self.hosts[self.index], led_term);
+                synced = true;
+            }
+            match output {
+                Output::Write(write) => self.begin_write(write, led_term),
+                // Messages are checked against the sender's log, which another input could change.
+                // The loop is therefore never interrupted between two messages.
+                Output::Send(message) => {
+                    self.send_message(message);
+                    continue;
+                }
+                Output::SendSnapshot {
+                    message,
+                    snapshot,
+                    offset,
+                    size_bytes,
+                } => {
+                    let chunk = offset..offset.saturating_add(size_bytes);
+                    self.send_snapshot_chunk(message, &snapshot, chunk);
+                    continue;
+                }
+                Output::Restore(snapshot) => self.restore_store(&snapshot),
+                Output::Apply { first, last } => self.apply(first, last),
+                Output::Read { read, .. } => self.finish_read(read, None),
+                Output::ReadRefused { read, reason } => {
+                    self.finish_read(read, Some(reason));
+                }
+            }
+            if self.interrupts_poll() {
+                break;
+            }
+        }
+        if !synced {
+            self.observer
+                .on_log_current(&self.hosts[self.index], led_term);
+        }
+    }
+
+    /// Queues a write on the server's disk. `led_term` is the term in which the server was leader
+    /// before the current input, if any.
+    fn begin_write(&mut self, write: Write, led_term: Option<Term>) {
+        let compact = write.compact.filter(|_| !self.skips_compaction());
+        let slowdown = self.write_slowdown(&write);
+        let host = &mut self.hosts[self.index];
+        let term = host.node.core().term();
+        let mut entries = host.entry_buffers.pop().unwrap_or_default();
+        entries.extend(host.node.core().entries_of(&write).cloned());
+        let base = host.node.core().log().base().index;
+        let removes_stale_log =
+            entries.is_empty() && write.log.is_some_and(|log| log.first <= base);
+        let done_at = self.write_done_at(write.id, slowdown);
+        let host = &mut self.hosts[self.index];
+        let write = PendingWrite {
+            id: write.id,
+            hard_state: write.hard_state,
+            snapshot: write.snapshot,
+            compact,
+            log: write.log,
+            done_at,
+            entries,
+            term,
+            issued_in: self.cx.events,
+            removes_stale_log,
+            records: None,
+        };
+        if let Some(log) = write.log.filter(|_| !removes_stale_log) {
+            let still_leader = led_term == Some(term) && host.node.core().is_leader();
+            self.observer
+                .on_log_changed(host.id, term, still_leader, log.first, &write.entries);
+        }
+        host.disk.begin(write);
+    }
+
+    /// Makes the oldest pending write durable, and tells the node.
+    pub(super) fn finish_core_write(&mut self) {
+        if self.cx.settings.options.api_fuzzing {
+            self.sample_crash_recovery();
+        }
+        let host = &mut self.hosts[self.index];
+        let on_write = |write: &_| self.observer.on_write_completed(host.id, write);
+        let Some(write) = host.disk.finish(on_write) else {
+            return;
+        };
+        self.cx.event.cause = Some(write.issued_in);
+        self.cx.event.kind = EventKind::Written {
+            server: self.hosts[self.index].id,
+            write: write.id,
+        };
+        self.report_write(write.id);
+        self.hosts[self.index].entry_buffers.push(write.entries);
+    }
+
+    /// Reads a snapshot chunk from the disk into `message` and sends it.
+    fn send_snapshot_chunk(
+        &mut self,
+        message: Message<Command>,
+        snapshot: &Snapshot,
+        chunk: Range<u64>,
+    ) {
+        let image = self.hosts[self.index].disk.image(snapshot);
+        let bytes = image.and_then(|image| image.get(chunk.start as usize..chunk.end as usize));
+        if bytes.is_none() && !chunk.is_empty() {
+            return self
+                .observer
+                .on_api_used(message.from, "Server::snapshots_in_use", false);
+        }
+        self.send_message(message.with_data(bytes.unwrap_or_default().to_vec()));
+    }
+
+    /// Replaces the state machine with the contents of a snapshot.
+    fn restore_store(&mut self, snapshot: &Snapshot) {
+        let host = &mut self.hosts[self.index];
+        let image = host.disk.image(snapshot);
+        host.store = image
+            .and_then(|image| load_image(image))
+            .unwrap_or_default();
+        // The results of commands covered by the snapshot are unknown, so their clients get no
+        // response.
+        host.pending_commands = host.pending_commands.split_off(&snapshot.last.index.next());
+        let digest = host.store.digest();
+        self.observer
+            .on_snapshot_restored(host.id, snapshot, digest);
+        self.cx.event.effects.push(Effect::Restored {
+            server: host.id,
+            last: snapshot.last.index,
+        });
+    }
+
+    /// Takes a snapshot of a server's state machine. Returns `false` if there is nothing new to
+    /// include.
+    pub(crate) fn take_snapshot(&mut self) -> bool {
+        let (index, image) = self.serialize_store();
+        self.report_snapshot(index, image)
+    }
+
+    /// Returns a server's last applied index and the serialized state machine at that index.
+    pub(super) fn serialize_store(&self) -> (Index, Arc<[u8]>) {
+        let host = &self.hosts[self.index];
+        let index = host.node.last_applied();
+        let rules = self.cx.settings.options.rules;
+        let image = host.store.image(rules.is_enabled(Rule::SessionsInSnapshot));
+        (index, self.vary_image(host, image).into())
+    }
+
+    /// Tells a server about the snapshot `image` at `index`. Returns whether it accepted it.
+    pub(super) fn report_snapshot(&mut self, index: Index, image: Arc<[u8]>) -> bool {
+        let size_bytes = image.len() as u64;
+        let reply = self.step(NodeInput::Compact { index, size_bytes });
+        let NodeReply::Compacted(snapshot) = reply else {
+            return false;
+        };
+        let host = &mut self.hosts[self.index];
+        let digest = load_image(&image).unwrap_or_default().digest();
+        self.observer.on_snapshot_taken(host.id, &snapshot, digest);
+        let in_use: Vec<Arc<Snapshot>> = host.node.core().snapshots_in_use().cloned().collect();
+        host.disk.store_image(snapshot, image, |old| {
+            in_use.iter().any(|snapshot| snapshot.last == old.last)
+        });
+        true
+    }
+
+    /// Takes a snapshot now. Returns `false` if there is nothing new to include.
+    pub(super) fn compact_core(&mut self) -> bool {
+        if !self.take_snapshot() {
+            return false;
+        }
+        // Poll the server for the disk write that records the snapshot.
+        self.drain_outputs();
+        true
+    }
+
+    /// Replaces the node with one that starts from the disk.
+    pub(super) fn reset_core(&mut self) {
+        let host = &mut self.hosts[self.index];
+        let now = host.clock.local_time(self.cx.now);
+        let node = start_node(
+            &self.cx.settings,
+            host.id,
+            host.incarnation,
+            &host.disk,
+            self.cx.rng,
+            now,
+        );
+        host.node = node.into();
+        let state_machine = host.disk.state_machine();
+        host.store = state_machine.map_or_else(Store::default, |(_, store)| Store::clone(store));
+        host.caller = Caller::default();
+        host.applying = None;
+        self.observer.on_recovered(host, now);
+        self.update_apply_latency();
+    }
+
+    /// Passes the current settings to the node and its state machine.
+    pub(super) fn reconfigure_core(&mut self) {
+        let config = self.cx.settings.server_config(self.id());
+        let reply = self.step(NodeInput::SetConfig(config));
+        debug_assert_eq!(reply, NodeReply::Accepted, "the settings were validated");
+        self.update_apply_latency();
+    }
+
+    /// Takes the state machine's latency from the settings. Work in progress keeps its completion
+    /// time.
+    pub(super) fn update_apply_latency(&mut self) {
+        let host = &mut self.hosts[self.index];
+        host.apply_latency = self.cx.settings.server_apply_latency(host.id);
+        if host.applying.is_none() {
+            let last = host.node.last_applied();
+            self.apply_up_to(last);
+        }
+    }
+
+    /// Lets the server apply entries up to `last`, or without limit if applying takes no time.
+    pub(super) fn apply_up_to(&mut self, last: Index) {
+        let is_instant = self.hosts[self.index].apply_latency == ApplyLatency::default();
+        let limit = if is_instant { Index(u64::MAX) } else { last };
+        self.step(NodeInput::ApplyUpTo(limit));
+    }
+
+    /// Starts on the next entry or snapshot if the state machine is idle. Returns whether that work
+    /// takes no time, in which case the server must be polled again.
+    #[inline]
+    fn start_applying(&mut self) -> bool {
+        let host = &mut self.hosts[self.index];
+        let latency = host.apply_latency;
+        if latency == ApplyLatency::default() || host.applying.is_some() {
+            return false;
+        }
+        let (last, latency_us) = match host.node.core().next_to_apply() {
+            Some(Output::Restore(snapshot)) => (snapshot.last.index, latency.load_us),
+            Some(Output::Apply { last, .. }) if latency.apply_us == 0 => (last, 0),
+            Some(Output::Apply { first, .. }) => (first, latency.apply_us),
+            _ => return false,
+        };
+        if latency_us == 0 {
+            self.step(NodeInput::ApplyUpTo(last));
+            return true;
+        }
+        host.applying = Some((self.cx.now.after_us(latency_us), last));
+        false
+    }
+
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn send_message(&mut self, message: Message<Command>) {
+        self.observer.on_sent(&message);
+        self.send(Address::Server(message.to), Packet::Raft(message));
+    }
+
+    fn apply(&mut self, first: Index, last: Index) {
+        let deduplicate = self.cx.settings.options.rules.is_enabled(Rule::ApplyOnce);
+        let host = &mut self.hosts[self.index];
+        for entry in host.node.core().log().range(first, last) {
+            let command = entry.command();
+            let result = command.map(|command| host.store.apply(command, deduplicate));
+            self.observer
+                .on_applied(host.id, entry, result.as_ref(), &host.store);
+            if let Some(result) = result
+                && let Some(pending) = host.pending_commands.get_mut(&entry.index)
+            {
+                pending.outcome = Some(result.outcome);
+            }
+        }
+        let server = host.id;
+        self.cx.event.effects.push(Effect::Applied {
+            server,
+            first,
+            last,
+        });
+        self.respond_to_applied(first, last);
+        let server = self.hosts[self.index].node.core();
+        let covered = server
+            .snapshot()
+            .map_or(0, |snapshot| snapshot.last.index.0);
+        let interval = self.cx.settings.options.snapshot_every;
+        if interval.is_some_and(|interval| last.0.saturating_sub(covered) >= interval)
+            && !self.snapshots_in_background()
+        {
+            self.take_snapshot();
+        }
+    }
+}

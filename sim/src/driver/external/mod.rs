@@ -1,0 +1,371 @@
+//! Passes inputs to an external node and performs its outputs.
+//!
+//! A step has three parts. The driver takes over the node's report, performs the outputs in order,
+//! and then lets the observer finish with the step. A sync interrupts the second part: the remaining
+//! outputs are held and new inputs are queued until the disk is done, as if the node's only thread
+//! were blocked.
+
+mod notes;
+mod requests;
+mod storage;
+
+use std::sync::Arc;
+
+use raftworks_core::{Configuration, Index, Role, ServerId, Time};
+
+use crate::driver::Driver;
+use crate::driver::external::notes::{Before, Trigger};
+use crate::event::AbortReason;
+use crate::external::{Input, NodeError, NodeErrorKind, Output, Setup, StepResult, Tape};
+use crate::host::external_node::{LogDelta, MAX_NUMBER, adapter_error, server_id};
+use crate::host::{ExternalCluster, ExternalNode, ReportedLog, SimNode, host_index};
+use crate::kv::Store;
+use crate::message::{Address, ExternalMessage, MessageInfo, Opaque, Packet};
+use crate::rng::Purpose;
+
+/// The number of messages that wait for a blocked node before more are dropped, as a full socket
+/// buffer would.
+const INBOX_CAPACITY: usize = 128;
+
+/// The maximum number of outputs in one step.
+const MAX_OUTPUTS: usize = 100_000;
+
+impl Driver<'_> {
+    pub(super) fn cluster(&self) -> &ExternalCluster {
+        self.external.as_ref().expect("the nodes are external")
+    }
+
+    pub(super) fn cluster_mut(&mut self) -> &mut ExternalCluster {
+        self.external.as_mut().expect("the nodes are external")
+    }
+
+    pub(super) fn external_node(&mut self) -> &mut ExternalNode {
+        self.hosts[self.index].node.external_mut()
+    }
+}
+
+/// Starting and stopping.
+impl Driver<'_> {
+    /// Replaces a host's node with an external one that has not started yet. Starts it if the host
+    /// is up.
+    pub(super) fn reset_external(&mut self) {
+        let capabilities = self.cluster().capabilities;
+        let host = &mut self.hosts[self.index];
+        let old = host.node.external();
+        let tape = old.and_then(|node| node.io.tape.clone());
+        let initial = self.cx.settings.initial_configuration(host.id);
+        // The disk does not reveal the membership, so a crashed node keeps showing its last one.
+        let shown = old.filter(|_| !host.up && host.disk.records().next().is_some());
+        let configuration = shown.map_or(initial, |node| Configuration::clone(&node.configuration));
+        let config = self.cx.settings.server_config(host.id);
+        let node = ExternalNode::stopped(config, capabilities, configuration, &host.disk);
+        host.node = SimNode::from(node);
+        host.store = Store::default();
+        self.observer.on_external_stop(host.id);
+        if let Some(tape) = tape {
+            tape.stop();
+            self.cluster_mut().finished_tapes.push(tape);
+        }
+        if self.hosts[self.index].up {
+            self.run_node(Self::start_external);
+        }
+    }
+
+    fn start_external(&mut self) -> Result<(), NodeError> {
+        let setup = self.setup();
+        let (id, now_us, servers) = (ServerId(setup.id), setup.now_us, self.hosts.len() as u64);
+        let is_initial_voter = setup.voters.contains(&setup.id);
+        let disk: Vec<Opaque> = self.hosts[self.index].disk.records().cloned().collect();
+        let is_bootstrap = disk.is_empty();
+        let cluster = self.external.as_ref().expect("the nodes are external");
+        let node = self.hosts[self.index].node.external_mut();
+        let tape = Tape::new(cluster.implementation.clone(), setup, disk);
+        let result = node.io.tape.insert(tape).step(now_us, None)?;
+
+        (node.log, node.snapshot) = (ReportedLog::default(), None);
+        let status = result.status.clone().unwrap_or_default();
+        node.update(Some(&status), result.log.as_ref(), cluster, servers)?;
+        if is_bootstrap && !is_initial_voter && node.configuration.is_voter(id) {
+            return Err(adapter_error(
+                "counts itself as a voter at its first start, although it is not in `Setup::voters`",
+            ));
+        }
+        node.io.is_unchecked = true;
+        self.observer.on_external_start(node, is_bootstrap);
+        self.adopt_recovered_state();
+        self.perform_outputs(&result, 0)
+    }
+
+    fn setup(&self) -> Setup {
+        let host = &self.hosts[self.index];
+        let (config, members) = (host.node.config(), self.cx.settings.initial_members());
+        let seed = |id, life| self.cx.rng.bits(Purpose::ServerSeed, [id, life, 0, 0]);
+        Setup {
+            id: host.id.0,
+            voters: members.voters().iter().map(|id| id.0).collect(),
+            learners: members.learners().iter().map(|id| id.0).collect(),
+            incarnation: host.incarnation,
+            now_us: host.clock.local_time(self.cx.now).0,
+            seed: seed(host.id.0, host.incarnation.into()),
+            cluster_seed: seed(0, 0),
+            election_timeout_min_us: config.election_timeout_min_us,
+            election_timeout_max_us: config.election_timeout_max_us,
+            heartbeat_us: config.heartbeat_interval_us,
+            pre_vote: config.pre_vote,
+            check_quorum: config.check_quorum,
+            max_entries_per_message: config.max_entries_per_message,
+            lease_drift_ppm: self.cx.settings.options.lease_drift_ppm,
+        }
+    }
+}
+
+/// Inputs.
+impl Driver<'_> {
+    /// Passes `input` to a node, or queues it if the node is blocked.
+    pub(super) fn drive_external(&mut self, input: Input<Opaque>) {
+        self.queue_input(input);
+        self.drain_external();
+    }
+
+    /// Handles a node's queued inputs, unless it is blocked.
+    pub(super) fn drain_external(&mut self) {
+        self.run_node(|_| Ok(()));
+    }
+
+    pub(super) fn queue_input(&mut self, input: Input<Opaque>) {
+        let inbox = &mut self.external_node().io.inbox;
+        inbox.push_back((input, MessageInfo::Other));
+    }
+
+    /// Returns whether a node's inbox has no room for another message.
+    pub(super) fn is_inbox_full(&mut self) -> bool {
+        self.external_node().io.inbox.len() >= INBOX_CAPACITY
+    }
+
+    pub(crate) fn deliver_external(&mut self, from: ServerId, sent: &ExternalMessage) {
+        if !self.is_inbox_full() {
+            let (from, message) = (from.0, sent.payload.clone());
+            let inbox = &mut self.external_node().io.inbox;
+            inbox.push_back((Input::Message { from, message }, sent.info));
+            self.drain_external();
+        }
+    }
+
+    pub(super) fn fire_external_timer(&mut self) {
+        self.external_node().io.wake_at = None;
+        self.drive_external(Input::Timer);
+    }
+
+    /// Continues the step that was blocked on a sync.
+    pub(super) fn resume_after_sync(&mut self) {
+        self.run_node(|driver| match driver.external_node().io.held.take() {
+            Some((result, next)) => driver.perform_outputs(&result, next),
+            None => Ok(()),
+        });
+    }
+
+    /// Calls `first`, then handles queued inputs until the node blocks. An error ends the run.
+    fn run_node(&mut self, first: impl FnOnce(&mut Self) -> Result<(), NodeError>) {
+        if self.cluster().error.is_some() {
+            return;
+        }
+        let result = first(self).and_then(|()| self.drain_inbox());
+        if let Err(mut error) = result {
+            let server = self.hosts[self.index].id;
+            error.message = format!("server {server}: {}", error.message);
+            self.cx.abort_reason = Some(match error.kind {
+                NodeErrorKind::Panic => AbortReason::Panicked { server },
+                NodeErrorKind::NotRecorded => AbortReason::EndOfRecording,
+                _ => AbortReason::AdapterFailed { server },
+            });
+            self.cluster_mut().error = Some(error);
+        }
+    }
+
+    fn drain_inbox(&mut self) -> Result<(), NodeError> {
+        loop {
+            let io = &mut self.external_node().io;
+            let next = io.held.is_none().then(|| io.inbox.pop_front());
+            let Some((input, info)) = next.flatten() else {
+                return Ok(());
+            };
+            self.step_external(input, info)?;
+        }
+    }
+
+    fn step_external(&mut self, input: Input<Opaque>, info: MessageInfo) -> Result<(), NodeError> {
+        let trigger = Trigger::of(&input, info);
+        let host = &mut self.hosts[self.index];
+        let (id, now) = (host.id, host.clock.local_time(self.cx.now));
+        let node = host.node.external_mut();
+        if let Some(from) = trigger.sender() {
+            self.observer.on_external_delivery(from, id, info);
+        }
+        let before = Before::of(node);
+        let tape = node
+            .io
+            .tape
+            .as_mut()
+            .expect("only running nodes get inputs");
+        let result = tape.step(now.0, Some(input))?;
+        let delta = self.take_report(&result)?;
+        self.learn_from_message(trigger);
+
+        let node = self.hosts[self.index].node.external_mut();
+        let notes = &mut self.cx.event.notes;
+        before.derive_notes(node, trigger, delta, |note| notes.push((id, note)));
+        if before.role() != node.role {
+            self.observer.on_role_changed(before.role(), node.role);
+        }
+        if self.is_durable_without_sync(trigger, &result) {
+            self.assume_durable();
+        }
+        self.perform_outputs(&result, 0)
+    }
+
+    fn take_report(&mut self, result: &StepResult) -> Result<LogDelta, NodeError> {
+        if result.status.is_none() && result.log.is_none() {
+            return Ok(LogDelta::default());
+        }
+        let servers = self.hosts.len() as u64;
+        let cluster = self.external.as_ref().expect("the nodes are external");
+        let node = self.hosts[self.index].node.external_mut();
+        let delta = node.update(
+            result.status.as_ref(),
+            result.log.as_ref(),
+            cluster,
+            servers,
+        )?;
+        let dropped_log = delta.snapshot_kept_log == Some(false);
+        let first = dropped_log.then(|| node.log.base().index).or(delta.first);
+        let earliest = |known: Option<Index>| known.into_iter().chain(first).min();
+        node.io.unchecked_from = earliest(node.io.unchecked_from);
+        node.io.unsynced.first = earliest(node.io.unsynced.first);
+        node.io.is_unchecked = true;
+        Ok(delta)
+    }
+
+    /// Infers the leader and the candidate's votes, which many libraries do not report.
+    fn learn_from_message(&mut self, trigger: Trigger) {
+        let Trigger::Message(from, info) = trigger else {
+            return;
+        };
+        let sender = &self.hosts[host_index(from)];
+        let led_term = info.leader_term();
+        let led_term = led_term.or_else(|| sender.is_leader().then(|| sender.node.term().0));
+        let node = self.external_node();
+        match (node.role, info) {
+            (Role::Follower, _) if led_term == Some(node.term.0) => {
+                node.leader.get_or_insert(from);
+            }
+            (Role::Candidate, MessageInfo::RequestVoteReply { term, granted })
+                if term == node.term.0 && node.votes.iter().all(|(voter, _)| *voter != from) =>
+            {
+                node.votes.push((from, granted));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Outputs.
+impl Driver<'_> {
+    /// Performs the outputs of a step from position `first` on, until one blocks.
+    fn perform_outputs(&mut self, result: &Arc<StepResult>, first: usize) -> Result<(), NodeError> {
+        if result.outputs.len() > MAX_OUTPUTS {
+            let count = result.outputs.len();
+            return Err(adapter_error(format!(
+                "requested {count} outputs in one step"
+            )));
+        }
+        for (position, output) in result.outputs.iter().enumerate().skip(first) {
+            self.perform_output(output)?;
+            if *output == Output::Sync {
+                self.external_node().io.held = Some((Arc::clone(result), position + 1));
+                return Ok(());
+            }
+        }
+        self.finish_step();
+        Ok(())
+    }
+
+    fn perform_output(&mut self, output: &Output) -> Result<(), NodeError> {
+        match output {
+            Output::Send { to, message, info } => {
+                self.send_external(*to, message, *info)?;
+            }
+            Output::Write(record) => {
+                let unsynced = &mut self.external_node().io.unsynced;
+                unsynced.records.push(record.clone());
+            }
+            Output::Sync => self.begin_sync(None),
+            Output::Flush(token) => self.begin_sync(Some(*token)),
+            Output::Save(record) => self.save_now(record.clone())?,
+            Output::WakeAt(time_us) => {
+                self.external_node().io.wake_at = Some(Time(MAX_NUMBER.min(*time_us)));
+            }
+            Output::Apply { index, command } => {
+                self.apply_external(*index, *command)?;
+            }
+            Output::Restore(index) => self.restore_external(*index)?,
+            Output::ReadAt { read, index } => self.confirm_read(*read, Index(*index)),
+            Output::Reject(request) => self.reject_request(*request),
+        }
+        Ok(())
+    }
+
+    fn send_external(
+        &mut self,
+        to: u64,
+        payload: &Opaque,
+        info: MessageInfo,
+    ) -> Result<(), NodeError> {
+        let (from, to) = (
+            self.hosts[self.index].id,
+            server_id(to, self.hosts.len() as u64)?,
+        );
+        if from == to {
+            return Err(adapter_error("sent a message to itself"));
+        }
+        self.show_observer();
+        self.observer.on_external_send(from, to, info);
+        let packet = Packet::External(Arc::new(ExternalMessage {
+            sender_term: self.external_node().term,
+            info,
+            payload: payload.clone(),
+        }));
+        self.send(Address::Server(to), packet);
+        Ok(())
+    }
+
+    /// Passes the node's latest report to the observer, unless it has seen it.
+    ///
+    /// This happens as late as possible. A single voter can become leader and append entries before
+    /// its term is durable. If it then crashes before anything has left it, it may rightly reuse
+    /// that term.
+    pub(super) fn show_observer(&mut self) {
+        let node = self.hosts[self.index].node.external_mut();
+        if std::mem::take(&mut node.io.is_unchecked) {
+            let first = node.io.unchecked_from.take();
+            self.observer.on_external_report(node, first);
+        }
+    }
+
+    /// Returns whether a node leads a term that is not yet durable on its disk.
+    pub(super) fn is_tentative_leader(&self) -> bool {
+        let host = &self.hosts[self.index];
+        host.is_leader() && host.node.term() > host.disk.hard_state().term
+    }
+
+    fn finish_step(&mut self) {
+        if !self.is_tentative_leader() {
+            self.show_observer();
+        }
+        if !self.external_node().io.is_unchecked {
+            self.apply_skipped_entries();
+            let node = self.hosts[self.index].node.external_mut();
+            self.observer.on_external_step_finished(node);
+        }
+        self.request_snapshot_if_due();
+    }
+}

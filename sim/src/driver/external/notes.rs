@@ -1,0 +1,189 @@
+//! Derives the decisions of an external node from the changes to its state.
+//!
+//! The core explains each decision in a [`Note`], which scenario triggers, the timeline and the
+//! captions rely on. An external node gives no reasons, so a note is derived only where its input
+//! and the state before and after establish the reason.
+
+use raftworks_core::{
+    CommitReason, ElectionReason, Index, Note, Position, Role, ServerId, StepDownReason, Term,
+};
+
+use crate::external::{Input, MessageInfo, Opaque};
+use crate::host::ExternalNode;
+use crate::host::external_node::LogDelta;
+
+/// The part of a node's state that the notes compare with.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Before {
+    role: Role,
+    term: Term,
+    voted_for: Option<ServerId>,
+    leader: Option<ServerId>,
+    last: Position,
+    commit: Index,
+    configuration_index: Index,
+}
+
+/// The input of a step, as far as it explains a decision.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Trigger {
+    Timer,
+    ForcedTimeout,
+    Message(ServerId, MessageInfo),
+    Compact,
+    Flushed,
+    Other,
+}
+
+impl Trigger {
+    pub(super) fn of(input: &Input<Opaque>, info: MessageInfo) -> Trigger {
+        match input {
+            Input::Timer => Trigger::Timer,
+            Input::ElectionTimeout => Trigger::ForcedTimeout,
+            Input::Message { from, .. } => Trigger::Message(ServerId(*from), info),
+            Input::Compact => Trigger::Compact,
+            Input::Flushed(_) => Trigger::Flushed,
+            _ => Trigger::Other,
+        }
+    }
+
+    pub(super) fn sender(self) -> Option<ServerId> {
+        match self {
+            Trigger::Message(from, _) => Some(from),
+            _ => None,
+        }
+    }
+}
+
+impl Before {
+    pub(super) fn of(node: &ExternalNode) -> Before {
+        Before {
+            role: node.role,
+            term: node.term,
+            voted_for: node.voted_for,
+            leader: node.leader,
+            last: node.log.last(),
+            commit: node.commit,
+            configuration_index: node.configuration_index,
+        }
+    }
+
+    pub(super) fn role(&self) -> Role {
+        self.role
+    }
+
+    /// Passes the notes for one step to `note`, in the order that the core uses.
+    pub(super) fn derive_notes(
+        &self,
+        node: &ExternalNode,
+        trigger: Trigger,
+        delta: LogDelta,
+        mut note: impl FnMut(Note),
+    ) {
+        self.election_notes(node, trigger, &mut note);
+        log_notes(node, trigger, delta, &mut note);
+        if node.configuration_index > self.configuration_index {
+            let index = node.configuration_index;
+            note(Note::ConfigurationAppended { index });
+        }
+        let reason = match node.leader {
+            _ if node.role == Role::Leader || self.role == Role::Leader => (node.term == self.term
+                || node.role == Role::Leader)
+                .then_some(CommitReason::Majority),
+            leader => leader.map(|leader| CommitReason::LeaderSaid { leader }),
+        };
+        if let Some(reason) = reason.filter(|_| node.commit > self.commit) {
+            let index = node.commit;
+            note(Note::CommitAdvanced { index, reason });
+        }
+    }
+
+    fn election_notes(&self, node: &ExternalNode, trigger: Trigger, note: &mut impl FnMut(Note)) {
+        let (term, id) = (node.term, node.config.id);
+        let is_follower = node.role == Role::Follower;
+        if let Some(from) = trigger.sender().filter(|_| is_follower && term > self.term) {
+            let (old, new) = (self.term, term);
+            note(Note::TermAdopted { from, old, new });
+        }
+        if is_follower
+            && self.role != Role::Follower
+            && let Some(reason) = self.step_down_reason(node, trigger)
+        {
+            let was = self.role;
+            note(Note::SteppedDown { was, reason });
+        }
+        if let Some(reason) = self.election_reason(trigger) {
+            if node.role == Role::PreCandidate && self.role != Role::PreCandidate {
+                let term = Term(term.0 + 1);
+                note(Note::PreElectionStarted { term, reason });
+            } else if matches!(node.role, Role::Candidate | Role::Leader) && term > self.term {
+                note(Note::ElectionStarted { term, reason });
+            }
+        }
+        if node.role == Role::Leader && (self.role, self.term) != (Role::Leader, term) {
+            let last = self.last;
+            note(Note::LeaderElected { term, last });
+        }
+        if let Some(candidate) = node.voted_for.filter(|&it| it != id)
+            && (term, node.voted_for) != (self.term, self.voted_for)
+            && !matches!(trigger, Trigger::Message(_, info) if info.leader_term().is_some())
+        {
+            note(Note::VoteGranted { candidate, term });
+        }
+        if let Some(leader) = node.leader.filter(|&it| it != id)
+            && (term, node.leader) != (self.term, self.leader)
+        {
+            note(Note::LeaderRecognized { leader, term });
+        }
+    }
+
+    fn election_reason(&self, trigger: Trigger) -> Option<ElectionReason> {
+        match trigger {
+            Trigger::Timer if self.role == Role::Candidate => Some(ElectionReason::NoWinner),
+            Trigger::Timer | Trigger::ForcedTimeout => Some(ElectionReason::TimedOut),
+            Trigger::Message(from, MessageInfo::TimeoutNow) => {
+                Some(ElectionReason::Transfer { from })
+            }
+            Trigger::Message(_, MessageInfo::RequestPreVoteReply { granted: true }) => {
+                Some(ElectionReason::PreVoteWon)
+            }
+            _ => None,
+        }
+    }
+
+    fn step_down_reason(&self, node: &ExternalNode, trigger: Trigger) -> Option<StepDownReason> {
+        let (term, index) = (node.term, node.configuration_index);
+        let is_removed = index > Index::ZERO && !node.configuration.is_voter(node.config.id);
+        let checks_quorum = self.role == Role::Leader && node.config.check_quorum;
+        match (trigger, node.leader) {
+            (Trigger::Message(from, _), _) if term > self.term => {
+                Some(StepDownReason::HigherTerm { term, from })
+            }
+            (_, Some(leader)) if leader != node.config.id => {
+                Some(StepDownReason::LeaderExists { leader })
+            }
+            _ if is_removed => Some(StepDownReason::Removed { index }),
+            (Trigger::Timer, _) if checks_quorum => Some(StepDownReason::NoQuorum),
+            _ => None,
+        }
+    }
+}
+
+fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut impl FnMut(Note)) {
+    if let Some(kept_log) = delta.snapshot_kept_log {
+        let last = node.log.base();
+        let compacted_to = last.index;
+        match trigger {
+            Trigger::Compact => note(Note::SnapshotTaken { last, compacted_to }),
+            Trigger::Message(..) => note(Note::SnapshotInstalled { last, kept_log }),
+            _ => {}
+        }
+    }
+    if let Some((first, last)) = delta.removed {
+        note(Note::EntriesRemoved { first, last });
+    }
+    let last = node.log.last().index;
+    if let Some(first) = delta.first.filter(|&first| first <= last) {
+        note(Note::EntriesAppended { first, last });
+    }
+}

@@ -1,0 +1,359 @@
+//! Connects an external node to the simulator's clients, operator and state machine.
+//!
+//! The node sees a client's request only as a number. The state machine is deterministic, so its
+//! state is identified by the last applied index, and a snapshot needs no other data.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use raftworks_core::{
+    Change as CoreChange, ChangeRefusal, ConfigurationError, Entry, Index, Payload, ServerId, Term,
+    TransferRefusal,
+};
+
+use super::{Input, NodeError, Opaque};
+use crate::action::AdminRefusal;
+use crate::driver::Driver;
+use crate::event::Effect;
+use crate::external::{Change, MembershipModel};
+use crate::host::external_node::adapter_error;
+use crate::host::{ExternalNode, NodeInput, NodeReply, PendingRequest};
+use crate::kv::{
+    ClientId, Command, CommandResult, Invocation, ReadMode, Request, ResponseBody, Store,
+};
+
+/// The number of unanswered proposals or reads that a server remembers. Clients have long given up
+/// on older ones.
+const MAX_PENDING_REQUESTS: usize = 1_024;
+
+/// Clients.
+impl Driver<'_> {
+    /// Passes a client's request to an external node, whatever its role.
+    pub(in crate::driver) fn serve_external(&mut self, request: &Request) {
+        if self.is_inbox_full() {
+            return;
+        }
+        let client = request.client;
+        let (sequence, key, mode) = match &request.invocation {
+            Invocation::Command(command) => {
+                return self.propose_external(command.clone());
+            }
+            Invocation::Read {
+                sequence,
+                key,
+                mode,
+            } => (*sequence, Arc::clone(key), *mode),
+        };
+        let input = match mode {
+            ReadMode::Stale => return self.respond_with_value(client, sequence, &key),
+            ReadMode::Lease => Input::LeaseRead,
+            ReadMode::Index | ReadMode::Log => Input::Read,
+        };
+        let number = self.number_request(None);
+        let reads = &mut self.external_node().io.reads;
+        remember(reads, number, client, sequence, key);
+        self.drive_external(input(number));
+    }
+
+    fn propose_external(&mut self, command: Command) {
+        let (client, sequence) = (command.client(), command.sequence());
+        let key = Arc::clone(command.shared_key());
+        let number = self.number_request(Some(command));
+        let proposals = &mut self.external_node().io.proposals;
+        remember(proposals, number, client, sequence, key);
+        self.drive_external(Input::Propose(number));
+    }
+
+    fn number_request(&mut self, command: Option<Command>) -> u64 {
+        let requests = &mut self.cluster_mut().requests;
+        requests.push(command);
+        requests.len() as u64
+    }
+
+    pub(super) fn reject_request(&mut self, number: u64) {
+        let node = self.external_node();
+        let proposal = node.io.proposals.remove(&number);
+        let Some(request) = proposal.or_else(|| node.io.reads.remove(&number)) else {
+            return;
+        };
+        let (by, client, leader) = (node.config.id, request.client, node.leader);
+        let body = if leader == Some(by) {
+            ResponseBody::Busy
+        } else {
+            let redirected = Effect::Redirected { client, by, leader };
+            self.cx.event.effects.push(redirected);
+            ResponseBody::NotLeader { leader }
+        };
+        self.respond(client, request.sequence, body);
+    }
+
+    pub(super) fn confirm_read(&mut self, number: u64, index: Index) {
+        if let Some(read) = self.external_node().io.reads.get_mut(&number) {
+            read.read_index.get_or_insert(index);
+            self.answer_reads();
+        }
+    }
+
+    fn answer_reads(&mut self) {
+        let node = self.external_node();
+        let (applied, mut ready) = (node.applied, Vec::new());
+        node.io.reads.retain(|_, read| {
+            let is_ready = read.read_index.is_some_and(|index| index <= applied);
+            ready.extend(is_ready.then(|| read.clone()));
+            !is_ready
+        });
+        for read in ready {
+            self.show_observer();
+            self.respond_with_value(read.client, read.sequence, &read.key);
+        }
+    }
+}
+
+/// The state machine.
+impl Driver<'_> {
+    pub(super) fn apply_external(
+        &mut self,
+        index: u64,
+        number: Option<u64>,
+    ) -> Result<(), NodeError> {
+        if index == 0 {
+            return Err(adapter_error("applied index 0, but log indexes start at 1"));
+        }
+        let node = &self.hosts[self.index].node;
+        let (index, applied) = (Index(index), node.last_applied());
+        self.cluster()
+            .check_index(index.0, node.log().last().index, "an applied entry at")?;
+        let command = number.map(|it| self.cluster().command(it).cloned());
+        let command = command.transpose()?;
+        self.show_observer();
+        let node = self.external_node();
+        let previous = std::mem::replace(&mut node.io.applied_by_node, index);
+        if previous < index && index <= applied && command.is_none() {
+            return Ok(());
+        }
+        // Fill in the entries without a command that the node has skipped.
+        for skipped in (applied.0 + 1..index.0).map(Index) {
+            let entry = self.hosts[self.index].node.log().get(skipped);
+            if entry.is_some_and(|entry| entry.command().is_some()) {
+                break;
+            }
+            self.apply_entry(skipped, None);
+        }
+        let outcome = self.apply_entry(index, command);
+        self.record_applied(index.min(applied.next()), index);
+        let proposals = &mut self.external_node().io.proposals;
+        let request = number.and_then(|number| proposals.remove(&number));
+        if let Some((request, outcome)) = request.zip(outcome) {
+            let body = ResponseBody::from_result(index, outcome);
+            self.respond(request.client, request.sequence, body);
+        }
+        self.answer_reads();
+        Ok(())
+    }
+
+    /// Applies the committed entries without a command that follow the last applied one, since a
+    /// node need not pass them on.
+    pub(super) fn apply_skipped_entries(&mut self) {
+        let first = self.external_node().applied.next();
+        let mut next = first;
+        while self.may_be_skipped(next) {
+            self.apply_entry(next, None);
+            next = next.next();
+        }
+        if next > first {
+            self.record_applied(first, next.previous());
+            self.answer_reads();
+        }
+    }
+
+    fn may_be_skipped(&self, index: Index) -> bool {
+        let (cluster, node) = (self.cluster(), &self.hosts[self.index].node);
+        index <= node.commit_index()
+            && match node.log().get(index).map(|entry| &entry.payload) {
+                Some(Payload::Command(_)) => false,
+                Some(Payload::Configuration(_)) => {
+                    cluster.capabilities.membership != MembershipModel::OnApply
+                }
+                Some(_) => true,
+                None => cluster.applied.get(index.0 as usize - 1) == Some(&None),
+            }
+    }
+
+    fn apply_entry(&mut self, index: Index, command: Option<Command>) -> Option<CommandResult> {
+        let cluster = self.external.as_mut().expect("the nodes are external");
+        if index.0 == cluster.applied.len() as u64 + 1 {
+            cluster.applied.push(command.clone());
+        }
+        let host = &mut self.hosts[self.index];
+        let result = command.as_ref().map(|it| host.store.apply(it, true));
+        let node = host.node.external_mut();
+        node.applied = index;
+        node.update_configuration_index(cluster.capabilities.membership);
+        // A node need not report its log, so the checker compares entries without their terms.
+        let entry = Entry {
+            index,
+            term: Term(0),
+            payload: command.map_or(Payload::Noop, Payload::Command),
+        };
+        self.observer
+            .on_external_apply(node, &entry, result.as_ref(), &host.store);
+        result.map(|result| result.outcome)
+    }
+
+    /// Adds applied entries to the current event, merging them with the preceding ones.
+    fn record_applied(&mut self, first: Index, last: Index) {
+        let server = self.hosts[self.index].id;
+        match self.cx.event.effects.last_mut() {
+            Some(Effect::Applied {
+                server: by,
+                last: end,
+                ..
+            }) if (*by, end.next()) == (server, first) => {
+                *end = last;
+            }
+            _ => self.cx.event.effects.push(Effect::Applied {
+                server,
+                first,
+                last,
+            }),
+        }
+    }
+
+    pub(super) fn restore_external(&mut self, index: u64) -> Result<(), NodeError> {
+        let node = &self.hosts[self.index].node;
+        let (last, applied) = (Index(index), node.last_applied());
+        self.cluster()
+            .check_index(index, node.log().last().index, "snapshot data for")?;
+        // A cluster may start from a snapshot, which then covers only entries without commands.
+        if self.cluster().requests.is_empty() {
+            for skipped in applied.0 + 1..=index {
+                self.apply_entry(Index(skipped), None);
+            }
+        }
+        let cluster = self.external.as_ref().expect("the nodes are external");
+        let host = &mut self.hosts[self.index];
+        let node = host.node.external_mut();
+        let previous = std::mem::replace(&mut node.io.applied_by_node, last);
+        self.observer.on_external_restore(node, previous, last);
+        node.applied = last;
+        host.store = Store::default();
+        for command in cluster.applied.iter().take(index as usize).flatten() {
+            host.store.apply(command, true);
+        }
+        let server = host.id;
+        if last != applied {
+            self.cx
+                .event
+                .effects
+                .push(Effect::Restored { server, last });
+        }
+        self.answer_reads();
+        Ok(())
+    }
+}
+
+/// The operator.
+impl Driver<'_> {
+    /// Asks a node for a snapshot if it has applied enough entries since the last one.
+    pub(super) fn request_snapshot_if_due(&mut self) {
+        let interval = self.cx.settings.options.snapshot_every;
+        if let Some(interval) = interval.filter(|_| self.cluster().capabilities.snapshots) {
+            self.request_snapshot(interval);
+        }
+    }
+
+    /// Asks a node for a snapshot now. Returns `false` if it has nothing new to include.
+    pub(in crate::driver) fn compact_external(&mut self) -> bool {
+        let is_requested = self.request_snapshot(1);
+        self.drain_external();
+        is_requested
+    }
+
+    fn request_snapshot(&mut self, min_entries: u64) -> bool {
+        let node = self.external_node();
+        let covered = node.log.base().index.max(node.io.compacted_at);
+        let is_due = node.io.applied_by_node.0.saturating_sub(covered.0) >= min_entries.max(1);
+        if is_due {
+            node.io.compacted_at = node.io.applied_by_node;
+            self.queue_input(Input::Compact);
+        }
+        is_due
+    }
+
+    /// Passes an operator's request to an external node.
+    ///
+    /// The node does not reply, so only requests that are plainly invalid are refused. In
+    /// particular, the node itself must refuse a change while another is in progress.
+    pub(in crate::driver) fn operate_external(&mut self, request: NodeInput) -> NodeReply {
+        let node = self.external_node();
+        let input = match request {
+            NodeInput::TimeOut | NodeInput::Campaign => Ok(Input::ElectionTimeout),
+            NodeInput::TransferLeadership(target) => {
+                transfer_input(node, target).map_err(AdminRefusal::Transfer)
+            }
+            NodeInput::ChangeMembership(change) => change_for(node, &change)
+                .map(Input::ChangeMembership)
+                .map_err(AdminRefusal::Change),
+            _ => return NodeReply::Ignored,
+        };
+        match input {
+            Ok(input) => self.drive_external(input),
+            Err(refusal) => return NodeReply::Refused(refusal),
+        }
+        NodeReply::Accepted
+    }
+}
+
+fn remember(
+    requests: &mut BTreeMap<u64, PendingRequest>,
+    number: u64,
+    client: ClientId,
+    sequence: u64,
+    key: Arc<str>,
+) {
+    if requests.len() >= MAX_PENDING_REQUESTS {
+        requests.pop_first();
+    }
+    let request = PendingRequest {
+        client,
+        sequence,
+        key,
+        read_index: None,
+    };
+    requests.insert(number, request);
+}
+
+fn transfer_input(node: &ExternalNode, target: ServerId) -> Result<Input<Opaque>, TransferRefusal> {
+    let leader = node.leader;
+    if leader != Some(node.config.id) {
+        Err(TransferRefusal::NotLeader { leader })
+    } else if !node.configuration.is_voter(target) {
+        Err(TransferRefusal::CannotLead)
+    } else {
+        Ok(Input::TransferLeadership(target.0))
+    }
+}
+
+/// Converts `change` for an external node, unless it has no effect or would leave no voter.
+fn change_for(node: &ExternalNode, change: &CoreChange) -> Result<Change, ChangeRefusal> {
+    let leader = node.leader;
+    let is_leader = leader == Some(node.config.id);
+    let members = node.configuration.members().filter(|_| is_leader);
+    let members = members.ok_or(ChangeRefusal::NotLeader { leader })?;
+    let ids = |ids: &[ServerId]| ids.iter().map(|id| id.0).collect();
+    match change {
+        CoreChange::AddLearner(id) | CoreChange::Remove(id) if members.voters() == [*id] => {
+            Err(ChangeRefusal::Configuration(ConfigurationError::NoVoters))
+        }
+        CoreChange::AddVoter(id) if !members.voters().contains(id) => Ok(Change::AddVoter(id.0)),
+        CoreChange::AddLearner(id) if !members.learners().contains(id) => {
+            Ok(Change::AddLearner(id.0))
+        }
+        CoreChange::Remove(id) if members.contains(*id) => Ok(Change::Remove(id.0)),
+        CoreChange::Replace { members: new, .. } if new != members => Ok(Change::Replace {
+            voters: ids(new.voters()),
+            learners: ids(new.learners()),
+        }),
+        _ => Err(ChangeRefusal::NoEffect),
+    }
+}

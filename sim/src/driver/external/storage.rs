@@ -1,0 +1,173 @@
+//! The disk of an external node.
+//!
+//! The node's records are opaque, so the simulator cannot tell what they contain. It assumes that a
+//! sync makes the whole state durable that the node reported in that step. This can only
+//! overestimate what is durable, and so causes no false alarm. A node that did not write what it
+//! promised is caught at its next restart.
+
+use raftworks_core::{Index, Install, LogWrite, SnapshotWrite, WriteId};
+
+use super::notes::Trigger;
+use super::{Input, NodeError, Opaque, Output, StepResult};
+use crate::action::SurvivingWrites;
+use crate::driver::Driver;
+use crate::event::EventKind;
+use crate::host::external_node::adapter_error;
+use crate::host::{PendingWrite, RecordWrite};
+use crate::rng::Purpose;
+
+impl Driver<'_> {
+    /// Starts making a node's records durable. `token` is that of a flush, or `None` for a sync.
+    pub(super) fn begin_sync(&mut self, token: Option<u64>) {
+        let mut write = self.unsynced_state();
+        let unsynced = &mut self.external_node().io.unsynced;
+        let records = std::mem::take(&mut unsynced.records);
+        unsynced.count += 1;
+        write.id = WriteId(unsynced.count);
+        write.records = Some(Box::new(RecordWrite { records, token }));
+        write.done_at = self.write_done_at(write.id, 1);
+        self.hosts[self.index].disk.begin(write);
+    }
+
+    /// Makes `record` and all earlier ones durable within the current event.
+    pub(super) fn save_now(&mut self, record: Opaque) -> Result<(), NodeError> {
+        if self.hosts[self.index].disk.pending().next().is_some() {
+            return Err(adapter_error("saved a record while a flush was pending"));
+        }
+        let unsynced = &mut self.external_node().io.unsynced;
+        unsynced.records.push(record);
+        self.begin_sync(None);
+        self.complete_external_write();
+        Ok(())
+    }
+
+    pub(in crate::driver) fn finish_sync(&mut self) {
+        let Some(write) = self.complete_external_write() else {
+            return;
+        };
+        self.cx.event.cause = Some(write.issued_in);
+        self.cx.event.kind = EventKind::Written {
+            server: self.hosts[self.index].id,
+            write: write.id,
+        };
+        match write.records.and_then(|it| it.token) {
+            Some(token) => self.drive_external(Input::Flushed(token)),
+            None => self.resume_after_sync(),
+        }
+    }
+
+    /// Makes the oldest pending write durable without telling the node.
+    fn complete_external_write(&mut self) -> Option<PendingWrite> {
+        self.show_observer();
+        let host = &mut self.hosts[self.index];
+        let write = host
+            .disk
+            .finish(|write| self.observer.on_external_write(host.id, write))?;
+        let node = host.node.external_mut();
+        let later = host
+            .disk
+            .pending()
+            .filter_map(|write| Some(write.log?.first));
+        let unstable = later.chain(node.io.unsynced.first).min();
+        node.stable = unstable.map_or(node.log.last().index, Index::previous);
+        Some(write)
+    }
+
+    /// Lets some records that are not yet durable survive the crash that follows.
+    pub(in crate::driver) fn keep_records(&mut self, surviving: SurvivingWrites) {
+        let pending = self.hosts[self.index].disk.pending().count();
+        for _ in 0..pending.min(surviving.writes as usize) {
+            self.complete_external_write();
+        }
+        if surviving.torn {
+            self.tear_records();
+        }
+    }
+
+    /// Keeps a random prefix of the oldest records that are not durable.
+    fn tear_records(&mut self) {
+        if !self.is_tentative_leader() {
+            self.show_observer();
+        }
+        let host = &mut self.hosts[self.index];
+        let unsynced = &host.node.external_mut().io.unsynced;
+        let pending = host.disk.pending().find_map(|write| write.records.as_ref());
+        let records = pending.map_or(&unsynced.records, |write| &write.records);
+        let key = [host.id.0, u64::from(host.incarnation), unsynced.count, 0];
+        let intact = self
+            .cx
+            .rng
+            .between(Purpose::TornWrite, key, 0, records.len() as u64);
+        let survivors = records[..intact as usize].to_vec();
+        host.disk.append_records(survivors);
+    }
+
+    /// Returns whether the state after this step counts as durable without a sync.
+    ///
+    /// Memory counts as disk for a node without persistence. Other nodes may change their state
+    /// only once the write for that change has been flushed.
+    pub(super) fn is_durable_without_sync(
+        &mut self,
+        trigger: Trigger,
+        result: &StepResult,
+    ) -> bool {
+        let is_write = |output: &Output| matches!(output, Output::Write(_));
+        let has_changed = result.status.is_some() || result.log.is_some();
+        let is_flushed = matches!(trigger, Trigger::Flushed)
+            && self.external_node().io.unsynced.records.is_empty()
+            && !result.outputs.iter().any(is_write);
+        has_changed
+            && (is_flushed || !self.cluster().capabilities.persistence)
+            && self.hosts[self.index].disk.pending().next().is_none()
+    }
+
+    /// Treats the node's current state as durable. The disk must be idle.
+    pub(super) fn assume_durable(&mut self) {
+        let write = self.unsynced_state();
+        self.hosts[self.index].disk.begin(write);
+        self.complete_external_write();
+    }
+
+    /// Replaces the assumed contents of the disk with the state that the node has recovered.
+    pub(super) fn adopt_recovered_state(&mut self) {
+        self.hosts[self.index].disk.forget_raft_state();
+        self.external_node().io.unsynced.first = Some(Index::ZERO);
+        self.assume_durable();
+    }
+
+    /// Returns a write of everything that has changed since the last call.
+    fn unsynced_state(&mut self) -> PendingWrite {
+        let node = self.hosts[self.index].node.external_mut();
+        let (base, last) = (node.log.base().index, node.log.last().index);
+        let changed = node.io.unsynced.first.take();
+        let drops_log = changed.is_some_and(|first| first <= base);
+        let is_new = std::mem::replace(&mut node.io.unsynced.snapshot, base) != base;
+        let snapshot = node.snapshot.clone().filter(|_| is_new || drops_log);
+        let first = changed.map(|first| first.max(base.next()));
+        let entries = first.into_iter().flat_map(|first| node.log.suffix(first));
+        PendingWrite {
+            id: WriteId(0),
+            hard_state: Some(node.hard_state()),
+            log: first.map(|first| LogWrite { first, last }),
+            entries: entries.cloned().collect(),
+            compact: snapshot.as_ref().map(|_| base),
+            snapshot: snapshot.map(|snapshot| {
+                Box::new(if drops_log {
+                    SnapshotWrite::Part {
+                        snapshot,
+                        offset: 0,
+                        data: Vec::new(),
+                        installs: Some(Install::DropLog),
+                    }
+                } else {
+                    SnapshotWrite::Taken(snapshot)
+                })
+            }),
+            done_at: self.cx.now,
+            term: node.term,
+            issued_in: self.cx.events,
+            removes_stale_log: false,
+            records: None,
+        }
+    }
+}

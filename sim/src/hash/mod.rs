@@ -1,0 +1,259 @@
+//! Adds each simulation event to the run's digest, a running hash that is used to verify
+//! determinism.
+//!
+//! The digest covers every part of an event that could differ between two runs, so matching digests
+//! confirm that the runs were identical.
+
+mod action;
+
+pub(crate) use action::add_rules;
+
+use raftworks_core::{Body, Configuration, Payload, ServerId, Time};
+
+use crate::digest::Digest;
+use crate::event::{Event, EventKind};
+use crate::hash::action::add_action;
+use crate::host::Host;
+use crate::kv::{Command, CommandResult, Invocation, ResponseBody};
+use crate::message::{Address, MessageId, Packet};
+
+/// Hashes a delivered message. Called before the receiver takes ownership of the payload.
+pub(crate) fn add_delivery(digest: &mut Digest, now: Time, message: MessageId, packet: &Packet) {
+    digest.add_all(&[now.0, 1]);
+    add_message(digest, message);
+    add_packet(digest, packet);
+}
+
+/// Hashes a completed event: its kind and time, the messages sent, and the resulting state of
+/// the affected server.
+pub(crate) fn add_event(digest: &mut Digest, event: &Event, hosts: &[Host]) {
+    let time = event.time.0;
+    let affected = match &event.kind {
+        EventKind::Delivered { message, .. } => server_of(message.to),
+        EventKind::Lost {
+            message, reason, ..
+        } => {
+            digest.add_all(&[time, 2, *reason as u64]);
+            add_message(digest, *message);
+            None
+        }
+        EventKind::DeadlinePassed { server } => {
+            digest.add_all(&[time, 3]);
+            Some(*server)
+        }
+        EventKind::Written { server, write } => {
+            digest.add_all(&[time, 4, write.0]);
+            Some(*server)
+        }
+        EventKind::WriteFailed { server, write } => {
+            digest.add_all(&[time, 8, write.0]);
+            Some(*server)
+        }
+        EventKind::Polled { server } => {
+            digest.add_all(&[time, 10]);
+            Some(*server)
+        }
+        EventKind::Applied { server } => {
+            digest.add_all(&[time, 9]);
+            Some(*server)
+        }
+        EventKind::ClientActed { client } => {
+            digest.add_all(&[time, 5, u64::from(client.0)]);
+            None
+        }
+        EventKind::Narrated => {
+            digest.add_all(&[time, 7]);
+            None
+        }
+        EventKind::Acted {
+            action,
+            groups,
+            skipped,
+            ..
+        } => {
+            digest.add_all(&[time, 6, u64::from(skipped.is_some())]);
+            add_action(digest, action);
+            for group in groups {
+                digest.add(group.len() as u64);
+                for server in group {
+                    digest.add(server.0);
+                }
+            }
+            None
+        }
+    };
+    for message in &event.sent {
+        add_message(digest, *message);
+    }
+    if let Some(host) = affected.and_then(|id| hosts.get(id.0 as usize - 1)) {
+        let server = &host.node;
+        digest.add_all(&[
+            host.id.0,
+            server.role() as u64,
+            server.term().0,
+            server.voted_for().map_or(0, |id| id.0),
+            server.log().last().term.0,
+            server.log().last().index.0,
+            server.commit_index().0,
+            server.last_applied().0,
+            server.stable_index().0,
+        ]);
+    }
+}
+
+fn server_of(address: Address) -> Option<ServerId> {
+    match address {
+        Address::Server(server) => Some(server),
+        Address::Client(_) => None,
+    }
+}
+
+pub(super) fn add_message(digest: &mut Digest, id: MessageId) {
+    let endpoint = |address: Address| match address {
+        Address::Server(server) => server.0,
+        Address::Client(client) => u64::from(client.0) | 1 << 32,
+    };
+    digest.add_all(&[endpoint(id.from), endpoint(id.to), id.kind as u64]);
+    digest.add_all(&[id.term.0, u64::from(id.number)]);
+}
+
+fn add_packet(digest: &mut Digest, packet: &Packet) {
+    match packet {
+        Packet::Raft(message) => match &message.body {
+            Body::RequestVote { last, transfer } => {
+                digest.add_all(&[last.term.0, last.index.0, u64::from(*transfer)]);
+            }
+            Body::AppendEntries {
+                previous,
+                entries,
+                commit,
+                round,
+            } => {
+                digest.add_all(&[previous.term.0, previous.index.0, commit.0, round.0]);
+                for entry in entries {
+                    digest.add_all(&[entry.term.0, payload_hash(&entry.payload)]);
+                }
+            }
+            Body::AppendEntriesAccepted { match_index, round } => {
+                digest.add_all(&[1, match_index.0, round.0]);
+            }
+            Body::AppendEntriesRejected {
+                probed,
+                hint,
+                round,
+            } => {
+                digest.add_all(&[2, probed.0, hint.term.0, hint.index.0, round.0]);
+            }
+            other => add_body(digest, other),
+        },
+        Packet::Request(request) => match &request.invocation {
+            Invocation::Command(command) => digest.add(command.hash()),
+            Invocation::Read {
+                sequence,
+                key,
+                mode,
+            } => {
+                digest.add_all(&[*sequence, *mode as u64]);
+                digest.add_text(key);
+            }
+        },
+        Packet::Response(response) => {
+            digest.add(response.sequence);
+            if let ResponseBody::Value { value, applied } = &response.body {
+                digest.add(applied.0);
+                digest.add_text(value.as_deref().unwrap_or_default());
+            }
+            if let ResponseBody::Done { outcome, .. } = &response.body {
+                add_outcome(digest, outcome);
+            }
+            if response.body == ResponseBody::Failed {
+                digest.add(u64::MAX);
+            }
+        }
+        // Only the message kind, which is already hashed, is known. An external message shows in
+        // the state of its receiver.
+        Packet::Key { .. } | Packet::External(_) => {}
+    }
+}
+
+/// Hashes a command's result. `Done`, the result of every plain write, adds nothing.
+fn add_outcome(digest: &mut Digest, outcome: &CommandResult) {
+    match outcome {
+        CommandResult::Done => {}
+        CommandResult::Mismatch { current: value } | CommandResult::Value { value } => {
+            digest.add(u64::from(value.is_some()));
+            digest.add_text(value.as_deref().unwrap_or_default());
+        }
+        CommandResult::Expired => digest.add(2),
+    }
+}
+
+/// Hashes the remaining message bodies, most of which belong to the dissertation's extensions.
+fn add_body(digest: &mut Digest, body: &Body<Command>) {
+    match body {
+        Body::RequestPreVote { term, last } => digest.add_all(&[term.0, last.term.0, last.index.0]),
+        Body::RequestPreVoteReply { term, granted } => {
+            digest.add_all(&[term.0, u64::from(*granted)]);
+        }
+        Body::InstallSnapshot {
+            snapshot,
+            offset,
+            data,
+            done,
+            round,
+        } => {
+            let last = snapshot.last;
+            digest.add_all(&[last.term.0, last.index.0, snapshot.size_bytes, round.0]);
+            digest.add_all(&[*offset, data.len() as u64, u64::from(*done)]);
+        }
+        Body::InstallSnapshotReply {
+            last,
+            received,
+            installed,
+            round,
+        } => {
+            digest.add_all(&[last.term.0, last.index.0, *received, round.0]);
+            digest.add(u64::from(*installed));
+        }
+        Body::ReadIndex { read } => digest.add(read.0),
+        Body::ReadIndexReply { read, index } => {
+            digest.add_all(&[read.0, index.map_or(u64::MAX, |index| index.0)]);
+        }
+        Body::RequestVoteReply { granted } => digest.add(u64::from(*granted)),
+        _ => {}
+    }
+}
+
+/// Returns a hash of a log entry's payload.
+pub fn payload_hash(payload: &Payload<Command>) -> u64 {
+    match payload {
+        Payload::Noop => 1,
+        Payload::Command(command) => command.hash(),
+        Payload::Configuration(configuration) => configuration_hash(configuration),
+    }
+}
+
+/// Returns a hash of a configuration's members and quorum sizes, covering both halves of a joint
+/// configuration.
+pub fn configuration_hash(configuration: &Configuration) -> u64 {
+    let mut digest = Digest::new();
+    for members in configuration
+        .members()
+        .iter()
+        .chain(&configuration.outgoing())
+    {
+        let lists = [members.voters(), members.learners()];
+        for list in lists {
+            digest.add(list.len() as u64);
+            for id in list {
+                digest.add(id.0);
+            }
+        }
+        let quorums = members.quorums();
+        digest.add_all(&[quorums.election as u64, quorums.commit as u64]);
+        for id in members.locked_out() {
+            digest.add(id.0);
+        }
+    }
+    digest.value()
+}

@@ -1,0 +1,591 @@
+//! A simulated disk: a server's durable state and its queue of pending writes.
+//!
+//! Each write has its own latency, but writes complete in the order in which they were issued. A
+//! write is atomic unless a fault tears it between two of its steps. A crash discards pending writes.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use raftworks_core::{
+    Entry, HardState, Index, Install, LogWrite, Payload, Position, Saved, Snapshot, SnapshotWrite,
+    Term, Time, WriteId,
+};
+
+use crate::chunked_vec::ChunkedVec;
+use crate::external::Opaque;
+use crate::kv::{ClientId, Command, Store};
+use crate::rng::DelayDistribution;
+use crate::rng::lognormal::LogNormalCache;
+use crate::settings::InitialLog;
+
+/// A write that has been issued but is not yet durable.
+#[derive(Clone, Debug)]
+pub struct PendingWrite {
+    /// The ID that the server assigned to the write.
+    pub id: WriteId,
+    /// The new hard state, if it changed.
+    pub hard_state: Option<HardState>,
+    /// The range of log entries to write, if any.
+    pub log: Option<LogWrite>,
+    /// The snapshot or snapshot chunk to store, if any.
+    pub snapshot: Option<Box<SnapshotWrite>>,
+    /// The index up to which the log is compacted, inclusive.
+    pub compact: Option<Index>,
+    /// The virtual time at which the write completes.
+    pub done_at: Time,
+    /// The entries in the `log` range.
+    pub(crate) entries: Vec<Entry<Command>>,
+    /// The server's term when it issued the write.
+    pub(crate) term: Term,
+    /// The index of the event that issued the write.
+    pub(crate) issued_in: u64,
+    /// Whether `log` only deletes a [stale log](Disk::has_stale_log).
+    pub(crate) removes_stale_log: bool,
+    /// The records of an external node. The other fields then hold their assumed meaning.
+    pub(crate) records: Option<Box<RecordWrite>>,
+}
+
+/// The records that one sync or flush of an external node makes durable.
+#[derive(Clone, Debug)]
+pub(crate) struct RecordWrite {
+    pub(crate) records: Vec<Opaque>,
+    /// The token of a flush, or `None` for a sync.
+    pub(crate) token: Option<u64>,
+}
+
+impl PendingWrite {
+    /// Returns the snapshot that this write installs, if it stores the final chunk of one.
+    pub(crate) fn installed(&self) -> Option<&Arc<Snapshot>> {
+        match self.snapshot.as_deref() {
+            Some(SnapshotWrite::Part {
+                snapshot,
+                installs: Some(_),
+                ..
+            }) => Some(snapshot),
+            _ => None,
+        }
+    }
+}
+
+/// An atomic step of a write.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WriteStep {
+    /// Stores a chunk of a snapshot that is being received.
+    StoreChunk,
+    /// Makes a taken or received snapshot the current one.
+    SwitchSnapshot,
+    /// Deletes the log that a received snapshot supersedes.
+    DropLog,
+    /// Deletes the entries that a snapshot covers.
+    Compact,
+    /// Deletes the entries that the write replaces.
+    Truncate,
+    /// Appends one entry.
+    Append,
+}
+
+/// A server's simulated disk.
+#[derive(Clone, Debug, Default)]
+pub struct Disk {
+    hard_state: HardState,
+    log: ChunkedVec<Entry<Command>>,
+    /// The index preceding the first entry of `log`. Entries up to `compacted` may still be in
+    /// `log`, but count as deleted.
+    origin: Index,
+    compacted: Index,
+    snapshot: Option<Arc<Snapshot>>,
+    /// The snapshots that may still be needed, with their serialized data.
+    images: Vec<(Arc<Snapshot>, Arc<[u8]>)>,
+    /// A partially received snapshot.
+    partial: Option<(Arc<Snapshot>, Vec<u8>)>,
+    /// A durable copy of the state machine, with its last applied index.
+    state_machine: Option<(Index, Arc<Store>)>,
+    /// The durable records of an external node.
+    records: ChunkedVec<Opaque>,
+    pending: VecDeque<PendingWrite>,
+    /// The upper bound on write latency, if any.
+    pub(crate) max_latency_us: Option<u64>,
+    /// The write latency, if it differs from the cluster's default.
+    pub(crate) latency: Option<DelayDistribution>,
+    /// Cached log-normal parameters of the write latency.
+    pub(crate) latency_cache: LogNormalCache,
+    state: DiskState,
+    /// Whether a record fails its checksum, which prevents the server from restarting.
+    pub(crate) corrupt: bool,
+    /// The contents that are really durable, if the disk acknowledges writes without persisting
+    /// them.
+    durable: Option<Box<Disk>>,
+}
+
+/// The health of a disk, which determines whether its writes complete.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum DiskState {
+    /// Writes complete normally.
+    #[default]
+    Healthy,
+    /// No write completes.
+    Stuck,
+    /// The disk is full. Writes of log entries or snapshot data stall, as do all writes queued
+    /// behind them.
+    Full,
+    /// The next write fails instead of completing.
+    Failing,
+}
+
+impl Disk {
+    /// Creates a disk whose log has the given terms.
+    ///
+    /// Entries with the same index and term are identical on every disk, as the Log Matching
+    /// property requires.
+    pub(crate) fn with_log(initial: &InitialLog) -> Disk {
+        let mut disk = Disk::default();
+        for (&term, index) in initial.terms.iter().zip(1_u64..) {
+            let value = format!("{index}.{}", term.0);
+            disk.log.push(Entry {
+                index: Index(index),
+                term,
+                payload: Payload::Command(Command::new(ClientId::USER, 0, "x", &value)),
+            });
+        }
+        let last = initial.terms.last().copied().unwrap_or_default();
+        disk.hard_state.term = initial.term.unwrap_or_default().max(last);
+        disk
+    }
+
+    /// Returns the durable hard state.
+    pub fn hard_state(&self) -> HardState {
+        self.hard_state
+    }
+
+    /// Returns the durable log entries, excluding compacted ones.
+    pub fn entries(&self) -> impl Iterator<Item = &Entry<Command>> {
+        let compacted = self.compacted;
+        self.log.iter().filter(move |entry| entry.index > compacted)
+    }
+
+    /// Returns the snapshot that a restart would load.
+    pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
+        self.snapshot.as_ref()
+    }
+
+    /// Returns the last applied index of the durable state machine, or zero if there is none.
+    pub fn applied(&self) -> Index {
+        self.state_machine()
+            .map_or(Index::ZERO, |(applied, _)| *applied)
+    }
+
+    /// Returns the durable state machine, unless a fault has removed entries that it applied.
+    pub(crate) fn state_machine(&self) -> Option<&(Index, Arc<Store>)> {
+        let stored = self.state_machine.as_ref();
+        stored.filter(|(applied, _)| *applied <= self.last().index)
+    }
+
+    pub(crate) fn store_state_machine(&mut self, applied: Index, store: Store) {
+        self.state_machine = Some((applied, Arc::new(store)));
+    }
+
+    /// Returns the position of the snapshot's last entry, or the default if there is no snapshot.
+    pub(crate) fn covered(&self) -> Position {
+        self.snapshot.as_ref().map(|it| it.last).unwrap_or_default()
+    }
+
+    /// Returns the entry at `index`, unless it is compacted.
+    pub(crate) fn entry(&self, index: Index) -> Option<&Entry<Command>> {
+        let offset = index.0.checked_sub(self.origin.0 + 1)?;
+        self.log
+            .get(offset as usize)
+            .filter(|_| index > self.compacted)
+    }
+
+    fn last_entry(&self) -> Option<&Entry<Command>> {
+        self.log.last().filter(|entry| entry.index > self.compacted)
+    }
+
+    /// Returns whether the log ends before the snapshot or conflicts with it. A crash leaves such a
+    /// log behind if it interrupts the installation of a snapshot.
+    pub(crate) fn has_stale_log(&self) -> bool {
+        let covered = self.covered();
+        match self.entry(covered.index) {
+            Some(entry) => entry.term != covered.term,
+            None => self.last_entry().is_some_and(|it| it.index < covered.index),
+        }
+    }
+
+    /// Returns the position of the last entry that a restart recovers, counting the snapshot.
+    pub(crate) fn last(&self) -> Position {
+        let last = self.last_entry().filter(|_| !self.has_stale_log());
+        last.map_or(self.covered(), Entry::position)
+    }
+
+    /// Returns the serialized data of `snapshot`, if it is on this disk.
+    pub(crate) fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
+        let mut images = self.images.iter();
+        let name = |it: &Snapshot| (it.last, it.taken_by);
+        let found = images.find(|(other, _)| name(other) == name(snapshot))?;
+        Some(&found.1)
+    }
+
+    /// Stores a snapshot's data and deletes the data of snapshots that are no longer `needed`.
+    pub(crate) fn store_image(
+        &mut self,
+        snapshot: Arc<Snapshot>,
+        image: Arc<[u8]>,
+        needed: impl Fn(&Snapshot) -> bool,
+    ) {
+        // Keep the current snapshot, because a crash would restore it until the new one is durable.
+        // Keep those in pending writes for the same reason.
+        let pending_snapshots =
+            self.pending
+                .iter()
+                .filter_map(|write| match write.snapshot.as_deref() {
+                    Some(SnapshotWrite::Taken(snapshot)) => Some(snapshot.last),
+                    _ => None,
+                });
+        let current = self.snapshot.as_ref().map(|current| current.last);
+        let kept: Vec<Position> = pending_snapshots.chain(current).collect();
+        self.images
+            .retain(|(other, _)| needed(other) || kept.contains(&other.last));
+        self.images.push((snapshot, image));
+    }
+
+    /// Returns the durable records of an external node, oldest first.
+    pub(crate) fn records(&self) -> impl Iterator<Item = &Opaque> {
+        self.records.iter()
+    }
+
+    pub(crate) fn append_records(&mut self, records: Vec<Opaque>) {
+        for record in records {
+            self.records.push(record);
+        }
+    }
+
+    /// Discards the log and snapshot that an external node's records were assumed to contain.
+    pub(crate) fn forget_raft_state(&mut self) {
+        self.snapshot = None;
+        self.drop_log(Index::ZERO);
+    }
+
+    /// Returns the pending writes, oldest first.
+    pub fn pending(&self) -> impl Iterator<Item = &PendingWrite> {
+        self.pending.iter()
+    }
+
+    /// Returns the durable state that a restarting server would load.
+    pub(crate) fn saved(&self) -> Saved<Command> {
+        Saved {
+            hard_state: self.hard_state,
+            snapshot: self.snapshot.clone(),
+            partial: self
+                .partial
+                .as_ref()
+                .map(|(snapshot, bytes)| (Arc::clone(snapshot), bytes.len() as u64)),
+            entries: self.entries().cloned().collect(),
+            applied: self.applied(),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn next_done_at(&self) -> Option<Time> {
+        let first = self.pending.front()?;
+        let blocked = match self.state {
+            DiskState::Healthy | DiskState::Failing => false,
+            DiskState::Stuck => true,
+            DiskState::Full => first.log.is_some() || first.snapshot.is_some(),
+        };
+        (!blocked).then_some(first.done_at)
+    }
+
+    /// Returns the disk's health.
+    pub fn state(&self) -> DiskState {
+        self.state
+    }
+
+    /// Returns the write latency, if it differs from the cluster's default.
+    pub fn latency(&self) -> Option<DelayDistribution> {
+        self.latency
+    }
+
+    /// Returns whether the disk acknowledges writes without making them durable.
+    pub fn is_lying(&self) -> bool {
+        self.durable.is_some()
+    }
+
+    /// Returns whether a record on the disk fails its checksum.
+    pub fn is_corrupt(&self) -> bool {
+        self.corrupt
+    }
+
+    pub(crate) fn set_state(&mut self, state: DiskState) {
+        self.state = state;
+    }
+
+    /// Starts acknowledging writes without making them durable, so that a crash loses them.
+    pub(crate) fn start_lying(&mut self) {
+        let mut durable = self.clone();
+        durable.pending.clear();
+        self.durable = Some(Box::new(durable));
+    }
+
+    /// Clears all faults. Writes that were falsely acknowledged become durable.
+    pub(crate) fn heal(&mut self) {
+        self.state = DiskState::Healthy;
+        self.latency = None;
+        self.corrupt = false;
+        self.durable = None;
+    }
+
+    /// Deletes the entries from `first` onwards. If the log would then end before the snapshot,
+    /// discards the whole log, since the snapshot supersedes it.
+    pub(crate) fn truncate_from(&mut self, first: Index) {
+        self.state_machine = None;
+        let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
+        if let Some(covered) = covered.filter(|&covered| first <= covered) {
+            return self.drop_log(covered);
+        }
+        let kept = first.previous().0.saturating_sub(self.origin.0);
+        self.log.truncate(kept as usize);
+    }
+
+    /// Discards the log. The next entry will have the index after `last`.
+    fn drop_log(&mut self, last: Index) {
+        self.log = ChunkedVec::default();
+        self.origin = last;
+        self.compacted = last;
+    }
+
+    /// Discards the pending writes if they contain only log entries. Returns the index of the first
+    /// discarded entry and the IDs of the writes.
+    pub(crate) fn drop_unwritten_entries(&mut self) -> Option<(Index, Vec<WriteId>)> {
+        let first = self.pending.front()?.log?.first;
+        let entries_only = |write: &PendingWrite| {
+            write.hard_state.is_none() && write.snapshot.is_none() && write.compact.is_none()
+        };
+        if !self.pending.iter().all(entries_only) {
+            return None;
+        }
+        Some((
+            first,
+            self.pending.drain(..).map(|write| write.id).collect(),
+        ))
+    }
+
+    /// Repairs corruption by truncating the last entry, as if the damaged record marked the end of
+    /// the log. Returns that entry's index, or `None` if there is no entry after the snapshot.
+    pub(crate) fn truncate_corrupt_entry(&mut self) -> Option<Index> {
+        let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
+        let damaged = self.entries().last()?.index;
+        if Some(damaged) <= covered {
+            return None;
+        }
+        self.truncate_from(damaged);
+        self.corrupt = false;
+        Some(damaged)
+    }
+
+    /// Returns the steps of the oldest pending write that follow its hard state, in the order that
+    /// the core prescribes. A crash can happen between any two of them.
+    pub(crate) fn write_steps(&self) -> Vec<WriteStep> {
+        let Some(write) = self.pending.front() else {
+            return Vec::new();
+        };
+        let (has_chunk, has_snapshot, install) = match write.snapshot.as_deref() {
+            Some(SnapshotWrite::Taken(_)) => (false, true, None),
+            Some(SnapshotWrite::Part { installs, .. }) => (true, installs.is_some(), *installs),
+            None => (false, false, None),
+        };
+        let truncates = |log: LogWrite| self.entry(log.first).is_some();
+        let optional = [
+            (has_chunk, WriteStep::StoreChunk),
+            (has_snapshot, WriteStep::SwitchSnapshot),
+            (install == Some(Install::DropLog), WriteStep::DropLog),
+            (write.compact.is_some(), WriteStep::Compact),
+            (write.log.is_some_and(truncates), WriteStep::Truncate),
+        ];
+        let steps = optional.into_iter().filter(|(is_needed, _)| *is_needed);
+        let appends = write.entries.iter().map(|_| WriteStep::Append);
+        steps.map(|(_, step)| step).chain(appends).collect()
+    }
+
+    /// Reduces the oldest pending write to its hard state and `steps`, which must be a prefix of
+    /// [`Disk::write_steps`].
+    pub(crate) fn tear(&mut self, steps: &[WriteStep]) {
+        let Some(write) = self.pending.front_mut() else {
+            return;
+        };
+        let done = |step| steps.contains(&step);
+        if let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut()
+            && !done(WriteStep::DropLog)
+        {
+            *installs = done(WriteStep::SwitchSnapshot).then_some(Install::KeepLog);
+        }
+        if !done(WriteStep::StoreChunk) && !done(WriteStep::SwitchSnapshot) {
+            write.snapshot = None;
+        }
+        write.compact = write.compact.filter(|_| done(WriteStep::Compact));
+        let appended = steps.iter().filter(|&&it| it == WriteStep::Append).count();
+        write.entries.truncate(appended);
+        let log = write
+            .log
+            .filter(|_| done(WriteStep::Truncate) || appended > 0);
+        write.log = log.map(|LogWrite { first, .. }| LogWrite {
+            first,
+            last: first.plus(appended as u64).previous(),
+        });
+    }
+
+    /// Queues a write, delaying it if necessary so that writes complete in order.
+    pub(crate) fn begin(&mut self, mut write: PendingWrite) {
+        if let Some(previous) = self.pending.back() {
+            write.done_at = write.done_at.max(previous.done_at);
+        }
+        self.pending.push_back(write);
+    }
+
+    /// Makes the oldest pending write durable and returns it, with its entries moved into the log.
+    /// Calls `on_write` before anything changes.
+    pub(crate) fn finish(&mut self, on_write: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
+        let mut write = self.pending.pop_front()?;
+        on_write(&write);
+        if let Some(write) = &mut write.records {
+            self.append_records(std::mem::take(&mut write.records));
+        }
+        self.hard_state = write.hard_state.unwrap_or(self.hard_state);
+        match write.snapshot.as_deref() {
+            Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
+            Some(SnapshotWrite::Part {
+                snapshot,
+                offset,
+                data,
+                installs,
+            }) => self.store_chunk(snapshot, *offset, data, *installs),
+            None => {}
+        }
+        self.compacted = write
+            .compact
+            .map_or(self.compacted, |to| to.max(self.compacted));
+        if let Some(log) = write.log {
+            let end = self.origin.0 + self.log.len() as u64;
+            // With rules disabled, the log may end before the snapshot. Restart it after the gap.
+            if self.log.is_empty() || end < log.first.previous().0 {
+                self.log = ChunkedVec::default();
+                self.origin = log.first.previous();
+            }
+            let kept = log.first.previous().0.saturating_sub(self.origin.0);
+            self.log.truncate(kept as usize);
+            for entry in write.entries.drain(..) {
+                let next = self.origin.0 + self.log.len() as u64 + 1;
+                debug_assert_eq!(entry.index.0, next, "no gaps on disk");
+                self.log.push(entry);
+            }
+        }
+        Some(write)
+    }
+
+    fn store_chunk(
+        &mut self,
+        snapshot: &Arc<Snapshot>,
+        offset: u64,
+        data: &[u8],
+        installs: Option<Install>,
+    ) {
+        let mut bytes = match self.partial.take() {
+            Some((other, bytes)) if other == *snapshot => bytes,
+            _ => Vec::new(),
+        };
+        bytes.truncate(offset as usize);
+        bytes.extend_from_slice(data);
+        let Some(install) = installs else {
+            self.partial = Some((Arc::clone(snapshot), bytes));
+            return;
+        };
+        self.snapshot = Some(Arc::clone(snapshot));
+        self.images.clear();
+        self.images.push((Arc::clone(snapshot), bytes.into()));
+        if install == Install::DropLog {
+            self.drop_log(snapshot.last.index);
+        }
+    }
+
+    /// Caps the latency of pending and future writes at `max_latency_us`.
+    pub(crate) fn cap_latency(&mut self, now: Time, max_latency_us: u64) {
+        self.max_latency_us = Some(max_latency_us);
+        for write in &mut self.pending {
+            write.done_at = write.done_at.min(now.after_us(max_latency_us));
+        }
+    }
+
+    /// Erases the disk.
+    pub(crate) fn wipe(&mut self) {
+        *self = Disk::default();
+    }
+
+    /// Simulates a crash by discarding pending writes. Returns whether the disk was lying, in which
+    /// case its falsely acknowledged writes are lost too.
+    pub(crate) fn lose_pending(&mut self) -> bool {
+        self.pending.clear();
+        let durable = self.durable.take();
+        let lied = durable.is_some();
+        if let Some(durable) = durable {
+            let (state, latency) = (self.state, self.latency);
+            *self = Disk {
+                state,
+                latency,
+                corrupt: self.corrupt,
+                max_latency_us: self.max_latency_us,
+                ..*durable
+            };
+            self.start_lying();
+        }
+        lied
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raftworks_core::{Configuration, Position, ServerId};
+
+    fn snapshot(index: u64) -> Arc<Snapshot> {
+        Arc::new(Snapshot {
+            last: Position {
+                term: Term(1),
+                index: Index(index),
+            },
+            configuration: Arc::new(Configuration::joining()),
+            taken_by: ServerId(1),
+            size_bytes: 1,
+        })
+    }
+
+    /// A crash between taking a snapshot and persisting it restarts from the previous snapshot,
+    /// whose data must still exist.
+    #[test]
+    fn durable_snapshot_is_kept_until_its_successor_is_durable() {
+        let mut disk = Disk::default();
+        let needs = |wanted: u64| move |other: &Snapshot| other.last.index == Index(wanted);
+        for index in [3, 6, 9] {
+            disk.store_image(snapshot(index), vec![index as u8].into(), needs(index));
+            disk.begin(PendingWrite {
+                id: WriteId(index),
+                hard_state: None,
+                log: None,
+                snapshot: Some(Box::new(SnapshotWrite::Taken(snapshot(index)))),
+                compact: None,
+                done_at: Time(0),
+                entries: Vec::new(),
+                term: Term(1),
+                issued_in: 0,
+                removes_stale_log: false,
+                records: None,
+            });
+            if index < 9 {
+                disk.finish(|_| {});
+            }
+        }
+        disk.lose_pending();
+        let saved = disk.saved().snapshot.expect("a snapshot");
+        assert_eq!(saved.last.index, Index(6));
+        assert_eq!(disk.image(&saved).map(|image| image[0]), Some(6));
+        assert!(disk.image(&snapshot(3)).is_none(), "nobody needs it");
+    }
+}

@@ -1,0 +1,120 @@
+//! The state that the driver keeps for external nodes, apart from what they report.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use raftworks_core::{Index, Time};
+
+use crate::chunked_vec::ChunkedVec;
+use crate::external::{Capabilities, External, Input, NodeError, StepResult, Tape};
+use crate::host::external_node::adapter_error;
+use crate::kv::{ClientId, Command};
+use crate::message::{MessageInfo, Opaque};
+
+/// The maximum distance from a reported index to the known ones. Libraries skip only a few entries.
+const MAX_INDEX_GAP: u64 = 1_000;
+
+/// The state of a cluster of external nodes that belongs to no single server.
+#[derive(Clone, Debug)]
+pub(crate) struct ExternalCluster {
+    pub(crate) implementation: External,
+    pub(crate) capabilities: Capabilities,
+    pub(crate) recorded_events: Option<u64>,
+    /// The number of events so far.
+    pub(crate) events: u64,
+    /// The command of each client request, by its number minus one. Reads have none.
+    pub(crate) requests: ChunkedVec<Option<Command>>,
+    /// The command that was first applied at each index, from which snapshots are rebuilt.
+    pub(crate) applied: ChunkedVec<Option<Command>>,
+    /// The tapes of the nodes that have crashed.
+    pub(crate) finished_tapes: ChunkedVec<Tape>,
+    pub(crate) error: Option<NodeError>,
+}
+
+/// The inputs and outputs of one node that are in progress. A crash discards them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NodeIo {
+    /// The node's tape, unless the node is down.
+    pub(crate) tape: Option<Tape>,
+    pub(crate) wake_at: Option<Time>,
+    /// The step that is blocked on a sync, and the position of its next output.
+    pub(crate) held: Option<(Arc<StepResult>, usize)>,
+    pub(crate) inbox: VecDeque<(Input<Opaque>, MessageInfo)>,
+    pub(crate) unsynced: Unsynced,
+    /// Whether there is a report that the observer has not seen.
+    pub(crate) is_unchecked: bool,
+    /// The first log index whose change the observer has not seen.
+    pub(crate) unchecked_from: Option<Index>,
+    pub(crate) proposals: BTreeMap<u64, PendingRequest>,
+    pub(crate) reads: BTreeMap<u64, PendingRequest>,
+    /// The last index that the node itself has applied or restored. The state machine is ahead of
+    /// it if the node has skipped entries since.
+    pub(crate) applied_by_node: Index,
+    /// The applied index at the latest [`Input::Compact`].
+    pub(crate) compacted_at: Index,
+}
+
+impl ExternalCluster {
+    pub(crate) fn new(implementation: External) -> ExternalCluster {
+        let mut capabilities = implementation.capabilities();
+        capabilities.reports_log &= capabilities.reports_status;
+        ExternalCluster {
+            capabilities,
+            recorded_events: implementation.recorded_events(),
+            implementation,
+            requests: ChunkedVec::default(),
+            applied: ChunkedVec::default(),
+            finished_tapes: ChunkedVec::default(),
+            events: 0,
+            error: None,
+        }
+    }
+
+    /// Returns the command that was proposed with `number`.
+    pub(crate) fn command(&self, number: u64) -> Result<&Command, NodeError> {
+        let offset = number
+            .checked_sub(1)
+            .and_then(|it| usize::try_from(it).ok());
+        let command = offset.and_then(|offset| self.requests.get(offset)?.as_ref());
+        command.ok_or_else(|| {
+            adapter_error(format!(
+                "reported command {number}, which no client proposed"
+            ))
+        })
+    }
+
+    /// Rejects an index that is far beyond all applied entries and the node's `last` entry.
+    pub(crate) fn check_index(&self, index: u64, last: Index, what: &str) -> Result<(), NodeError> {
+        // Each new entry takes an event, so a node cannot get far by skipping entries repeatedly.
+        let known = last.0.max(self.applied.len() as u64);
+        let known = known.min(self.events + MAX_INDEX_GAP);
+        if index <= known + MAX_INDEX_GAP {
+            return Ok(());
+        }
+        Err(adapter_error(format!(
+            "reported {what} index {index}, but no log is known to reach beyond index {known}"
+        )))
+    }
+}
+
+/// The changes since a node's last sync or flush.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Unsynced {
+    pub(crate) records: Vec<Opaque>,
+    /// The first log index that has changed.
+    pub(crate) first: Option<Index>,
+    /// The index of the snapshot at the last sync or flush.
+    pub(crate) snapshot: Index,
+    /// The number of syncs and flushes so far.
+    pub(crate) count: u64,
+}
+
+/// A client's request that a node has neither answered nor refused.
+#[derive(Clone, Debug)]
+pub(crate) struct PendingRequest {
+    pub(crate) client: ClientId,
+    pub(crate) sequence: u64,
+    pub(crate) key: Arc<str>,
+    /// The index that must be applied before a read is answered, once the node has named it.
+    pub(crate) read_index: Option<Index>,
+}

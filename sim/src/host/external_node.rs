@@ -1,0 +1,347 @@
+//! The simulator's copy of the state that an external node has reported.
+//!
+//! Reports are untrusted. [`ExternalNode::update`] validates each one before anything else in the
+//! simulator sees it, so that a faulty adapter causes an error rather than a panic.
+
+use std::sync::Arc;
+
+use raftworks_core::{
+    Config, Configuration, Entry, HardState, Index, Leave, Members, Mode, Payload, Position, Role,
+    ServerId, Snapshot, Term, Time,
+};
+
+use crate::external::{
+    Capabilities, EntryInfo, EntryKind, LogChange, Membership, MembershipModel, NodeError,
+    NodeErrorKind, NodeRole, Status,
+};
+use crate::host::external_io::NodeIo;
+use crate::host::{Disk, ExternalCluster, FollowerProgress, ReportedLog};
+use crate::kv::Command;
+
+/// The largest term, index or time that a node may report. Arithmetic on them cannot overflow.
+pub(crate) const MAX_NUMBER: u64 = 1 << 48;
+
+/// An external node as the rest of the simulator sees it.
+#[derive(Clone, Debug)]
+pub struct ExternalNode {
+    /// The settings that the node was asked to run with.
+    pub(crate) config: Config,
+    pub(crate) capabilities: Capabilities,
+    pub(crate) role: Role,
+    pub(crate) term: Term,
+    pub(crate) voted_for: Option<ServerId>,
+    pub(crate) leader: Option<ServerId>,
+    pub(crate) log: ReportedLog,
+    pub(crate) snapshot: Option<Arc<Snapshot>>,
+    /// The commit index, limited to the log if that is reported.
+    pub(crate) commit: Index,
+    pub(crate) applied: Index,
+    pub(crate) stable: Index,
+    pub(crate) configuration: Arc<Configuration>,
+    pub(crate) configuration_index: Index,
+    /// The indexes of the membership entries in the log, in order.
+    pub(crate) changes: Vec<Index>,
+    pub(crate) followers: Vec<FollowerProgress>,
+    /// The replies to this candidate's latest vote request.
+    pub(crate) votes: Vec<(ServerId, bool)>,
+    /// The latest report, as it was received.
+    pub(crate) status: Status,
+    pub(crate) io: NodeIo,
+}
+
+/// The effect of a report on the log.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct LogDelta {
+    /// Whether the log contained the last entry of the new snapshot, if there is one.
+    pub(crate) snapshot_kept_log: Option<bool>,
+    /// The first and last index of the deleted entries.
+    pub(crate) removed: Option<(Index, Index)>,
+    /// The first index that was deleted, replaced or appended.
+    pub(crate) first: Option<Index>,
+}
+
+impl ExternalNode {
+    /// Returns the state that a node is expected to recover from `disk`. It is shown until the node
+    /// starts and reports its own.
+    pub(crate) fn stopped(
+        config: Config,
+        capabilities: Capabilities,
+        configuration: Configuration,
+        disk: &Disk,
+    ) -> ExternalNode {
+        let mut log = ReportedLog::starting_after(disk.covered());
+        for entry in disk.entries() {
+            if entry.index == log.last().index.next() {
+                log.push(entry.clone());
+            }
+        }
+        let HardState { term, voted_for } = disk.hard_state();
+        ExternalNode {
+            config,
+            capabilities,
+            role: Role::Follower,
+            term,
+            voted_for,
+            leader: None,
+            commit: log.base().index,
+            applied: Index::ZERO,
+            stable: log.last().index,
+            log,
+            snapshot: disk.snapshot().cloned(),
+            configuration: Arc::new(configuration),
+            configuration_index: Index::ZERO,
+            changes: Vec::new(),
+            followers: Vec::new(),
+            votes: Vec::new(),
+            status: Status::default(),
+            io: NodeIo::default(),
+        }
+    }
+
+    pub(crate) fn hard_state(&self) -> HardState {
+        HardState {
+            term: self.term,
+            voted_for: self.voted_for,
+        }
+    }
+
+    /// Returns the time of the node's timer, unless the node is blocked on its disk.
+    pub(crate) fn deadline(&self) -> Option<Time> {
+        self.io.wake_at.filter(|_| self.io.held.is_none())
+    }
+
+    /// Returns the number of reads that the node has neither answered nor refused.
+    pub(crate) fn pending_reads(&self) -> usize {
+        self.io.reads.len()
+    }
+
+    /// Takes over a node's report. `servers` is the number of hosts.
+    pub(crate) fn update(
+        &mut self,
+        status: Option<&Status>,
+        change: Option<&LogChange>,
+        cluster: &ExternalCluster,
+        servers: u64,
+    ) -> Result<LogDelta, NodeError> {
+        let mut delta = LogDelta::default();
+        if let Some(status) = status {
+            self.update_status(status, servers)?;
+        }
+        self.commit = Index(self.status.commit_index.max(self.status.snapshot_index));
+        if cluster.capabilities.reports_log {
+            delta.snapshot_kept_log = self.update_snapshot(cluster)?;
+            self.update_log(change, cluster, servers, &mut delta)?;
+            self.commit = self.commit.min(self.log.last().index);
+        } else {
+            self.update_snapshot(cluster)?;
+        }
+        self.update_configuration_index(cluster.capabilities.membership);
+        Ok(delta)
+    }
+
+    fn update_status(&mut self, status: &Status, servers: u64) -> Result<(), NodeError> {
+        let server = |id: Option<u64>| id.map(|id| server_id(id, servers)).transpose();
+        let numbers = [status.term, status.snapshot_term, status.commit_index];
+        if let Some(number) = numbers.into_iter().find(|&number| number > MAX_NUMBER) {
+            return Err(adapter_error(format!(
+                "reported a term or index of {number}"
+            )));
+        }
+        let role = match status.role {
+            NodeRole::Follower => Role::Follower,
+            NodeRole::PreCandidate => Role::PreCandidate,
+            NodeRole::Candidate => Role::Candidate,
+            NodeRole::Leader => Role::Leader,
+        };
+        if (role, Term(status.term)) != (self.role, self.term) {
+            self.leader = None;
+            self.votes.clear();
+        }
+        (self.role, self.term) = (role, Term(status.term));
+        self.voted_for = server(status.voted_for)?;
+        self.leader = match role {
+            Role::Leader => Some(self.config.id),
+            _ => server(status.leader)?.or(self.leader),
+        };
+        if let Some(membership) = &status.membership
+            && status.membership != self.status.membership
+        {
+            self.configuration = Arc::new(configuration(membership, servers)?);
+        }
+        self.update_followers(status, servers)?;
+        self.status.clone_from(status);
+        Ok(())
+    }
+
+    fn update_followers(&mut self, status: &Status, servers: u64) -> Result<(), NodeError> {
+        self.followers.clear();
+        for progress in status
+            .followers
+            .iter()
+            .filter(|_| self.role == Role::Leader)
+        {
+            let id = server_id(progress.id, servers)?;
+            let match_index = Index(progress.match_index.min(MAX_NUMBER));
+            let next_index = progress.next_index.map(|it| Index(it.min(MAX_NUMBER)));
+            self.followers.push(FollowerProgress {
+                id,
+                match_index,
+                next_index: next_index.unwrap_or(match_index.next()),
+                mode: Mode::Replicate,
+                messages_in_flight: 0,
+                snapshot: None,
+            });
+        }
+        self.followers.retain(|it| it.id != self.config.id);
+        self.followers.sort_unstable_by_key(|it| it.id);
+        self.followers.dedup_by_key(|it| it.id);
+        Ok(())
+    }
+
+    fn update_snapshot(&mut self, cluster: &ExternalCluster) -> Result<Option<bool>, NodeError> {
+        let last = Position {
+            index: Index(self.status.snapshot_index),
+            term: Term(self.status.snapshot_term),
+        };
+        if last == self.log.base() {
+            return Ok(None);
+        }
+        if last.index == Index::ZERO {
+            return Err(adapter_error(
+                "reported a `snapshot_index` of 0 with a snapshot",
+            ));
+        }
+        cluster.check_index(last.index.0, self.log.last().index, "a snapshot at")?;
+        self.snapshot = Some(Arc::new(Snapshot {
+            last,
+            configuration: Arc::clone(&self.configuration),
+            taken_by: self.config.id,
+            size_bytes: 0,
+        }));
+        Ok(Some(self.log.rebase(last)))
+    }
+
+    fn update_log(
+        &mut self,
+        change: Option<&LogChange>,
+        cluster: &ExternalCluster,
+        servers: u64,
+        delta: &mut LogDelta,
+    ) -> Result<(), NodeError> {
+        let (base, old_last) = (self.log.base().index, self.log.last().index);
+        let reported_last = self.status.last_index;
+        let (first, entries) = match change {
+            Some(change) => (change.first, &change.entries[..]),
+            None => (old_last.0.min(reported_last) + 1, &[][..]),
+        };
+        if first <= base.0 || first > old_last.0 + 1 {
+            return Err(adapter_error(format!(
+                "reported a log change at index {first}, but its snapshot ends at index {base} and \
+                 its log at index {old_last}"
+            )));
+        }
+        let last = first + entries.len() as u64 - 1;
+        if last != reported_last {
+            return Err(adapter_error(format!(
+                "reported a `last_index` of {reported_last}, but entries up to index {last}"
+            )));
+        }
+        for (info, index) in entries.iter().zip((first..).map(Index)) {
+            let entry = entry(index, info, cluster, servers)?;
+            if self.log.get(index) != Some(&entry) {
+                self.truncate_from(index, delta);
+                delta.first.get_or_insert(index);
+                self.changes.extend(entry.configuration().map(|_| index));
+                self.log.push(entry);
+            }
+        }
+        self.truncate_from(Index(last + 1), delta);
+        Ok(())
+    }
+
+    fn truncate_from(&mut self, first: Index, delta: &mut LogDelta) {
+        let last = self.log.last().index;
+        if first <= last {
+            delta.removed = Some((first, last));
+            delta.first.get_or_insert(first);
+            self.log.truncate_from(first);
+            self.stable = self.stable.min(first.previous());
+        }
+        let kept = self.changes.partition_point(|&index| index < first);
+        self.changes.truncate(kept);
+    }
+
+    pub(crate) fn update_configuration_index(&mut self, model: MembershipModel) {
+        let mut changes = self.changes.iter().rev().copied();
+        let in_effect =
+            |index: &Index| model == MembershipModel::OnAppend || *index <= self.applied;
+        self.configuration_index = changes.find(in_effect).unwrap_or_default();
+    }
+}
+
+fn entry(
+    index: Index,
+    info: &EntryInfo,
+    cluster: &ExternalCluster,
+    servers: u64,
+) -> Result<Entry<Command>, NodeError> {
+    let payload = match &info.kind {
+        _ if info.term > MAX_NUMBER => {
+            return Err(adapter_error(format!("reported a term of {}", info.term)));
+        }
+        EntryKind::Noop => Payload::Noop,
+        EntryKind::Command(number) => Payload::Command(cluster.command(*number)?.clone()),
+        EntryKind::Membership(Some(members)) => {
+            Payload::Configuration(Arc::new(configuration(members, servers)?))
+        }
+        EntryKind::Membership(None)
+            if cluster.capabilities.membership == MembershipModel::OnAppend =>
+        {
+            return Err(adapter_error(format!(
+                "reported membership entry {index} without its members, which \
+                 `MembershipModel::OnAppend` requires"
+            )));
+        }
+        EntryKind::Membership(None) => Payload::Configuration(Arc::new(Configuration::joining())),
+    };
+    let term = Term(info.term);
+    Ok(Entry {
+        index,
+        term,
+        payload,
+    })
+}
+
+fn configuration(membership: &Membership, servers: u64) -> Result<Configuration, NodeError> {
+    let ids = |ids: &[u64]| {
+        let ids = ids.iter().map(|&id| server_id(id, servers));
+        let mut ids = ids.collect::<Result<Vec<_>, _>>()?;
+        ids.sort_unstable();
+        ids.dedup();
+        Ok(ids)
+    };
+    let (voters, outgoing) = (ids(&membership.voters)?, ids(&membership.outgoing_voters)?);
+    let mut learners = ids(&membership.learners)?;
+    learners.retain(|id| !voters.contains(id));
+    let members = Members::new(voters).and_then(|members| members.with_learners(learners));
+    // The IDs are valid and distinct, so the only possible error is an empty set of voters.
+    Ok(match (members, Members::new(outgoing)) {
+        (Ok(members), Ok(outgoing)) => Configuration::joint(outgoing, members, Leave::Automatic),
+        (Ok(members), Err(_)) | (Err(_), Ok(members)) => Configuration::from(members),
+        (Err(_), Err(_)) => Configuration::joining(),
+    })
+}
+
+pub(crate) fn server_id(id: u64, servers: u64) -> Result<ServerId, NodeError> {
+    if (1..=servers).contains(&id) {
+        return Ok(ServerId(id));
+    }
+    Err(adapter_error(format!(
+        "named server {id}, but the servers are 1 to {servers}"
+    )))
+}
+
+/// Returns an adapter error. `problem` continues a sentence that starts with the server's name.
+pub(crate) fn adapter_error(problem: impl Into<String>) -> NodeError {
+    NodeError::new(NodeErrorKind::Adapter, problem)
+}

@@ -1,0 +1,532 @@
+//! The replicated state machine: a key-value store with client sessions (dissertation §6.3).
+//!
+//! A session caches the result of each command until the client acknowledges it. A duplicate
+//! command changes nothing and returns the cached result. Snapshots include the sessions, so every
+//! server detects the same duplicates.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::digest::{Digest, avalanche, mix};
+use crate::kv::{ClientId, Command, CommandKind, CommandResult};
+
+/// One server's key-value store. It lives in memory and is rebuilt from the snapshot and log after
+/// a restart.
+#[derive(Clone, Debug, Default)]
+pub struct Store {
+    values: BTreeMap<Arc<str>, StoredValue>,
+    sessions: BTreeMap<ClientId, Session>,
+    digest: StoreDigest,
+}
+
+/// A value, with the hash that it and its key contribute to the store's digest.
+#[derive(Clone, Debug)]
+struct StoredValue {
+    value: Arc<str>,
+    hash: u64,
+}
+
+/// An order-independent hash of a store. It is the wrapping sum of the hashes of all items, so each
+/// update takes constant time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct StoreDigest(u64);
+
+impl StoreDigest {
+    fn add(&mut self, hash: u64) {
+        self.0 = self.0.wrapping_add(hash);
+    }
+
+    fn remove(&mut self, hash: u64) {
+        self.0 = self.0.wrapping_sub(hash);
+    }
+}
+
+/// Returns the contribution of a key-value pair to the store's digest.
+pub fn hash_of_value(key: &str, value: &str) -> u64 {
+    let mut digest = Digest::new();
+    digest.add_text(key);
+    digest.add_text(value);
+    avalanche(digest.value())
+}
+
+fn hash_of_result(client: ClientId, sequence: u64, outcome: &CommandResult) -> u64 {
+    let mut digest = Digest::new();
+    digest.add_all(&[u64::from(client.0), sequence, hash_of_outcome(outcome)]);
+    avalanche(digest.value())
+}
+
+fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
+    if first_unacked == 0 {
+        return 0;
+    }
+    avalanche(mix(u64::from(client.0), first_unacked))
+}
+
+/// Hashes the result of a command.
+pub fn hash_of_outcome(outcome: &CommandResult) -> u64 {
+    let (kind, value) = match outcome {
+        CommandResult::Done => return 1,
+        CommandResult::Expired => return 2,
+        CommandResult::Mismatch { current } => (3, current),
+        CommandResult::Value { value } => (4, value),
+    };
+    let mut digest = Digest::new();
+    digest.add_all(&[kind, u64::from(value.is_some())]);
+    digest.add_text(value.as_deref().unwrap_or_default());
+    digest.value()
+}
+
+/// The deduplication state for one client.
+#[derive(Clone, Debug, Default)]
+struct Session {
+    /// The lowest sequence number whose result the client has not acknowledged.
+    first_unacked: u64,
+    /// The cached results of applied commands from `first_unacked` onwards, sorted by sequence
+    /// number.
+    results: Vec<CachedResult>,
+}
+
+/// A cached command result, with its contribution to the store's digest.
+#[derive(Clone, Debug)]
+struct CachedResult {
+    sequence: u64,
+    outcome: CommandResult,
+    hash: u64,
+}
+
+/// The result of applying a command to the store.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ApplyResult {
+    /// The result to return to the client.
+    pub outcome: CommandResult,
+    /// Whether the command was a duplicate and was therefore not executed.
+    pub duplicate: bool,
+}
+
+impl Session {
+    /// Evicts the results that `command` acknowledges, then returns the cached result if the
+    /// command is a duplicate.
+    fn check_duplicate(
+        &mut self,
+        command: &Command,
+        digest: &mut StoreDigest,
+    ) -> Option<CommandResult> {
+        if command.first_pending() > self.first_unacked {
+            let client = command.client();
+            let first = command.first_pending();
+            digest.remove(hash_of_first_unacked(client, self.first_unacked));
+            digest.add(hash_of_first_unacked(client, first));
+            self.first_unacked = first;
+            self.results.retain(|cached| {
+                if cached.sequence < first {
+                    digest.remove(cached.hash);
+                }
+                cached.sequence >= first
+            });
+        }
+        let sequence = command.sequence();
+        if sequence < self.first_unacked {
+            return Some(CommandResult::Expired);
+        }
+        let index = self.index_of(sequence);
+        let cached = self.results.get(index)?;
+        (cached.sequence == sequence).then(|| cached.outcome.clone())
+    }
+
+    fn index_of(&self, sequence: u64) -> usize {
+        self.results
+            .partition_point(|cached| cached.sequence < sequence)
+    }
+
+    /// Caches a command's result and updates the digest.
+    fn cache_result(
+        &mut self,
+        client: ClientId,
+        sequence: u64,
+        outcome: CommandResult,
+        digest: &mut StoreDigest,
+    ) {
+        let hash = hash_of_result(client, sequence, &outcome);
+        digest.add(hash);
+        let cached = CachedResult {
+            sequence,
+            outcome,
+            hash,
+        };
+        self.results.insert(self.index_of(sequence), cached);
+    }
+}
+
+impl Store {
+    /// Applies a command. If `deduplicate` is set, duplicates are not executed again. Sequence
+    /// number 0 bypasses the session.
+    pub(crate) fn apply(&mut self, command: &Command, deduplicate: bool) -> ApplyResult {
+        let Store {
+            values,
+            sessions,
+            digest,
+        } = self;
+        let sequence = command.sequence();
+        if sequence == 0 || !deduplicate {
+            let outcome = execute(values, command, digest);
+            return ApplyResult {
+                outcome,
+                duplicate: false,
+            };
+        }
+        let session = sessions.entry(command.client()).or_default();
+        if let Some(outcome) = session.check_duplicate(command, digest) {
+            return ApplyResult {
+                outcome,
+                duplicate: true,
+            };
+        }
+        let outcome = execute(values, command, digest);
+        session.cache_result(command.client(), sequence, outcome.clone(), digest);
+        ApplyResult {
+            outcome,
+            duplicate: false,
+        }
+    }
+
+    /// Returns a hash of the contents, including sessions. Equal stores have equal digests
+    /// regardless of their history.
+    pub fn digest(&self) -> u64 {
+        self.digest.0
+    }
+
+    /// Returns the value of `key`, if it is set.
+    pub fn get(&self, key: &str) -> Option<&str> {
+        self.values.get(key).map(|stored| stored.value.as_ref())
+    }
+
+    pub(crate) fn get_shared(&self, key: &str) -> Option<Arc<str>> {
+        self.values.get(key).map(|stored| Arc::clone(&stored.value))
+    }
+
+    /// Returns all key-value pairs, sorted by key.
+    pub fn values(&self) -> impl Iterator<Item = (&str, &str)> {
+        let values = self.values.iter();
+        values.map(|(key, stored)| (key.as_ref(), stored.value.as_ref()))
+    }
+
+    /// Returns the highest applied sequence number of each client.
+    pub fn sessions(&self) -> impl Iterator<Item = (ClientId, u64)> + '_ {
+        self.sessions.iter().map(|(&client, session)| {
+            let last = session.results.last().map(|cached| cached.sequence);
+            (
+                client,
+                last.unwrap_or(session.first_unacked.saturating_sub(1)),
+            )
+        })
+    }
+
+    /// Returns a client's cached results with their sequence numbers.
+    pub fn cached_results(&self, client: ClientId) -> impl Iterator<Item = (u64, &CommandResult)> {
+        let session = self.sessions.get(&client);
+        let results = session.map_or(&[][..], |session| &session.results);
+        results
+            .iter()
+            .map(|cached| (cached.sequence, &cached.outcome))
+    }
+}
+
+fn execute(
+    values: &mut BTreeMap<Arc<str>, StoredValue>,
+    command: &Command,
+    digest: &mut StoreDigest,
+) -> CommandResult {
+    let key = command.shared_key();
+    let (expected, value) = match command.kind() {
+        CommandKind::Set { value } => (None, value),
+        CommandKind::CompareAndSet { expected, value } => (Some(expected.as_ref()), value),
+        CommandKind::Get => {
+            let value = values.get(key).map(|stored| Arc::clone(&stored.value));
+            return CommandResult::Value { value };
+        }
+    };
+    let stored = values.get_mut(key);
+    if let Some(expected) = expected {
+        let current = stored.as_ref().map(|stored| &stored.value);
+        if current != expected {
+            let current = current.cloned();
+            return CommandResult::Mismatch { current };
+        }
+    }
+    let hash = command.hash_of_value();
+    let value = Arc::clone(value);
+    digest.add(hash);
+    match stored {
+        Some(stored) => {
+            digest.remove(stored.hash);
+            *stored = StoredValue { value, hash };
+        }
+        None => {
+            values.insert(Arc::clone(key), StoredValue { value, hash });
+        }
+    }
+    CommandResult::Done
+}
+
+/// Binary serialization of the store, used as snapshot data.
+///
+/// An image consists of the session count, the sessions, and then key-value pairs up to the end.
+/// Integers are little-endian, and strings have a one-byte length prefix.
+impl Store {
+    /// Serializes the store, including its sessions if `with_sessions` is set.
+    pub(crate) fn image(&self, with_sessions: bool) -> Vec<u8> {
+        let mut image = Vec::new();
+        let session_count = if with_sessions {
+            self.sessions.len()
+        } else {
+            0
+        };
+        image.extend_from_slice(&(session_count as u32).to_le_bytes());
+        for (client, session) in self.sessions.iter().take(session_count) {
+            image.extend_from_slice(&client.0.to_le_bytes());
+            image.extend_from_slice(&session.first_unacked.to_le_bytes());
+            image.extend_from_slice(&(session.results.len() as u32).to_le_bytes());
+            for cached in &session.results {
+                image.extend_from_slice(&cached.sequence.to_le_bytes());
+                push_outcome(&mut image, &cached.outcome);
+            }
+        }
+        for (key, value) in self.values() {
+            push_text(&mut image, key);
+            push_text(&mut image, value);
+        }
+        image
+    }
+
+    /// Deserializes a store. Returns `None` if `image` is malformed.
+    pub(crate) fn from_image(image: &[u8]) -> Option<Store> {
+        let mut store = Store::default();
+        let mut rest = image;
+        for _ in 0..take_u32(&mut rest)? {
+            let client = ClientId(take_u32(&mut rest)?);
+            let mut session = Session {
+                first_unacked: take_u64(&mut rest)?,
+                results: Vec::new(),
+            };
+            let digest = &mut store.digest;
+            digest.add(hash_of_first_unacked(client, session.first_unacked));
+            for _ in 0..take_u32(&mut rest)? {
+                let sequence = take_u64(&mut rest)?;
+                let outcome = take_outcome(&mut rest)?;
+                session.cache_result(client, sequence, outcome, digest);
+            }
+            store.sessions.insert(client, session);
+        }
+        while !rest.is_empty() {
+            let key = take_text(&mut rest)?;
+            let value = take_text(&mut rest)?;
+            let hash = hash_of_value(&key, &value);
+            store.digest.add(hash);
+            store.values.insert(key, StoredValue { value, hash });
+        }
+        Some(store)
+    }
+}
+
+fn push_text(image: &mut Vec<u8>, text: &str) {
+    image.push(text.len() as u8);
+    image.extend_from_slice(text.as_bytes());
+}
+
+/// Appends a tag byte, then the value if there is one. The tag's lowest bit marks the presence of a
+/// value, and the other bits hold the variant.
+fn push_outcome(image: &mut Vec<u8>, outcome: &CommandResult) {
+    let (kind, value) = match outcome {
+        CommandResult::Done => (0, &None),
+        CommandResult::Mismatch { current } => (1, current),
+        CommandResult::Value { value } => (2, value),
+        CommandResult::Expired => (3, &None),
+    };
+    image.push(kind << 1 | u8::from(value.is_some()));
+    if let Some(value) = value {
+        push_text(image, value);
+    }
+}
+
+fn take_outcome(rest: &mut &[u8]) -> Option<CommandResult> {
+    let (&kind, after) = rest.split_first()?;
+    *rest = after;
+    let value = if kind & 1 == 1 {
+        Some(take_text(rest)?)
+    } else {
+        None
+    };
+    match kind >> 1 {
+        0 => Some(CommandResult::Done),
+        1 => Some(CommandResult::Mismatch { current: value }),
+        2 => Some(CommandResult::Value { value }),
+        3 => Some(CommandResult::Expired),
+        _ => None,
+    }
+}
+
+fn take_text(rest: &mut &[u8]) -> Option<Arc<str>> {
+    let (&length, after) = rest.split_first()?;
+    let (text, after) = after.split_at_checked(usize::from(length))?;
+    *rest = after;
+    Some(std::str::from_utf8(text).ok()?.into())
+}
+
+fn take_u32(rest: &mut &[u8]) -> Option<u32> {
+    let (bytes, after) = rest.split_first_chunk()?;
+    *rest = after;
+    Some(u32::from_le_bytes(*bytes))
+}
+
+fn take_u64(rest: &mut &[u8]) -> Option<u64> {
+    let (bytes, after) = rest.split_first_chunk()?;
+    *rest = after;
+    Some(u64::from_le_bytes(*bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const C1: ClientId = ClientId(1);
+
+    fn cas(sequence: u64, first_unacked: u64, expected: Option<&str>, value: &str) -> Command {
+        let expected = expected.map(Arc::from);
+        let value = value.into();
+        let kind = CommandKind::CompareAndSet { expected, value };
+        Command::with_kind(C1, sequence, first_unacked, "x".into(), kind)
+    }
+
+    fn get(sequence: u64, first_unacked: u64) -> Command {
+        Command::with_kind(C1, sequence, first_unacked, "x".into(), CommandKind::Get)
+    }
+
+    fn text(value: &str) -> Arc<str> {
+        value.into()
+    }
+
+    #[test]
+    fn compare_and_set_writes_only_if_the_value_matches() {
+        let mut store = Store::default();
+        let outcomes = [
+            (
+                cas(1, 1, Some("1"), "2"),
+                CommandResult::Mismatch { current: None },
+            ),
+            (cas(2, 2, None, "1"), CommandResult::Done),
+            (
+                cas(3, 3, None, "3"),
+                CommandResult::Mismatch {
+                    current: Some(text("1")),
+                },
+            ),
+            (cas(4, 4, Some("1"), "2"), CommandResult::Done),
+            (
+                get(5, 5),
+                CommandResult::Value {
+                    value: Some(text("2")),
+                },
+            ),
+        ];
+        for (command, outcome) in outcomes {
+            let applied = store.apply(&command, true);
+            assert_eq!((applied.outcome, applied.duplicate), (outcome, false));
+        }
+        assert_eq!(store.get("x"), Some("2"));
+    }
+
+    #[test]
+    fn duplicate_returns_the_cached_result_without_executing() {
+        let mut store = Store::default();
+        // Two commands are in flight at once, and the later one is applied first.
+        store.apply(&Command::new(C1, 1, "x", "1"), true);
+        assert_eq!(
+            store.apply(&cas(3, 2, Some("1"), "3"), true).outcome,
+            CommandResult::Done
+        );
+        assert_eq!(
+            store.apply(&get(2, 2), true).outcome,
+            CommandResult::Value {
+                value: Some(text("3"))
+            }
+        );
+        let retry = store.apply(&cas(3, 2, Some("1"), "3"), true);
+        assert_eq!(
+            (retry.outcome, retry.duplicate),
+            (CommandResult::Done, true)
+        );
+        assert_eq!(store.cached_results(C1).count(), 2);
+        // Command 4 acknowledges the results of commands 2 and 3.
+        assert!(!store.apply(&Command::new(C1, 4, "x", "4"), true).duplicate);
+        assert_eq!(store.cached_results(C1).count(), 1);
+        for sequence in [1, 2, 3] {
+            let late = store.apply(&Command::new(C1, sequence, "x", "late"), true);
+            assert_eq!(
+                (late.outcome, late.duplicate),
+                (CommandResult::Expired, true)
+            );
+        }
+        assert_eq!(store.get("x"), Some("4"));
+        assert_eq!(store.sessions().next(), Some((C1, 4)));
+    }
+
+    #[test]
+    fn sequence_zero_is_never_deduplicated() {
+        let mut store = Store::default();
+        let command = Command::new(ClientId::USER, 0, "x", "1");
+        assert!(!store.apply(&command, true).duplicate);
+        assert!(!store.apply(&command, true).duplicate);
+        assert_eq!(store.sessions().count(), 0);
+    }
+
+    #[test]
+    fn serialization_round_trips() {
+        let mut store = Store::default();
+        for image in [store.image(true), {
+            store.apply(&Command::new(C1, 1, "x", "5"), true);
+            store.apply(&cas(2, 1, Some("4"), "6"), true);
+            store.apply(&get(3, 1), true);
+            store.apply(&Command::new(ClientId(2), 9, "a \u{e9}", ""), true);
+            store.image(true)
+        }] {
+            let restored = Store::from_image(&image).expect("an image");
+            assert_eq!(restored.image(true), image);
+        }
+        let image = store.image(true);
+        let mut restored = Store::from_image(&image).expect("an image");
+        assert_eq!(restored.get("x"), Some("5"));
+        let retry = restored.apply(&cas(2, 1, Some("4"), "6"), true);
+        let current = Some(text("5"));
+        assert_eq!(
+            (retry.outcome, retry.duplicate),
+            (CommandResult::Mismatch { current }, true)
+        );
+        for length in 0..image.len() {
+            // Truncated input must not panic: it is either rejected or decodes as a smaller store.
+            let _ = Store::from_image(&image[..length]);
+        }
+        assert!(Store::from_image(&image[..6]).is_none());
+    }
+
+    #[test]
+    fn digest_depends_only_on_contents() {
+        let mut store = Store::default();
+        let mut digests = vec![store.digest()];
+        let commands = [
+            Command::new(C1, 1, "x", "1"),
+            cas(3, 2, Some("1"), "3"),
+            get(2, 2),
+            cas(3, 2, Some("1"), "3"),
+            Command::new(C1, 4, "y", "4"),
+            Command::new(C1, 1, "x", "late"),
+        ];
+        for command in commands {
+            store.apply(&command, true);
+            let restored = Store::from_image(&store.image(true)).expect("an image");
+            assert_eq!(restored.digest(), store.digest());
+            digests.push(store.digest());
+        }
+        digests.dedup();
+        assert_eq!(digests.len(), 5, "repetitions change nothing");
+    }
+}

@@ -1,0 +1,106 @@
+//! Prepares the network for the recovery phase, in which a healed quorum must make progress.
+
+use raftworks_core::ServerId;
+
+use crate::context::Context;
+use crate::message::{Address, DeliveryOutcome};
+use crate::net::Network;
+use crate::rng::DelayDistribution;
+use crate::settings::LinkSettings;
+
+/// The kind of partition between an unhealed server and the healed quorum.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Isolation {
+    /// The server receives from the quorum but cannot send to it.
+    ReceiveOnly,
+    /// The server sends to the quorum but cannot receive from it.
+    SendOnly,
+    /// Both directions are cut.
+    Total,
+}
+
+impl Network {
+    /// Removes all faults from a link, and bounds its latency.
+    pub(crate) fn make_link_reliable(&mut self, from: Address, to: Address, max_latency_us: u64) {
+        let link = self.link_mut(from, to);
+        link.restore();
+        link.clogged = false;
+        link.settings = LinkSettings {
+            latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
+            ..LinkSettings::default()
+        };
+        link.refresh_fast_path();
+    }
+
+    /// Partitions server `id` from the healed quorum, in the directions that `isolation` names.
+    pub(crate) fn partition_from_quorum(
+        &mut self,
+        id: ServerId,
+        quorum: &[ServerId],
+        isolation: Isolation,
+        max_latency_us: u64,
+    ) {
+        for &member in quorum {
+            let to_quorum = self.link_mut(Address::Server(id), Address::Server(member));
+            to_quorum.restore();
+            to_quorum.clogged = false;
+            to_quorum.cut = isolation != Isolation::SendOnly;
+            // Bound the latency, or a long-delayed message could disrupt the quorum after it has
+            // recovered.
+            to_quorum.settings = LinkSettings {
+                latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
+                loss_ppm: to_quorum.settings.loss_ppm,
+                duplicate_ppm: to_quorum.settings.duplicate_ppm,
+                ..LinkSettings::default()
+            };
+            to_quorum.refresh_fast_path();
+            let from_quorum = self.link_mut(Address::Server(member), Address::Server(id));
+            from_quorum.cut = isolation != Isolation::ReceiveOnly;
+            if from_quorum.cut {
+                from_quorum.clogged = false;
+            }
+            from_quorum.refresh_fast_path();
+        }
+    }
+
+    /// Ensures that in-flight messages to the quorum or to clients arrive within `max_latency_us`
+    /// or are lost.
+    pub(crate) fn expedite_messages(
+        &mut self,
+        cx: &Context,
+        quorum: &[ServerId],
+        max_latency_us: u64,
+    ) {
+        let latest = cx.now.after_us(max_latency_us);
+        let now = cx.now;
+        for slot in self.queue.slots() {
+            let Some(message) = self.queue.get(slot) else {
+                continue;
+            };
+            let (from, to) = (message.id.from, message.id.to);
+            let for_quorum = match to {
+                Address::Server(id) => quorum.contains(&id),
+                Address::Client(_) => true,
+            };
+            let cut = self.links[self.link_index(from, to)].cut;
+            if !for_quorum && !cut {
+                continue;
+            }
+            let buffered = self.is_buffered(slot);
+            if let Some(message) = self.queue.get_mut(slot) {
+                if cut && message.outcome == DeliveryOutcome::Arrives && !buffered {
+                    message.outcome = DeliveryOutcome::Cut;
+                }
+                if message.held_at.take().is_some() {
+                    message.ends_at = now.max(message.ends_at);
+                }
+                message.clogged = false;
+                message.arrives_at = message.arrives_at.min(latest).max(message.sent_at);
+                message.ends_at = message.ends_at.min(latest);
+            }
+            if !buffered {
+                self.queue.reschedule(slot);
+            }
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! The one-line text form of actions and settings, such as `crash leader` or `latency 5ms..10ms`.
+//!
+//! This module implements `Display` for them. The scenario language is built on this notation, and
+//! its parser uses the same keyword tables.
+
+mod action;
+mod fault;
+mod keywords;
+mod settings;
+mod value;
+
+pub use keywords::{
+    KEY_DISTRIBUTIONS, LIMIT_KEYWORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
+    keyword_for, kind_keyword, verb_index,
+};
+pub use value::{DisplayMicros, MaybeQuoted, OrOff, Percent, Quoted};

@@ -1,0 +1,552 @@
+//! Cluster settings: size, initial members, timeouts, latencies and Raft options.
+//!
+//! [`ClusterSettings`] describes a cluster at time zero. A [`Setting`] changes one option or
+//! timeout, either before a run or during it.
+//!
+//! ```
+//! use raftworks_sim::{ClusterSettings, Setting};
+//!
+//! let mut settings = ClusterSettings::default();
+//! settings.set(Setting::PreVote(true));
+//! assert_eq!(settings.changed_options(), [Setting::PreVote(true)]);
+//! ```
+
+mod client;
+mod link;
+mod protection;
+mod rule;
+
+pub use client::{ClientSettings, KeyDistribution, MAX_KEYS};
+pub use link::{LinkChange, LinkSettings};
+pub use protection::{PROTECTIONS, Protection};
+pub use rule::{Rule, Rules};
+
+use raftworks_core::{
+    Backoff, Config, Configuration, ConfigurationError, Members, Quorums, Rule as CoreRule,
+    ServerId, Term,
+};
+
+use crate::rng::DelayDistribution;
+
+/// The maximum number of servers in a scenario.
+pub const MAX_SERVERS: u64 = 100;
+
+/// The log that a server has on disk at time zero.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InitialLog {
+    /// The server.
+    pub server: ServerId,
+    /// The term of each entry, starting at index 1.
+    pub terms: Vec<Term>,
+    /// The server's current term, if it is higher than the term of the last entry.
+    pub term: Option<Term>,
+}
+
+/// The members of a configuration, before validation.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct MemberSettings {
+    /// The voters.
+    pub voters: Vec<ServerId>,
+    /// The learners, which receive the log but do not vote.
+    pub learners: Vec<ServerId>,
+    /// The quorum sizes, or `None` for majorities.
+    pub quorums: Option<Quorums>,
+}
+
+impl MemberSettings {
+    /// Builds the validated [`Members`].
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the servers and quorum sizes do not form a valid configuration.
+    pub fn build(&self) -> Result<Members, ConfigurationError> {
+        let members = Members::new(self.voters.clone())?.with_learners(self.learners.clone())?;
+        match self.quorums {
+            Some(quorums) => members.with_quorums(quorums),
+            None => Ok(members),
+        }
+    }
+}
+
+/// Raft extensions and tuning options for a cluster.
+#[derive(Clone, PartialEq, Eq, Debug)]
+// The flags are independent of each other.
+#[allow(clippy::struct_excessive_bools)]
+pub struct Options {
+    /// Whether servers run a pre-vote before each election (dissertation §9.6).
+    pub pre_vote: bool,
+    /// Whether a leader steps down when it loses contact with a quorum (dissertation §6.2).
+    pub check_quorum: bool,
+    /// Whether servers refuse votes while they have a live leader (dissertation §4.2.3).
+    pub stickiness: bool,
+    /// Whether new voters must first catch up as learners (dissertation §4.2.1).
+    pub catch_up: bool,
+    /// The maximum clock drift assumed by lease reads, in parts per million, or `None` to disable
+    /// leases (dissertation §6.4.1).
+    pub lease_drift_ppm: Option<u32>,
+    /// The backoff strategy for candidates' election timeouts.
+    pub backoff: Backoff,
+    /// The maximum number of entries per message.
+    pub batch: u64,
+    /// The maximum number of unacknowledged messages with entries, per follower.
+    pub window: u32,
+    /// The number of applied entries between automatic snapshots, or `None` to disable them.
+    pub snapshot_every: Option<u64>,
+    /// The number of entries to keep in the log although a snapshot covers them.
+    pub trailing: u64,
+    /// The maximum size of a snapshot chunk, in bytes.
+    pub chunk_bytes: u64,
+    /// The time after which a pending read is refused, in microseconds. Defaults to the maximum
+    /// election timeout.
+    pub read_timeout_us: Option<u64>,
+    /// Overrides of the default resource limits.
+    pub limits: Vec<(ResourceLimit, u64)>,
+    /// The latency of the state machines.
+    pub apply_latency: ApplyLatency,
+    /// The maximum time from an input until the server is polled for its outputs, in microseconds.
+    /// Inputs that arrive in the meantime are batched.
+    pub poll_delay_us: u64,
+    /// Whether hosts use the freedoms of the core's API at random, and check its results.
+    pub api_fuzzing: bool,
+    /// Per-server overrides of cluster-wide settings.
+    pub overrides: Vec<(ServerId, ServerOverride)>,
+    /// The Raft rules that are disabled. With any rule disabled, Raft's guarantees no longer apply.
+    pub rules: Rules,
+    /// The transport protection for messages between servers.
+    pub protection: Protection,
+}
+
+/// A per-server resource limit. Work that exceeds it is refused or delayed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ResourceLimit {
+    /// [`Config::max_command_bytes`].
+    CommandBytes,
+    /// [`Config::max_bytes_per_message`].
+    MessageBytes,
+    /// [`Config::max_bytes_in_flight`].
+    InFlightBytes,
+    /// [`Config::max_uncommitted_entries`].
+    UncommittedEntries,
+    /// [`Config::max_uncommitted_bytes`].
+    UncommittedBytes,
+    /// [`Config::max_log_entries`].
+    LogEntries,
+    /// [`Config::max_pending_reads`].
+    Reads,
+    /// [`Config::max_snapshots_in_flight`].
+    Snapshots,
+    /// [`Config::max_snapshot_bytes`].
+    SnapshotBytes,
+    /// [`Config::max_snapshot_parts_in_flight`].
+    SnapshotParts,
+    /// The maximum number of messages per second accepted from each peer. Excess messages are
+    /// dropped before they consume processing time.
+    MessagesPerSecond,
+}
+
+/// All resource limits.
+pub const LIMITS: [ResourceLimit; 11] = [
+    ResourceLimit::CommandBytes,
+    ResourceLimit::MessageBytes,
+    ResourceLimit::InFlightBytes,
+    ResourceLimit::UncommittedEntries,
+    ResourceLimit::UncommittedBytes,
+    ResourceLimit::LogEntries,
+    ResourceLimit::Reads,
+    ResourceLimit::Snapshots,
+    ResourceLimit::SnapshotBytes,
+    ResourceLimit::SnapshotParts,
+    ResourceLimit::MessagesPerSecond,
+];
+
+impl ResourceLimit {
+    /// Returns the value of this limit in `config`.
+    pub fn value_in(self, config: &Config) -> u64 {
+        match self {
+            ResourceLimit::CommandBytes => config.max_command_bytes,
+            ResourceLimit::MessageBytes => config.max_bytes_per_message,
+            ResourceLimit::InFlightBytes => config.max_bytes_in_flight,
+            ResourceLimit::UncommittedEntries => config.max_uncommitted_entries,
+            ResourceLimit::UncommittedBytes => config.max_uncommitted_bytes,
+            ResourceLimit::LogEntries => config.max_log_entries,
+            ResourceLimit::Reads => config.max_pending_reads,
+            ResourceLimit::Snapshots => config.max_snapshots_in_flight.into(),
+            ResourceLimit::SnapshotBytes => config.max_snapshot_bytes,
+            ResourceLimit::SnapshotParts => config.max_snapshot_parts_in_flight.into(),
+            // The simulator enforces this limit, not the core. The default is effectively
+            // unlimited.
+            ResourceLimit::MessagesPerSecond => 1_000_000,
+        }
+    }
+
+    fn apply(self, config: &mut Config, max: u64) {
+        match self {
+            ResourceLimit::CommandBytes => config.max_command_bytes = max,
+            ResourceLimit::MessageBytes => config.max_bytes_per_message = max,
+            ResourceLimit::InFlightBytes => config.max_bytes_in_flight = max,
+            ResourceLimit::UncommittedEntries => config.max_uncommitted_entries = max,
+            ResourceLimit::UncommittedBytes => config.max_uncommitted_bytes = max,
+            ResourceLimit::LogEntries => config.max_log_entries = max,
+            ResourceLimit::Reads => config.max_pending_reads = max,
+            ResourceLimit::Snapshots => {
+                config.max_snapshots_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
+            }
+            ResourceLimit::SnapshotBytes => config.max_snapshot_bytes = max,
+            ResourceLimit::SnapshotParts => {
+                config.max_snapshot_parts_in_flight = u32::try_from(max).unwrap_or(u32::MAX);
+            }
+            ResourceLimit::MessagesPerSecond => {}
+        }
+    }
+}
+
+impl Default for Options {
+    /// Returns the options for basic Raft, as described in the paper.
+    fn default() -> Self {
+        Options {
+            pre_vote: false,
+            check_quorum: false,
+            stickiness: false,
+            catch_up: true,
+            lease_drift_ppm: None,
+            backoff: Backoff::Redraw,
+            batch: 64,
+            window: 64,
+            snapshot_every: None,
+            trailing: 0,
+            chunk_bytes: 256,
+            read_timeout_us: None,
+            limits: Vec::new(),
+            apply_latency: ApplyLatency::default(),
+            poll_delay_us: 0,
+            api_fuzzing: false,
+            overrides: Vec::new(),
+            rules: Rules::default(),
+            protection: Protection::Off,
+        }
+    }
+}
+
+/// A new value for one option or timeout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Setting {
+    /// Sets [`Options::pre_vote`].
+    PreVote(bool),
+    /// Sets [`Options::check_quorum`].
+    CheckQuorum(bool),
+    /// Sets [`Options::stickiness`].
+    Stickiness(bool),
+    /// Sets [`Options::catch_up`].
+    CatchUp(bool),
+    /// Sets [`Options::lease_drift_ppm`].
+    Lease(Option<u32>),
+    /// Sets [`Options::backoff`].
+    Backoff(Backoff),
+    /// Sets [`Options::batch`].
+    Batch(u64),
+    /// Sets [`Options::window`].
+    Window(u32),
+    /// Sets [`Options::snapshot_every`].
+    Snapshots(Option<u64>),
+    /// Sets [`Options::trailing`].
+    Trailing(u64),
+    /// Sets [`Options::chunk_bytes`].
+    Chunk(u64),
+    /// Sets [`Options::read_timeout_us`].
+    ReadTimeout(u64),
+    /// Sets one of [`Options::limits`].
+    Limit(ResourceLimit, u64),
+    /// Sets [`ApplyLatency::apply_us`] for all servers.
+    Apply(u64),
+    /// Sets [`ApplyLatency::load_us`] for all servers.
+    Load(u64),
+    /// Sets [`Options::poll_delay_us`].
+    PollDelay(u64),
+    /// Sets [`Options::api_fuzzing`].
+    ApiFuzzing(bool),
+    /// Sets one of [`Options::overrides`].
+    Override(ServerId, ServerOverride),
+    /// Enables (`true`) or disables one of [`Options::rules`].
+    Rule(Rule, bool),
+    /// Sets [`Options::protection`].
+    Protection(Protection),
+    /// Sets [`ClusterSettings::election_timeout`].
+    ElectionTimeout(DelayDistribution),
+    /// Sets [`ClusterSettings::heartbeat_us`].
+    Heartbeat(u64),
+}
+
+impl ClusterSettings {
+    /// Applies `setting`, replacing its previous value.
+    pub fn set(&mut self, setting: Setting) {
+        let options = &mut self.options;
+        match setting {
+            Setting::PreVote(on) => options.pre_vote = on,
+            Setting::CheckQuorum(on) => options.check_quorum = on,
+            Setting::Stickiness(on) => options.stickiness = on,
+            Setting::CatchUp(on) => options.catch_up = on,
+            Setting::Lease(drift) => options.lease_drift_ppm = drift,
+            Setting::Backoff(backoff) => options.backoff = backoff,
+            Setting::Batch(entries) => options.batch = entries,
+            Setting::Window(messages) => options.window = messages,
+            Setting::Snapshots(every) => options.snapshot_every = every,
+            Setting::Trailing(entries) => options.trailing = entries,
+            Setting::Chunk(bytes) => options.chunk_bytes = bytes,
+            Setting::ReadTimeout(us) => options.read_timeout_us = Some(us),
+            Setting::Limit(limit, max) => {
+                options.limits.retain(|(other, _)| *other != limit);
+                options.limits.push((limit, max));
+            }
+            Setting::Apply(us) => options.apply_latency.apply_us = us,
+            Setting::Load(us) => options.apply_latency.load_us = us,
+            Setting::PollDelay(us) => options.poll_delay_us = us,
+            Setting::ApiFuzzing(on) => options.api_fuzzing = on,
+            Setting::Override(server, custom) => {
+                let replaced = |other: &(ServerId, ServerOverride)| {
+                    other.0 == server && custom.replaces(other.1)
+                };
+                options.overrides.retain(|other| !replaced(other));
+                options.overrides.push((server, custom));
+                if let ServerOverride::Rule(rule, false) = custom {
+                    options.rules.mark_disabled_on_one_server(rule);
+                }
+            }
+            Setting::Rule(rule, on) => options.rules.set_enabled(rule, on),
+            Setting::Protection(protection) => options.protection = protection,
+            Setting::ElectionTimeout(timeout) => self.election_timeout = timeout,
+            Setting::Heartbeat(us) => self.heartbeat_us = us,
+        }
+    }
+
+    /// Returns the options that differ from their defaults, followed by the disabled rules.
+    /// Excludes the cluster-wide election timeout and heartbeat interval.
+    pub fn changed_options(&self) -> Vec<Setting> {
+        let defaults = ClusterSettings::default().all_options();
+        let mut changed = self.all_options();
+        changed.retain(|setting| !defaults.contains(setting));
+        let disabled = self.options.rules.disabled().into_iter();
+        changed.extend(disabled.map(|rule| Setting::Rule(rule, false)));
+        changed
+    }
+
+    /// Returns the current value of every option. Limits are included only if overridden.
+    pub fn all_options(&self) -> Vec<Setting> {
+        let options = &self.options;
+        let mut all = vec![
+            Setting::PreVote(options.pre_vote),
+            Setting::CheckQuorum(options.check_quorum),
+            Setting::Stickiness(options.stickiness),
+            Setting::CatchUp(options.catch_up),
+            Setting::Lease(options.lease_drift_ppm),
+            Setting::Backoff(options.backoff),
+            Setting::Batch(options.batch),
+            Setting::Window(options.window),
+            Setting::Snapshots(options.snapshot_every),
+            Setting::Trailing(options.trailing),
+            Setting::Chunk(options.chunk_bytes),
+            Setting::Apply(options.apply_latency.apply_us),
+            Setting::Load(options.apply_latency.load_us),
+            Setting::PollDelay(options.poll_delay_us),
+            Setting::ApiFuzzing(options.api_fuzzing),
+            Setting::Protection(options.protection),
+        ];
+        all.extend(options.read_timeout_us.map(Setting::ReadTimeout));
+        let limits = options.limits.iter();
+        all.extend(limits.map(|&(limit, max)| Setting::Limit(limit, max)));
+        let custom = options.overrides.iter();
+        all.extend(custom.map(|&(server, custom)| Setting::Override(server, custom)));
+        all
+    }
+
+    /// Returns the value of `limit` if it has been overridden.
+    pub fn limit_override(&self, limit: ResourceLimit) -> Option<u64> {
+        let mut overrides = self.options.limits.iter();
+        let (_, max) = overrides.find(|(other, _)| *other == limit)?;
+        Some(*max)
+    }
+
+    /// Returns the Raft [`Config`] for a server, with its overrides applied.
+    pub fn server_config(&self, id: ServerId) -> Config {
+        self.effective_settings(id).0
+    }
+
+    /// Returns the state machine latency for a server, with its overrides applied.
+    pub fn server_apply_latency(&self, id: ServerId) -> ApplyLatency {
+        self.effective_settings(id).1
+    }
+
+    fn effective_settings(&self, id: ServerId) -> (Config, ApplyLatency) {
+        let options = &self.options;
+        let defaults = Config::new(id);
+        let mut config = Config {
+            election_timeout_min_us: self.election_timeout.min_us,
+            election_timeout_max_us: self.election_timeout.max_us,
+            heartbeat_interval_us: self.heartbeat_us,
+            backoff: options.backoff,
+            pre_vote: options.pre_vote,
+            check_quorum: options.check_quorum,
+            // Leases are safe only with leader stickiness.
+            leader_stickiness: options.stickiness || options.lease_drift_ppm.is_some(),
+            lease_reads: options.lease_drift_ppm.is_some(),
+            max_clock_drift_ppm: options.lease_drift_ppm.map_or(0, u64::from),
+            require_catch_up: options.catch_up,
+            max_entries_per_message: options.batch,
+            max_messages_in_flight: options.window,
+            trailing_entries: options.trailing,
+            snapshot_chunk_bytes: options.chunk_bytes,
+            // The default is shorter than the clients' request timeout, so that they receive the
+            // refusal.
+            read_timeout_us: options
+                .read_timeout_us
+                .unwrap_or(self.election_timeout.max_us)
+                .max(1),
+            disabled_rules: options.rules.core,
+            ..defaults
+        };
+        for &(limit, max) in &options.limits {
+            limit.apply(&mut config, max);
+        }
+        let custom = options.overrides.iter().filter(|(server, _)| *server == id);
+        let mut apply_latency = options.apply_latency;
+        custom.for_each(|(_, custom)| custom.apply(&mut config, &mut apply_latency));
+        (config, apply_latency)
+    }
+}
+
+/// The description of a cluster at time zero.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ClusterSettings {
+    /// The number of servers. Their IDs are consecutive, starting at 1.
+    pub servers: u64,
+    /// The initial members, or `None` to make every server a voter.
+    pub members: Option<MemberSettings>,
+    /// The Raft options.
+    pub options: Options,
+    /// The range from which election timeouts are chosen.
+    pub election_timeout: DelayDistribution,
+    /// The heartbeat interval, in microseconds.
+    pub heartbeat_us: u64,
+    /// The initial settings of every link.
+    pub link: LinkSettings,
+    /// The latency of disk writes.
+    pub disk: DelayDistribution,
+    /// The clients that generate a workload automatically.
+    pub clients: Vec<ClientSettings>,
+    /// The initial logs of servers that do not start with an empty disk.
+    pub logs: Vec<InitialLog>,
+    /// The application that the clients run, if any: one of
+    /// [`APPLICATIONS`].
+    pub application: Option<&'static str>,
+}
+
+impl Default for ClusterSettings {
+    /// Returns five servers with the paper's timeouts, a round-trip time of about 20 ms, fast
+    /// disks, no faults and no clients.
+    fn default() -> Self {
+        ClusterSettings {
+            servers: 5,
+            members: None,
+            options: Options::default(),
+            election_timeout: DelayDistribution::between(150_000, 300_000),
+            heartbeat_us: 50_000,
+            link: LinkSettings::default(),
+            disk: DelayDistribution::between(500, 2_000),
+            clients: Vec::new(),
+            logs: Vec::new(),
+            application: None,
+        }
+    }
+}
+
+/// A setting for one server that takes precedence over the cluster-wide value.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ServerOverride {
+    /// The range from which election timeouts are chosen.
+    ElectionTimeout(DelayDistribution),
+    /// The heartbeat interval, in microseconds.
+    Heartbeat(u64),
+    /// Whether the server runs a pre-vote before each election.
+    PreVote(bool),
+    /// Whether the server steps down as leader when it loses contact with a quorum.
+    CheckQuorum(bool),
+    /// Whether the server refuses votes while it has a live leader.
+    Stickiness(bool),
+    /// Whether the server starts elections. If not, it never becomes leader.
+    Campaign(bool),
+    /// The time to apply one entry, in microseconds.
+    Apply(u64),
+    /// The time to load a snapshot, in microseconds.
+    Load(u64),
+    /// Whether a Raft rule is enabled on the server.
+    Rule(CoreRule, bool),
+}
+
+/// The simulated latency of a state machine.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ApplyLatency {
+    /// The time to apply one entry, in microseconds.
+    pub apply_us: u64,
+    /// The time to load a snapshot, in microseconds.
+    pub load_us: u64,
+}
+
+impl ServerOverride {
+    /// Returns whether both override the same setting, so that the later one supersedes the
+    /// earlier.
+    pub(super) fn replaces(self, other: ServerOverride) -> bool {
+        match (self, other) {
+            (ServerOverride::Rule(rule, _), ServerOverride::Rule(other, _)) => rule == other,
+            _ => std::mem::discriminant(&self) == std::mem::discriminant(&other),
+        }
+    }
+
+    pub(super) fn apply(self, config: &mut Config, apply_latency: &mut ApplyLatency) {
+        match self {
+            ServerOverride::ElectionTimeout(timeout) => {
+                config.election_timeout_min_us = timeout.min_us;
+                config.election_timeout_max_us = timeout.max_us;
+            }
+            ServerOverride::Heartbeat(us) => config.heartbeat_interval_us = us,
+            ServerOverride::PreVote(on) => config.pre_vote = on,
+            ServerOverride::CheckQuorum(on) => config.check_quorum = on,
+            // Leases are safe only with leader stickiness.
+            ServerOverride::Stickiness(on) => config.leader_stickiness = on || config.lease_reads,
+            ServerOverride::Campaign(on) => config.campaigns = on,
+            ServerOverride::Apply(us) => apply_latency.apply_us = us,
+            ServerOverride::Load(us) => apply_latency.load_us = us,
+            ServerOverride::Rule(rule, on) => config.disabled_rules.set_enabled(rule, on),
+        }
+    }
+}
+
+/// The applications that can run both with Raft and, for comparison, without it.
+///
+/// While one is selected, latency and loss are keyed by link and time instead of by message, so
+/// that both versions see the same network conditions.
+pub const APPLICATIONS: [&str; 6] = ["cart", "likes", "bank", "seats", "name", "configuration"];
+
+impl ClusterSettings {
+    /// Returns the cluster's initial members.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `members` is invalid, or if there are no servers.
+    pub fn initial_members(&self) -> Members {
+        let members = match &self.members {
+            Some(members) => members.build(),
+            None => Members::new((1..=self.servers).map(ServerId).collect()),
+        };
+        members.expect("the initial members form a configuration")
+    }
+
+    /// Returns the configuration that a server starts with. It has no members if the server joins
+    /// later.
+    pub fn initial_configuration(&self, id: ServerId) -> Configuration {
+        let members = self.initial_members();
+        if members.contains(id) {
+            Configuration::from(members)
+        } else {
+            Configuration::joining()
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! Quorum analysis of a cluster's current state: which servers can reach each other, and whether a
+//! leader reaches a quorum.
+//!
+//! The analysis is static: it ignores timing, partial loss and messages in flight.
+//!
+//! ```
+//! use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+//! use raftworks_sim::{Action, Author, ClusterSettings, ServerId, World};
+//!
+//! let mut world = World::new(ClusterSettings::default(), &[], None, 42, &mut ());
+//! world.act(Action::Crash(ServerId(1).into()), Author::User, &mut ());
+//!
+//! let analysis = QuorumAnalysis::new(&world);
+//! assert!(!analysis.can_contribute(ServerId(3), ServerId(1), Contribution::Vote));
+//! assert!(analysis.can_contribute(ServerId(3), ServerId(2), Contribution::Vote));
+//! ```
+
+use raftworks_core::{Mode, Rule as CoreRule, ServerId};
+
+use crate::host::{DiskState, Host};
+use crate::net::link::Link;
+use crate::rng::MILLION;
+use crate::settings::Rule;
+use crate::world::World;
+
+/// The contribution that a candidate or leader needs from a quorum member.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Contribution {
+    /// Granting a vote.
+    Vote,
+    /// Storing log entries.
+    Store,
+}
+
+/// Quorum analysis of a cluster in its current state.
+#[derive(Clone, Copy, Debug)]
+pub struct QuorumAnalysis<'a> {
+    pub(crate) world: &'a World,
+}
+
+impl<'a> QuorumAnalysis<'a> {
+    /// Analyzes `world`, treating flapping links as connected.
+    pub fn new(world: &'a World) -> QuorumAnalysis<'a> {
+        QuorumAnalysis { world }
+    }
+
+    /// Returns the server whose log and configuration best represent the cluster: a leader that can
+    /// commit or, failing that, the server with the most up-to-date log, preferring one that is up.
+    #[expect(
+        clippy::missing_panics_doc,
+        reason = "a cluster has at least one server"
+    )]
+    pub fn authority(&self) -> &'a Host {
+        let rank = |host: &&Host| {
+            let serves = self.can_commit(host).then(|| host.node().term());
+            let has_members = host.node().configuration().members().is_some();
+            let last = host.node().log().last();
+            (serves, has_members, last, host.is_leader(), host.is_up())
+        };
+        let hosts = self.world.hosts().iter().rev();
+        hosts.max_by_key(rank).expect("at least one server")
+    }
+
+    /// Returns the members of the [authority](Self::authority)'s configuration, sorted by ID. A
+    /// server that is being removed still counts while it leads or may campaign.
+    pub fn members(&self) -> Vec<ServerId> {
+        let authority = self.authority();
+        let index = authority.node().configuration_index();
+        let is_leaving = |host: &Host| {
+            index > authority.committed()
+                && host.is_up()
+                && host.node().configuration_index() == index
+                && host.node().may_campaign()
+        };
+        let is_member = |host: &&Host| {
+            authority.node().configuration().contains(host.id())
+                || is_leaving(host)
+                || (host.id() == authority.id() && host.is_leader())
+        };
+        self.world
+            .hosts()
+            .iter()
+            .filter(is_member)
+            .map(Host::id)
+            .collect()
+    }
+
+    /// Returns whether `leader` is a running leader that can commit client writes.
+    pub fn can_commit(&self, leader: &Host) -> bool {
+        // A server in a later term rejects the leader's entries.
+        let accepts_leader = |host: &Host| host.node().term() <= leader.node().term();
+        let stores = |id| {
+            self.can_contribute(leader.id(), id, Contribution::Store)
+                && self.world.host(id).is_some_and(accepts_leader)
+        };
+        // A leader with a full disk refuses commands regardless of its followers.
+        let accepts = leader.disk().state() != DiskState::Full;
+        let runs = leader.is_leader() && !leader.is_paused();
+        runs && accepts && leader.node().configuration().missing(stores).is_empty()
+    }
+
+    /// Returns whether `voter` would refuse `candidate` under the election restriction (§5.4.1).
+    pub fn would_refuse_vote(&self, voter: ServerId, candidate: ServerId) -> bool {
+        let last = |id| self.world.host(id).map(|host| host.node().log().last());
+        let (Some(ours), Some(theirs)) = (last(voter), last(candidate)) else {
+            return true;
+        };
+        let is_enabled = |rule| {
+            self.world
+                .settings()
+                .options
+                .rules
+                .is_enabled(Rule::Raft(rule))
+        };
+        let behind = if is_enabled(CoreRule::VoteByLastTerm) {
+            theirs < ours
+        } else {
+            theirs.index < ours.index
+        };
+        behind && is_enabled(CoreRule::VoteUpToDate)
+    }
+
+    /// Returns whether `server` can vote for `from` or store its entries. The two may be the same
+    /// server.
+    pub fn can_contribute(
+        &self,
+        from: ServerId,
+        server: ServerId,
+        contribution: Contribution,
+    ) -> bool {
+        let host = self.world.host(server);
+        if !host.is_some_and(|host| Self::is_working(host, contribution)) {
+            return false;
+        }
+        if from == server {
+            return true;
+        }
+        if !self.can_reach(from, server) || !self.can_reach(server, from) {
+            return false;
+        }
+        // A leader no longer counts a follower that lost entries after acknowledging them.
+        let leader = self.world.host(from);
+        let progress = leader.and_then(|leader| leader.node().follower(server));
+        let has_regressed = progress.is_some_and(|progress| progress.mode == Mode::Regressed);
+        contribution == Contribution::Vote || !has_regressed
+    }
+
+    /// Returns whether `host` is running and its disk can persist the `contribution`.
+    fn is_working(host: &Host, contribution: Contribution) -> bool {
+        let disk = host.disk();
+        // A full disk can still persist a vote. But writes complete in order, so one that waits for
+        // space also blocks later votes.
+        let blocked = disk.pending().next().is_some() && disk.next_done_at().is_none();
+        let full =
+            disk.state() == DiskState::Full && (contribution == Contribution::Store || blocked);
+        host.is_running() && disk.state() != DiskState::Stuck && !full
+    }
+
+    /// Returns whether messages from `from` can reach `to`.
+    pub fn can_reach(&self, from: ServerId, to: ServerId) -> bool {
+        let blocked = |link: &Link| {
+            let never_up = link.flaps.is_some_and(|(cycle, _)| cycle.up_ppm == 0);
+            let loses_all = link.settings.loss_ppm.max(link.settings.corrupt_ppm) >= MILLION;
+            link.cut || link.clogged || never_up || loses_all
+        };
+        self.world.link(from, to).is_none_or(|link| !blocked(link))
+    }
+}

@@ -1,0 +1,91 @@
+//! Tests of the network: the key exchange, and the IDs of duplicated messages.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use raftworks_sim::{EventKind, MessageKind, Scenario, ScenarioWorld, ServerId, Time};
+
+/// Runs a scenario and returns the kinds of the messages delivered between each pair of servers
+/// from `from_us` onwards.
+fn arrivals(text: &str, from_us: u64) -> BTreeMap<(ServerId, ServerId), Vec<MessageKind>> {
+    let scenario = Scenario::parse(text).unwrap();
+    let until = scenario.until;
+    let mut world = ScenarioWorld::new(Arc::new(scenario), 3);
+    let mut arrivals = BTreeMap::<_, Vec<MessageKind>>::new();
+    while let Some(event) = world.next_event_by(until) {
+        if let EventKind::Delivered { message, .. } = &event.kind
+            && event.time.0 >= from_us
+            && let Some(ends) = message.servers()
+        {
+            let arrived = arrivals
+                .entry((ends.0.min(ends.1), ends.0.max(ends.1)))
+                .or_default();
+            // Collapse consecutive duplicates.
+            if arrived.last() != Some(&message.kind) {
+                arrived.push(message.kind);
+            }
+        }
+    }
+    arrivals
+}
+
+const HANDSHAKE: [MessageKind; 2] = [MessageKind::KeyRequest, MessageKind::KeyReply];
+
+#[test]
+fn handshake_precedes_all_other_messages() {
+    let text = "servers 5\nuntil 3s\noption protection encryption\nduplicate 50%\n\n\
+                at 1s crash 1\nat 1.1s restart 1\nat 2s rotate-keys\n";
+    let initial = arrivals(text, 0);
+    assert!(initial.len() >= 4);
+    assert!(
+        initial.values().all(|kinds| kinds.starts_with(&HANDSHAKE)),
+        "{initial:?}"
+    );
+    let after_restart = arrivals(text, 1_100_000);
+    let mut after_restart = after_restart.iter().filter(|((one, _), _)| one.0 == 1);
+    assert!(after_restart.all(|(_, kinds)| kinds.starts_with(&HANDSHAKE)));
+    // Messages sent before the rotation may arrive before the new handshake does.
+    let after_rotation = arrivals(text, 2_000_000);
+    assert!(
+        after_rotation
+            .values()
+            .all(|kinds| kinds.contains(&MessageKind::KeyReply)),
+        "{after_rotation:?}"
+    );
+}
+
+#[test]
+fn clogged_links_hold_protected_messages() {
+    for protection in ["mac", "encryption"] {
+        let text =
+            format!("servers 3\nuntil 2s\noption protection {protection}\nat 1s clog all -> all\n");
+        assert_eq!(arrivals(&text, 1_000_001), BTreeMap::new(), "{protection}");
+    }
+}
+
+#[test]
+fn unanswered_handshake_is_retried() {
+    let text =
+        "servers 3\nuntil 3s\noption protection signatures\n\nat 0s cut all -> all\nat 1s heal\n";
+    let arrivals = arrivals(text, 0);
+    assert!(
+        arrivals.len() >= 2 && arrivals.values().all(|kinds| kinds.starts_with(&HANDSHAKE)),
+        "{arrivals:?}"
+    );
+}
+
+#[test]
+fn copy_of_a_message_from_an_earlier_term_gets_its_own_id() {
+    let text = "servers 2\nlatency 1s\nelection-timeout 5s..6s\ndisk 1ms\n\
+        at 1ms campaign 1\nat 10ms campaign 1\nat 20ms campaign 1\n\
+        at 30ms duplicate vote-request 1 from 1 to 2 in term 1\n\
+        at 40ms campaign 1\n\
+        at 50ms duplicate vote-request 1 from 1 to 2 in term 1\n";
+    let mut world = ScenarioWorld::new(Arc::new(Scenario::parse(text).unwrap()), 1);
+    while world.next_event_by(Time(60_000)).is_some() {}
+    let ids: BTreeSet<_> = world
+        .in_flight_messages()
+        .map(|message| message.id)
+        .collect();
+    assert_eq!(ids.len(), 6, "four requests and two copies: {ids:?}");
+}
