@@ -38,8 +38,25 @@ const MOMENTS: usize = 2;
 
 /// Seeds that once exposed a false statement. No servers are added to their runs.
 const REGRESSION_SEEDS: &[u64] = &[
-    6_500, 7_777, 13_428, 14_675, 26_662, 31_251, 31_859, 38_992, 40_764, 45_345, 47_652, 55_270,
-    56_171, 58_401, 61_419, 62_263, 62_597,
+    6_500,
+    7_777,
+    13_428,
+    14_675,
+    26_662,
+    31_251,
+    31_859,
+    38_992,
+    40_764,
+    45_345,
+    47_652,
+    55_270,
+    56_171,
+    58_401,
+    61_419,
+    62_263,
+    62_597,
+    // A transfer was said to have timed out after its target had taken over.
+    7_300_005_044,
 ];
 
 /// The results of checking some runs.

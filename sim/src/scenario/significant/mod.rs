@@ -432,10 +432,11 @@ impl SignificantEvents {
                     self.push(SignificantEvent::Elected { leader, term });
                 }
             }
+            // A leader that has not heard of its successor times out although the transfer worked.
             Note::TransferEnded {
                 target,
                 end: TransferEnd::TimedOut,
-            } => {
+            } if !has_taken_over(world, target, server) => {
                 let leader = server;
                 self.push(SignificantEvent::TransferTimedOut { leader, target });
             }
@@ -584,6 +585,14 @@ impl SignificantEvents {
             self.push(SignificantEvent::Joining(server, stage));
         }
     }
+}
+
+/// Returns whether `successor` leads a later term than that of `predecessor`.
+fn has_taken_over(world: &World, successor: ServerId, predecessor: ServerId) -> bool {
+    let (Some(new), Some(old)) = (world.host(successor), world.host(predecessor)) else {
+        return false;
+    };
+    new.node().is_leader() && new.node().term() > old.node().term()
 }
 
 fn is_pre_candidate(world: &World, server: ServerId) -> bool {
