@@ -28,7 +28,7 @@ const MAX_SHOWN: usize = 20;
 const SAME_SETUP_HELP: &str =
     "use the same scenario, options and Raftworks version for every range";
 
-/// What a search runs. Only results with equal setups can be combined.
+/// The setup of a search. Only results with equal setups can be combined.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct FuzzSetup {
     source: String,

@@ -120,7 +120,7 @@ pub(crate) struct SeedResult {
     pub(crate) digest: u64,
     pub(crate) coverage: Coverage,
     pub(crate) failures: Vec<FuzzFailure>,
-    /// What the run left undone, which matters only if it has no failures.
+    /// Reason why the run is inconclusive, which matters only if it has no failures.
     pub(crate) inconclusive: Option<InconclusiveReason>,
     /// The summary of a program's run, and the whole run if it failed.
     pub(super) program: Option<Box<(raftworks_harness::SeedResult, Option<Trial>)>>,

@@ -24,7 +24,7 @@ pub struct SeedResult {
     pub coverage: Coverage,
     /// The failure that ended the run, if any.
     pub failure: Option<external::Failure>,
-    /// What the run left undone, if it is inconclusive.
+    /// Reason why the run is inconclusive, if it is.
     pub inconclusive: Option<InconclusiveReason>,
     /// The first failure of each kind that was ignored or set aside.
     pub ignored: Vec<external::Failure>,

@@ -99,7 +99,10 @@ impl Checks {
     }
 }
 
-#[cfg_attr(not(feature = "monitor"), expect(unused_variables))]
+#[cfg_attr(
+    not(feature = "monitor"),
+    expect(unused_variables, reason = "only the monitor needs some parameters")
+)]
 impl Observer for Checks {
     fn on_cluster_created(&mut self, hosts: &[Host]) {
         for host in hosts {

@@ -8,7 +8,7 @@ use crate::scenario::{ExpectationFailure, ExpectationResult};
 /// The result of a run or a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The test was carried out in full, and found nothing wrong.
+    /// The test ran in full, and found nothing wrong.
     Passed,
     /// A property was violated, or an expectation was not met.
     Failed,

@@ -215,7 +215,7 @@ impl ScenarioWorld {
     }
 }
 
-/// What has been observed.
+/// Results of the checks and of the recorders.
 impl ScenarioWorld {
     /// See [`Checks::violations`].
     #[inline]

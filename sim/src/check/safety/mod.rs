@@ -95,7 +95,10 @@ pub(crate) struct Checker {
 }
 
 /// The faults that have occurred in a run and that void some promises.
-#[cfg_attr(not(feature = "monitor"), allow(dead_code))]
+#[cfg_attr(
+    not(feature = "monitor"),
+    allow(dead_code, reason = "only the monitor reads these")
+)]
 #[derive(Clone, Copy, Debug, Default)]
 struct Faults {
     /// Whether a disk has lost durable data, or a configuration was forced.

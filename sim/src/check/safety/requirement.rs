@@ -1,4 +1,4 @@
-//! What each property needs from an external implementation.
+//! The capabilities that each property requires of an external implementation.
 //!
 //! A property is checked only if the implementation reports what the check needs, and never counts
 //! as passed otherwise.

@@ -38,7 +38,7 @@ pub struct Outcome {
     pub liveness: Option<LivenessVerdict>,
     /// The result of each of the scenario's expectations.
     pub expectations: Vec<ExpectationResult>,
-    /// What the run left undone, unless a failure or a known failure ended it.
+    /// Reason why the run is inconclusive, unless a failure or a known failure ended it.
     pub inconclusive: Option<InconclusiveReason>,
     /// Whether the run ended at a failure that was set aside, or at a panic that was ignored. Its
     /// expectations then cannot fail it.

@@ -66,7 +66,7 @@ impl Network {
         self.security.as_deref()
     }
 
-    /// Carries out the part of an attack that happens in the network. For
+    /// Applies the part of an attack that happens in the network. For
     /// [`Attack::ForgeChange`], that is only getting the request accepted.
     pub(crate) fn attack(
         &mut self,
