@@ -44,7 +44,7 @@ jobs:
       - name: Create the archive
         run: |
           mkdir "$NAME"
-          cp "$BINARY" cli/README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$NAME"
+          cp "$BINARY" crates/cli/README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$NAME"
           tar -czf "$NAME.tar.gz" "$NAME"
       - uses: actions/upload-artifact@v6
         with:

@@ -1,7 +1,7 @@
 //! Runs code through the tests of the Build tab, and measures how long they take.
 
 #[expect(dead_code, reason = "the tests of the stages use the rest")]
-#[path = "../../../stages/tests/variants/mod.rs"]
+#[path = "../../../crates/stages/tests/variants/mod.rs"]
 mod variants;
 
 use std::path::Path;

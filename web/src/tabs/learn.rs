@@ -193,7 +193,7 @@ pub fn Learn(props: &LearnProps) -> Html {
     }
 }
 
-/// Renders the text of the first screen. `view/tests/first_picture.rs` generates the same markup
+/// Renders the text of the first screen. `crates/view/tests/first_picture.rs` generates the same markup
 /// for the loading placeholder.
 fn introduction(ui: &UiContext, notice: Option<&str>) -> Html {
     let saved = saved_chapter();

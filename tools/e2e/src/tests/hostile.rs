@@ -1,4 +1,4 @@
-//! Tests for script and markup injection. The malicious strings in `view/tests/hostile.json` are
+//! Tests for script and markup injection. The malicious strings in `crates/view/tests/hostile.json` are
 //! placed in scenarios and share links, and must not take effect when a browser displays
 //! them.
 //!
@@ -68,7 +68,7 @@ fn assert_clean(browser: &Browser<'_>, what: &str, script: &str, arguments: &Val
 /// Returns each hostile string with a scenario that contains it wherever text is allowed.
 fn cases() -> TestResult<Vec<(String, String)>> {
     let strings: Vec<String> =
-        serde_json::from_str(include_str!("../../../../view/tests/hostile.json"))
+        serde_json::from_str(include_str!("../../../../crates/view/tests/hostile.json"))
             .map_err(|error| error.to_string())?;
     let quoted = |text: &str| {
         let text = text.replace('\\', "\\\\").replace('"', "\\\"");
@@ -79,7 +79,7 @@ fn cases() -> TestResult<Vec<(String, String)>> {
         while value.len() > 64 {
             value.pop();
         }
-        let scenario = include_str!("../../../../view/tests/hostile.raft")
+        let scenario = include_str!("../../../../crates/view/tests/hostile.raft")
             .replace("$TEXT", &quoted(&text))
             .replace("$VALUE", &quoted(&value))
             .replace("$COMMENT", &text.replace(['\n', '\r'], " "));

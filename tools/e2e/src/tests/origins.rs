@@ -115,7 +115,7 @@ fn hostile(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // Relative URLs must not resolve to the blank host, which has a page for every path.
     browser.run("history.replaceState(null, '', '/nowhere/')")?;
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
-    let strings = include_str!("../../../../view/tests/hostile.json");
+    let strings = include_str!("../../../../crates/view/tests/hostile.json");
     let body = r#"
         console.error = console.warn = () => {};
         const create = (attributes) => {

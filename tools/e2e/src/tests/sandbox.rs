@@ -1,7 +1,7 @@
 //! Tests the engine of the Build tab: hostile code, the watchdog, failed downloads, and that it
 //! agrees with the CLI.
 
-#[path = "../../../../stages/tests/javascript/cases.rs"]
+#[path = "../../../../crates/stages/tests/javascript/cases.rs"]
 mod cases;
 
 use std::process::Command;

@@ -41,7 +41,7 @@ pub(crate) fn test_current() -> TaskResult {
         .current_dir("clients/go"))?;
     run(Command::new("go")
         .args(["vet", "./..."])
-        .current_dir("cli/templates/go"))?;
+        .current_dir("crates/cli/templates/go"))?;
     run_ignored_cli_tests("stages::go_")?;
     run(&mut go_in_etcd(&["vet", "."]))?;
     run(&mut go_in_etcd(&["test", "."]))?;

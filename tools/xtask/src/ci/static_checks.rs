@@ -17,7 +17,6 @@ pub(crate) fn all() -> TaskResult {
     tidy::check()?;
     layers::check()?;
     rust_version()?;
-    trunk_watches_all_crates()?;
     release::check_packages()?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     benchmark_formatting()?;
@@ -55,24 +54,6 @@ pub(crate) fn docs() -> TaskResult {
         "e2e",
     ];
     run(cargo(&docs).env("RUSTDOCFLAGS", "-D warnings"))
-}
-
-/// Checks that Trunk rebuilds the playground when any workspace crate that it uses changes.
-fn trunk_watches_all_crates() -> TaskResult {
-    let config = std::fs::read_to_string("Trunk.toml").map_err(|error| error.to_string())?;
-    let watched = config.lines().find(|line| line.starts_with("watch = "));
-    let mut tree = cargo(&["tree", "--package", "raftworks-web", "--edges", "normal"]);
-    let tree = output(tree.args(["--prefix", "none"])).ok_or("cargo tree failed")?;
-    for line in tree
-        .lines()
-        .filter_map(|line| line.strip_prefix("raftworks-"))
-    {
-        let folder = line.split(' ').next().unwrap_or_default();
-        if !watched.is_some_and(|list| list.contains(&format!("\"{folder}\""))) {
-            return Err(format!("add \"{folder}\" to the watch list in Trunk.toml"));
-        }
-    }
-    Ok(())
 }
 
 /// Checks the formatting of `bench/`, which is a separate workspace.

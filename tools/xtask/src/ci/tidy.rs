@@ -85,7 +85,7 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
         {
             report(number, format!("`{word}` must not be committed"));
         }
-        let must_be_deterministic = ["core/src/", "sim/src/"]
+        let must_be_deterministic = ["core/src/", "crates/sim/src/"]
             .iter()
             .any(|prefix| file.starts_with(prefix));
         for word in NONDETERMINISTIC
@@ -121,10 +121,14 @@ mod tests {
     #[test]
     fn detects_unregistered_tests() {
         let is_unregistered = |file| is_unregistered_test(&Path::new("../..").join(file));
-        assert!(is_unregistered("sim/tests/new.rs") && is_unregistered("sim/tests/new/main.rs"));
         assert!(
-            !is_unregistered("sim/tests/causes.rs") && !is_unregistered("sim/tests/digests.rs")
+            is_unregistered("crates/sim/tests/new.rs")
+                && is_unregistered("crates/sim/tests/new/main.rs")
         );
-        assert!(!is_unregistered("view/tests/new.rs"));
+        assert!(
+            !is_unregistered("crates/sim/tests/causes.rs")
+                && !is_unregistered("crates/sim/tests/digests.rs")
+        );
+        assert!(!is_unregistered("crates/view/tests/new.rs"));
     }
 }

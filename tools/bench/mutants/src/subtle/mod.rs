@@ -157,7 +157,7 @@ fn source(root: &Path, file: &str) -> PathBuf {
 /// Copies the core and the simulator to the build folder, applies the mutants, and returns it.
 fn copy_sources(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
     let folder = root.join("target/mutants/subtle");
-    project::copy(root, &folder, &["core", "sim"])?;
+    project::copy(root, &folder, &["core", "crates/sim"])?;
     for (file, text) in files {
         project::write(&source(&folder, file), text)?;
     }

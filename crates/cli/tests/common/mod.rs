@@ -1,0 +1,97 @@
+//! Helpers for the CLI tests.
+
+pub(crate) mod python;
+
+use std::path::PathBuf;
+use std::process::{Command, Output, Stdio};
+
+/// Runs the `raftworks` binary and captures its output.
+pub(crate) fn raftworks(arguments: &[&str]) -> Output {
+    Command::new(env!("CARGO_BIN_EXE_raftworks"))
+        .args(arguments)
+        .output()
+        .expect("the command runs")
+}
+
+/// Runs the `raftworks` binary with the given standard input.
+pub(crate) fn raftworks_with_stdin(arguments: &[&str], stdin: &str) -> Output {
+    use std::io::Write as _;
+    let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
+        .args(arguments)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("the command runs");
+    let mut input = child.stdin.take().expect("its input");
+    input.write_all(stdin.as_bytes()).expect("it reads");
+    drop(input);
+    child.wait_with_output().expect("it ends")
+}
+
+/// Returns the path of a built-in scenario.
+pub(crate) fn scenario(name: &str) -> String {
+    format!("{}/../../scenarios/{name}.raft", env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Returns the sorted names of the top-level built-in scenarios.
+pub(crate) fn scenarios() -> Vec<String> {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
+    let files = std::fs::read_dir(folder).expect("the scenarios");
+    let mut names: Vec<String> = files
+        .map(|file| file.expect("a file").path())
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|extension| extension == "raft")
+        })
+        .map(|path| {
+            path.file_stem()
+                .expect("a name")
+                .to_string_lossy()
+                .into_owned()
+        })
+        .collect();
+    names.sort();
+    names
+}
+
+/// Returns a path in the current test's own temporary directory, so tests can run in parallel.
+pub(crate) fn temp_path(name: &str) -> String {
+    let test = std::thread::current();
+    let test = test.name().unwrap_or_default().replace("::", "-");
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
+    std::fs::create_dir_all(&folder).expect("a folder");
+    folder.join(name).to_string_lossy().into_owned()
+}
+
+/// Writes a temporary file for the current test and returns its path.
+pub(crate) fn file(name: &str, text: &[u8]) -> String {
+    let path = temp_path(name);
+    std::fs::write(&path, text).expect("a file");
+    path
+}
+
+/// Returns standard output as a string.
+pub(crate) fn stdout(output: &Output) -> String {
+    String::from_utf8(output.stdout.clone()).expect("text")
+}
+
+/// Returns standard error as a string.
+pub(crate) fn stderr(output: &Output) -> String {
+    String::from_utf8(output.stderr.clone()).expect("text")
+}
+
+/// Runs the `raftworks` binary and parses its standard output as JSON.
+pub(crate) fn json(arguments: &[&str]) -> serde_json::Value {
+    let output = raftworks(arguments);
+    serde_json::from_slice(&output.stdout)
+        .unwrap_or_else(|error| panic!("{error}: {}", stderr(&output)))
+}
+
+/// Reads a JSON Lines file.
+pub(crate) fn json_lines(path: &str) -> Vec<serde_json::Value> {
+    let text = std::fs::read_to_string(path).expect("the file");
+    text.lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"))
+        .collect()
+}

@@ -1,0 +1,218 @@
+//! Runs the `console` examples in the documentation, and checks that the CLI reference covers
+//! every command and option.
+
+use std::fs::File;
+use std::path::Path;
+use std::process::Command;
+
+use crate::common::{raftworks, stdout};
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+/// The documents whose `console` blocks are run, relative to the repository root.
+const DOCUMENTS: &[&str] = &[
+    "docs/cli.md",
+    "docs/size-a-cluster.md",
+    "docs/election-timeouts.md",
+    "docs/failover.md",
+    "docs/threats.md",
+    "docs/crdts.md",
+    "docs/check-logs.md",
+    "docs/fuzz-on-many-machines.md",
+    "docs/test-a-program.md",
+    "docs/measure.md",
+    "docs/recordings.md",
+    "docs/reproduce-an-outage.md",
+    "docs/install.md",
+    "docs/first-run.md",
+    "docs/scenarios.md",
+    "docs/write-a-scenario.md",
+    "README.md",
+];
+
+fn read(document: &str) -> String {
+    std::fs::read_to_string(Path::new(ROOT).join(document)).expect(document)
+}
+
+/// A command in a document, and the output shown for it.
+struct Example {
+    command: String,
+    shown: Vec<String>,
+}
+
+fn examples(document: &str) -> Vec<Example> {
+    let mut examples: Vec<Example> = Vec::new();
+    let blocks = document.split("```console\n").skip(1);
+    for line in blocks.flat_map(|block| block.split("```").next().unwrap_or_default().lines()) {
+        if let Some(command) = line.strip_prefix("$ ") {
+            examples.push(Example {
+                command: command.to_owned(),
+                shown: Vec::new(),
+            });
+        } else {
+            let last = examples.last_mut().expect("a block begins with a command");
+            last.shown.push(line.to_owned());
+        }
+    }
+    examples
+}
+
+/// Returns whether `line` matches `shown`, in which an ellipsis matches any text.
+fn line_matches(shown: &str, line: &str) -> bool {
+    let mut parts = shown.split('\u{2026}');
+    let first = parts.next().unwrap_or_default();
+    let Some(mut rest) = line.strip_prefix(first) else {
+        return false;
+    };
+    let mut parts = parts.peekable();
+    if parts.peek().is_none() {
+        return rest.is_empty();
+    }
+    while let Some(part) = parts.next() {
+        if parts.peek().is_none() {
+            return rest.ends_with(part);
+        }
+        let Some(index) = rest.find(part) else {
+            return false;
+        };
+        rest = &rest[index + part.len()..];
+    }
+    true
+}
+
+/// Returns whether the output matches `shown`. An ellipsis on its own line matches any lines.
+fn matches(shown: &[String], printed: &[&str]) -> bool {
+    match shown.split_first() {
+        None => printed.is_empty(),
+        Some((line, rest)) if line == "\u{2026}" => {
+            (0..=printed.len()).any(|skip| matches(rest, &printed[skip..]))
+        }
+        Some((line, rest)) => printed
+            .split_first()
+            .is_some_and(|(first, others)| line_matches(line, first) && matches(rest, others)),
+    }
+}
+
+fn copy(from: &Path, to: &Path) {
+    std::fs::create_dir_all(to).expect("a folder");
+    for entry in std::fs::read_dir(from).expect("a folder") {
+        let path = entry.expect("a file").path();
+        let name = path.file_name().expect("a name");
+        if path.is_dir() {
+            copy(&path, &to.join(name));
+        } else {
+            std::fs::copy(&path, to.join(name)).expect("a copy");
+        }
+    }
+}
+
+/// Creates each file that the document introduces with "Save this as", from the next code block.
+fn save_files(document: &str, folder: &Path) {
+    for part in document.split("Save this as `").skip(1) {
+        let (name, rest) = part.split_once('`').expect("a name");
+        let block = rest.split("```").nth(1).expect("a block");
+        let (_, text) = block.split_once('\n').expect("a text in it");
+        std::fs::write(folder.join(name), text).expect("a file");
+    }
+}
+
+#[test]
+fn the_examples_print_what_is_shown() {
+    let mut failures = Vec::new();
+    for path in DOCUMENTS {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
+            .join("documents")
+            .join(path);
+        let _ = std::fs::remove_dir_all(&folder);
+        for shared in ["scenarios", "clients/python", "docs/recordings"] {
+            copy(&Path::new(ROOT).join(shared), &folder.join(shared));
+        }
+        if *path == "docs/check-logs.md" {
+            copy(
+                &Path::new(ROOT).join("crates/cli/tests/logs/etcd-json"),
+                &folder,
+            );
+        }
+        let document = read(path);
+        save_files(&document, &folder);
+        let examples = examples(&document);
+        if examples.is_empty() {
+            failures.push(format!("{path} has no console examples"));
+        }
+        for Example { command, shown } in examples {
+            let printed = run(&command, &folder);
+            if !matches(&shown, &printed.lines().collect::<Vec<_>>()) {
+                let shown = shown.join("\n");
+                failures.push(format!(
+                    "{path}: {command} printed\n{printed}\ninstead of\n{shown}"
+                ));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n\n"));
+}
+
+/// Splits a command into words. Text in double quotes is one word.
+fn words(command: &str) -> Vec<&str> {
+    let parts = command.split('"').enumerate();
+    let words = parts.flat_map(|(index, part)| {
+        let is_quoted = index % 2 == 1;
+        let quoted = is_quoted.then_some(part).into_iter();
+        quoted.chain(part.split_whitespace().filter(move |_| !is_quoted))
+    });
+    words.collect()
+}
+
+/// Runs a command and returns standard output and standard error, interleaved as in a terminal.
+fn run(command: &str, folder: &Path) -> String {
+    let words = words(command);
+    assert_eq!(words[0], "raftworks", "{command}");
+    let path = folder.join("output.txt");
+    let output = File::create(&path).expect("an output file");
+    Command::new(env!("CARGO_BIN_EXE_raftworks"))
+        .args(&words[1..])
+        .current_dir(folder)
+        .stdout(output.try_clone().expect("a second handle"))
+        .stderr(output)
+        .status()
+        .expect("the command runs");
+    std::fs::read_to_string(path).expect("the output")
+}
+
+/// Checks that `reference` has a section with every option of each subcommand of `parent`, and
+/// returns the number of subcommands.
+fn check_subcommands(reference: &str, parent: &[&str]) -> usize {
+    let help = |command: &[&str]| stdout(&raftworks(&[command, &["-h"]].concat()));
+    let text = help(parent);
+    let lines = text.lines().skip_while(|line| *line != "Commands:").skip(1);
+    let names = lines
+        .take_while(|line| !line.is_empty())
+        .filter_map(|line| line.split_whitespace().next());
+    let mut count = 0;
+    for name in names.filter(|name| *name != "help") {
+        let command = [parent, &[name]].concat();
+        let heading = format!("# {}\n", command.join(" "));
+        let (_, rest) = reference.split_once(&heading).expect(&heading);
+        let section = rest.split("\n## ").next().unwrap_or_default();
+        let text = help(&command);
+        let options = text
+            .lines()
+            .filter(|line| line.trim_start().starts_with('-'));
+        let options =
+            options.filter_map(|line| line.split(' ').find(|word| word.starts_with("--")));
+        for option in options.filter(|option| *option != "--help") {
+            let documented = [' ', '`'].map(|end| format!("`{option}{end}"));
+            assert!(
+                documented.iter().any(|text| section.contains(text)),
+                "{command:?} {option} is not in docs/cli.md"
+            );
+        }
+        count += 1 + check_subcommands(reference, &command);
+    }
+    count
+}
+
+#[test]
+fn every_command_and_option_is_documented() {
+    assert!(check_subcommands(&read("docs/cli.md"), &[]) > 20);
+}

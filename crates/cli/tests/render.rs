@@ -1,0 +1,180 @@
+//! Tests `raftworks render`.
+
+use crate::common::{file, raftworks, scenario, stderr, stdout};
+
+/// Renders the leader-crash scenario with these options.
+fn render(options: &[&str]) -> String {
+    let output = raftworks(&[&["render", &scenario("leader-crash")], options].concat());
+    assert!(output.status.success(), "{}", stderr(&output));
+    stdout(&output)
+}
+
+#[test]
+fn renders_stills_and_animations() {
+    let still = render(&["--at", "1s"]);
+    assert!(still.starts_with("<svg ") && !still.contains("@keyframes"));
+    let range = ["--from", "900ms", "--to", "1s"];
+    let animation = render(&range);
+    assert!(animation.contains("@keyframes") && animation.contains(">leader<"));
+    let dark = render(&[&range[..], &["--theme", "dark"]].concat());
+    assert!(dark.contains("data-theme=\"dark\""));
+}
+
+#[test]
+fn times_default_to_the_start_and_end_of_the_run() {
+    assert_eq!(render(&[]), render(&["--at", "6s"]));
+    assert_eq!(
+        render(&["--from", "5.9s"]),
+        render(&["--from", "5.9s", "--to", "6s"])
+    );
+    assert_eq!(
+        render(&["--to", "50ms"]),
+        render(&["--from", "0s", "--to", "50ms"])
+    );
+}
+
+#[test]
+fn every_view_can_be_animated_between_captions() {
+    for (view, part) in [
+        ("cluster", "election-timer"),
+        ("logs", "log-head"),
+        ("sequence", "needle"),
+    ] {
+        let svg = render(&[
+            "--view",
+            view,
+            "--from",
+            "The leader has",
+            "--to",
+            "When the new leader commits",
+        ]);
+        assert!(svg.contains("@keyframes") && svg.contains(part), "{view}");
+        assert!(
+            svg.contains("committed five entries") && !svg.contains("When the new"),
+            "{view}"
+        );
+    }
+}
+
+#[test]
+fn labels_stay_readable_on_a_phone() {
+    // The width of a README on a 390 px screen.
+    const PHONE_WIDTH: f64 = 358.0;
+    for view in ["cluster", "logs", "sequence"] {
+        let svg = render(&["--view", view, "--from", "500ms", "--to", "1s"]);
+        let document = roxmltree::Document::parse(&svg).expect("XML");
+        let number =
+            |node: roxmltree::Node<'_, '_>, name| node.attribute(name)?.parse::<f64>().ok();
+        let scale = PHONE_WIDTH / number(document.root_element(), "width").expect("a width");
+        let sizes = document
+            .descendants()
+            .filter_map(|node| number(node, "font-size"));
+        let smallest = sizes.reduce(f64::min).expect("labels") * scale;
+        assert!(smallest >= 8.5, "{view}: {smallest} px");
+    }
+}
+
+#[test]
+fn the_logs_of_figure_7_fit_the_default_width() {
+    let file = scenario("figure-7");
+    let svg = stdout(&raftworks(&[
+        "render", &file, "--view", "logs", "--at", "1ms",
+    ]));
+    let document = roxmltree::Document::parse(&svg).expect("XML");
+    let is_entry = |node: &roxmltree::Node<'_, '_>| {
+        node.attribute("class")
+            .is_some_and(|class| class.starts_with("cell-n"))
+    };
+    let entries = document.descendants().filter(is_entry).count();
+    assert_eq!(entries, 10 + 9 + 4 + 11 + 12 + 7 + 11);
+}
+
+#[test]
+fn a_link_is_rendered_at_its_time() {
+    let link = stdout(&raftworks(&[
+        "link",
+        &scenario("leader-crash"),
+        "--at",
+        "1s",
+    ]));
+    let svg = stdout(&raftworks(&["render", "--link", &link]));
+    assert_eq!(svg, render(&["--at", "1s"]));
+}
+
+#[test]
+fn invalid_options_are_errors() {
+    let file = scenario("leader-crash");
+    let cases: [(&[&str], &str); 7] = [
+        (&["--from", "2s", "--to", "1s"], "later than --from"),
+        (&["--from", "6s"], "before the end of the run"),
+        (&["--to", "0s"], "after the start of the run"),
+        (&["--from", "2s", "--to", "9s"], "--to"),
+        (&["--at", "soon"], "\"soon\""),
+        (&["--view", "log"], "logs"),
+        (&["-o", "/nowhere/a.svg"], "cannot write /nowhere/a.svg"),
+    ];
+    for (options, message) in cases {
+        let output = raftworks(&[&["render", &file][..], options].concat());
+        assert_eq!(output.status.code(), Some(2), "{options:?}");
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+    }
+}
+
+const RECORDING: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../docs/recordings/noraft-0.4.0.raftrec"
+);
+
+#[test]
+fn a_recording_is_animated_up_to_its_violation() {
+    let output = raftworks(&["render", RECORDING]);
+    assert!(output.status.success(), "{}", stderr(&output));
+    let svg = stdout(&output);
+    let (title, _) = svg.split_once("</title>").expect("a title");
+    assert!(title.contains("Step 1, at "), "{title}");
+    let ending = "Server 1 becomes leader of term 3. \
+        noraft 0.4.0: Leader Completeness is violated. \
+        Server 1, leader of term 3, lacks entry 2, which was committed in term 2.";
+    assert!(title.ends_with(ending), "{title}");
+    assert!(svg.contains("@keyframes") && svg.contains("violation-edge"));
+    assert!(svg.len() < 1_000_000, "{} bytes", svg.len());
+
+    let still = stdout(&raftworks(&["render", RECORDING, "--at", "10ms"]));
+    assert!(still.starts_with("<svg ") && !still.contains("@keyframes"));
+    let text = std::fs::read(RECORDING).expect("the recording");
+    let renamed = file("attachment.txt", &text);
+    assert!(stdout(&raftworks(&["render", &renamed])) == svg);
+}
+
+#[test]
+fn a_bad_recording_is_rejected_with_its_position() {
+    let text = std::fs::read_to_string(RECORDING).expect("the recording");
+    let line = text.lines().position(|line| line.contains("\"start\""));
+    let position = format!("bad.raftrec:{}:", line.expect("a start") + 1);
+    for (text, option, expected) in [
+        (
+            text.replacen("\"start\"", "\"begin\"", 1),
+            "--no-text",
+            position.as_str(),
+        ),
+        (
+            text.replacen("\"digest\":\"", "\"digest\":\"0", 1),
+            "--no-text",
+            "may be damaged",
+        ),
+        (
+            "servers 3".to_owned(),
+            "--no-text",
+            "not a Raftworks recording",
+        ),
+        (
+            text.clone(),
+            "--seed=3",
+            "--seed cannot be used with a recording",
+        ),
+    ] {
+        let output = raftworks(&["render", &file("bad.raftrec", text.as_bytes()), option]);
+        assert_eq!(output.status.code(), Some(2));
+        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
+    }
+}

@@ -1,0 +1,438 @@
+//! Tests the exit codes, JSON output and error messages of `raftworks run`.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+use crate::common::{file, json, raftworks, raftworks_with_stdin, scenario, stderr, stdout};
+
+#[test]
+fn passing_scenario_exits_with_0_and_prints_its_digest() {
+    let output = raftworks(&["run", &scenario("clean-election")]);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    let text = stdout(&output);
+    assert!(text.starts_with("A clean election\nseed 3, "), "{text}");
+    assert!(text.ends_with(", no violations\n"), "{text}");
+    assert!(text.contains("\ndigest "), "{text}");
+    assert!(!text.contains('\u{2717}'), "{text}");
+}
+
+#[test]
+fn json_has_the_documented_fields() {
+    let outcome = json(&["run", &scenario("clean-election"), "--json"]);
+    assert_eq!(outcome["ok"], true);
+    assert_eq!(outcome["seed"], 3);
+    assert_eq!(outcome["time_us"], 2_000_000);
+    assert_eq!(outcome["violations"], serde_json::json!([]));
+    assert_eq!(outcome["digest"].as_str().map(str::len), Some(16));
+    assert!(outcome["events"].as_u64().is_some_and(|n| n > 100));
+    assert_eq!(outcome["expectations"][0]["holds"], true);
+    let servers = outcome["servers"].as_array().expect("servers");
+    assert_eq!(servers.len(), 5);
+    let leaders = servers.iter().filter(|server| server["role"] == "leader");
+    assert_eq!(leaders.count(), 1);
+    for server in servers {
+        assert_eq!(server["up"], true);
+        assert_eq!(server["state"]["x"], "7");
+        assert_eq!(server["commit_index"], 2);
+        assert_eq!(server["last_applied"], 2);
+        let first = serde_json::json!({ "index": 1, "term": 1, "kind": "noop" });
+        assert_eq!(server["log"][0], first);
+        assert_eq!(server["log"][1]["kind"], "command");
+        assert_eq!(server["term"], 1);
+        assert!(server["voted_for"].is_u64());
+    }
+}
+
+#[test]
+fn reports_skipped_and_untriggered_steps() {
+    let text = "servers 4\nmembers 1 2 3\nuntil 3s\n\nat 1s add voter 4\n\
+                when fall-back crash 1\nthen restart 1\nat 2s crash 3\nat 2500ms crash 3\nat 4s heal\n";
+    let path = file("in-vain.raft", text.as_bytes());
+    let output = raftworks(&["run", &path]);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    let text = stdout(&output);
+    let expected = [
+        "skipped at 1.000 s, line 5: add voter 4\n    reason: server 4 must first catch up as a learner",
+        "skipped at 2.500 s, one of lines 8, 9: crash 3\n    reason: the action would change nothing\n",
+        "\nline 6 never triggered\n",
+        "\nline 10 never triggered\n",
+    ];
+    for expected in expected {
+        assert!(text.contains(expected), "{expected:?} in {text}");
+    }
+    let outcome = json(&["run", &path, "--json"]);
+    assert_eq!(outcome["waiting"], serde_json::json!([6, 10]));
+    assert_eq!(outcome["skipped"][0]["lines"], serde_json::json!([5]));
+    assert_eq!(outcome["skipped"][1]["time_us"], 2_500_000);
+    // A run without skipped steps prints neither message.
+    let output = raftworks(&["run", &scenario("clean-election")]);
+    let text = stdout(&output);
+    assert!(
+        !text.contains("skipped") && !text.contains("never triggered"),
+        "{text}"
+    );
+}
+
+#[test]
+fn digest_is_determined_by_file_and_seed() {
+    let file = scenario("leader-crash");
+    let digest = |arguments: &[&str]| json(arguments)["digest"].clone();
+    let own = digest(&["run", &file, "--json"]);
+    assert_eq!(own, digest(&["run", &file, "--json"]));
+    assert_eq!(own, digest(&["run", &file, "--json", "--seed", "11"]));
+    assert_ne!(own, digest(&["run", &file, "--json", "--seed", "12"]));
+    assert_ne!(own, digest(&["run", &file, "--json", "--until", "5s"]));
+}
+
+#[test]
+fn failed_expectation_exits_with_1() {
+    let file = file("wrong.raft", b"servers 3\nexpect term 9 by 1s\n");
+    let output = raftworks(&["run", &file, "--until", "1.5s"]);
+    assert_eq!(output.status.code(), Some(1));
+    let text = stdout(&output);
+    assert!(
+        text.contains("\u{2717} line 2: expect term 9 by 1s"),
+        "{text}"
+    );
+    assert!(text.contains(": server 1: term "), "{text}");
+}
+
+/// Two logs share an entry but differ in the preceding one, which violates Log Matching.
+#[test]
+fn expected_violation_exits_with_0() {
+    let unsound = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
+    let wanted = format!("{unsound}expect violates log-matching by 1ms\n");
+    let path = file("unsound.raft", wanted.as_bytes());
+    let output = raftworks(&["run", &path]);
+    assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+    assert!(stdout(&output).contains("expected violation after event"));
+    let path = file("unsound.raft", unsound.as_bytes());
+    let output = raftworks(&["run", &path]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stdout(&output).contains("\nviolation after event"));
+    // The run also fails if an expected violation does not occur.
+    let path = file(
+        "sound.raft",
+        b"servers 3\nuntil 1s\nexpect violates log-matching by 1s\n",
+    );
+    assert_eq!(raftworks(&["run", &path]).status.code(), Some(1));
+}
+
+#[test]
+fn invalid_input_exits_with_2_and_reports_the_position() {
+    let wrong = file("typo.raft", b"servers 3\nat 1s crsh leader\n");
+    let output = raftworks(&["run", &wrong]);
+    assert_eq!(output.status.code(), Some(2));
+    let message = stderr(&output);
+    assert!(message.contains("typo.raft:2:7\n"), "{message}");
+    assert!(output.stdout.is_empty());
+
+    let binary = file("binary.raft", &[0xFF, 0xFE, 0x00]);
+    let large = file("large.raft", &vec![b'#'; 100_000]);
+    for (path, expected) in [
+        (binary.as_str(), "not UTF-8"),
+        (large.as_str(), "limit of 65536"),
+        ("no-such-file.raft", "cannot read no-such-file.raft"),
+    ] {
+        let output = raftworks(&["run", path]);
+        assert_eq!(output.status.code(), Some(2), "{path}");
+        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
+    }
+    let output = raftworks(&["run", &wrong, "--until", "soon"]);
+    assert_eq!(output.status.code(), Some(2));
+    assert!(stderr(&output).contains("such as 150ms"));
+}
+
+#[test]
+fn events_are_written_as_json_lines() {
+    let path = file("events.jsonl", b"");
+    let outcome = json(&["run", &scenario("welcome"), "--json", "--events", &path]);
+    let text = std::fs::read_to_string(&path).expect("the events");
+    let lines: Vec<serde_json::Value> = text
+        .lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"))
+        .collect();
+    assert_eq!(outcome["events"], lines.len());
+    for (number, line) in lines.iter().enumerate() {
+        assert_eq!(line["event"], number);
+        assert!(line["time_us"].is_u64() && line["kind"].is_string());
+    }
+    let crash = lines
+        .iter()
+        .find(|line| line["action"] == "crash first-leader");
+    assert_eq!(crash.expect("the crash")["author"], "scenario");
+}
+
+/// Collects every JSON key and enum value that must be documented.
+fn collect_names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
+    match value {
+        serde_json::Value::Object(fields) => {
+            for (name, value) in fields {
+                into.insert(name.clone());
+                // The keys of the state machine are user data.
+                if name != "state" {
+                    collect_names(value, into);
+                }
+                let words = [
+                    "kind", "note", "effect", "role", "reason", "mode", "end", "outcome", "verdict",
+                ];
+                if let Some(word) = value.as_str().filter(|_| words.contains(&name.as_str())) {
+                    into.insert(word.to_owned());
+                }
+            }
+        }
+        serde_json::Value::Array(values) => {
+            for value in values {
+                collect_names(value, into);
+            }
+        }
+        _ => {}
+    }
+}
+
+#[test]
+fn every_json_name_is_documented() {
+    let document = include_str!("../../../docs/json.md");
+    let mut found = BTreeSet::new();
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
+    let files = std::fs::read_dir(folder).expect("the scenarios");
+    let paths = files.map(|file| file.expect("a file").path());
+    for file in paths.filter(|path| {
+        path.extension()
+            .is_some_and(|extension| extension == "raft")
+    }) {
+        let name = file
+            .file_stem()
+            .expect("a name")
+            .to_string_lossy()
+            .into_owned();
+        let path = crate::common::file(&format!("{name}.jsonl"), b"");
+        let file = file.to_string_lossy().into_owned();
+        collect_names(
+            &json(&["run", &file, "--json", "--events", &path]),
+            &mut found,
+        );
+        for line in std::fs::read_to_string(&path).expect("the events").lines() {
+            collect_names(&serde_json::from_str(line).expect("JSON"), &mut found);
+        }
+    }
+    let wrong = file(
+        "names.raft",
+        b"servers 2\nlog 1: 1 2\nlog 2: 2 2\nexpect term 99 by 1s\n",
+    );
+    let outcome = json(&["run", &wrong, "--json"]);
+    assert_eq!(outcome["violations"][0]["property"], "Log Matching");
+    assert_eq!(outcome["ok"], false);
+    collect_names(&outcome, &mut found);
+    assert!(found.len() > 50, "{found:?}");
+    for name in found {
+        assert!(
+            document.contains(&format!("`{name}`")),
+            "{name} is not in docs/json.md"
+        );
+    }
+}
+
+#[test]
+fn events_include_captions_and_descriptions() {
+    let path = file("said.jsonl", b"");
+    raftworks(&["run", &scenario("clean-election"), "--events", &path]);
+    let text = std::fs::read_to_string(&path).expect("the events");
+    assert_eq!(text.matches("\"caption\":\"").count(), 9, "{text}");
+    assert!(text.contains("starts an election in term 1: its election timeout expired"));
+    assert!(!text.contains("Term("), "no debug output");
+}
+
+#[test]
+fn refuses_to_overwrite_the_scenario_or_read_endless_input() {
+    let precious = file("precious.raft", b"servers 3\n");
+    let output = raftworks(&["run", &precious, "--events", &precious]);
+    assert_eq!(output.status.code(), Some(2));
+    assert!(stderr(&output).contains("refusing to overwrite"));
+    assert_eq!(std::fs::read(&precious).expect("the file"), b"servers 3\n");
+
+    if cfg!(unix) {
+        let output = raftworks(&["run", "/dev/zero"]);
+        assert_eq!(output.status.code(), Some(2));
+        assert!(stderr(&output).contains("limit of 65536 bytes"));
+    }
+}
+
+/// The source line is truncated, control characters are replaced, and the marker stays aligned.
+#[test]
+fn error_truncates_and_sanitizes_the_source_line() {
+    let long = format!("title \"{}\" \u{1b}[31m", "\u{fc}".repeat(400));
+    let path = file("odd.raft", long.as_bytes());
+    let message = stderr(&raftworks(&["run", &path]));
+    let lines: Vec<&str> = message.lines().collect();
+    assert!(lines[1].ends_with("odd.raft:1:410"), "{message}");
+    assert!(!message.contains('\u{1b}'));
+    assert!(lines[3].chars().count() <= 150, "{message}");
+    let marker = lines[4].find('^').expect("a marker");
+    assert_eq!(lines[3].chars().nth(marker), Some('\u{fffd}'), "{message}");
+}
+
+#[cfg(unix)]
+#[test]
+fn closed_pipe_does_not_panic() {
+    let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
+        .args(["run", &scenario("welcome"), "--json"])
+        .stdout(std::process::Stdio::piped())
+        .stderr(std::process::Stdio::piped())
+        .spawn()
+        .expect("the command runs");
+    drop(child.stdout.take());
+    let output = child.wait_with_output().expect("it ends");
+    assert_eq!(output.status.code(), Some(0));
+    assert_eq!(stderr(&output), "");
+}
+
+#[test]
+fn explain_prints_a_timeline() {
+    let text = "servers 5\nuntil 3s\n\nat 1s say \"Three will go.\"\nthen crash 1\nthen crash 3\n\
+                then crash 4\nthen write x = 9\n";
+    let path = file("told.raft", text.as_bytes());
+    let output = stdout(&raftworks(&["run", "--explain", &path]));
+    let parts = [
+        "   0.000 s  There is no leader.\n",
+        "   1.000 s  \u{201c}Three will go.\u{201d}\n",
+        "   1.000 s  Servers 1, 3 and 4 are down. ",
+        "Your write x = 9 has been waiting since 1.000 s.\n",
+    ];
+    for part in parts {
+        assert!(output.contains(part), "{part:?} in {output}");
+    }
+    let outcome = json(&["run", "--explain", "--json", &path]);
+    let timeline = outcome["story"].as_array().expect("a story");
+    assert!(
+        timeline
+            .iter()
+            .any(|output| output["kind"] == "text" && output["text"] == "Three will go.")
+    );
+    let last = timeline.last().expect("something is told");
+    assert_eq!(last["kind"], "situation");
+    assert!(
+        last["why"]
+            .as_str()
+            .is_some_and(|expected| expected.contains("x = 9"))
+    );
+    assert_eq!(
+        json(&["run", "--json", &path])["story"],
+        serde_json::Value::Null
+    );
+}
+
+/// A failed write must not exit with 0, or a script could mistake an empty file for the result.
+#[cfg(target_os = "linux")]
+#[test]
+fn output_that_cannot_be_written_is_an_error() {
+    let path = scenario("clean-election");
+    for arguments in [&["run", &path][..], &["check", &path], &["fmt", "-"]] {
+        let full = std::fs::File::options().write(true).open("/dev/full");
+        let output = Command::new(env!("CARGO_BIN_EXE_raftworks"))
+            .args(arguments)
+            .stdin(std::fs::File::open(&path).expect("the scenario"))
+            .stdout(full.expect("a full disk"))
+            .output()
+            .expect("the command runs");
+        assert_eq!(output.status.code(), Some(2), "{arguments:?}");
+        assert!(
+            stderr(&output).starts_with("error: cannot write"),
+            "{}",
+            stderr(&output)
+        );
+    }
+}
+
+#[test]
+fn reads_a_scenario_from_stdin() {
+    let text = "title \"From here\"\nservers 1\nuntil 1s\n";
+    let output = raftworks_with_stdin(&["run", "-"], text);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    assert!(stdout(&output).starts_with("From here\n"));
+}
+
+#[test]
+fn empty_scenario_file_is_an_error() {
+    for text in ["", "\n  \n", "# nothing yet\n"] {
+        let path = file("empty.raft", text.as_bytes());
+        for command in ["run", "check"] {
+            let output = raftworks(&[command, &path]);
+            assert_eq!(output.status.code(), Some(2));
+            assert!(
+                stderr(&output).contains("contains no scenario"),
+                "{}",
+                stderr(&output)
+            );
+        }
+    }
+}
+
+#[test]
+fn recording_is_not_mistaken_for_a_scenario() {
+    let path = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../docs/recordings/noraft-0.4.0.raftrec"
+    );
+    for command in ["run", "link"] {
+        let output = raftworks(&[command, path]);
+        assert_eq!(output.status.code(), Some(2));
+        assert!(stderr(&output).contains("is a recording"), "{command}");
+    }
+}
+
+/// The quorum that `settle` heals must recover, under both `run` and `fuzz`.
+#[test]
+fn healed_quorum_that_does_not_recover_fails() {
+    let text = "servers 3\nrule timer-after-append off\nuntil 30s\nat 1s settle\n";
+    let path = file("no-calm.raft", text.as_bytes());
+    let output = raftworks(&["run", &path]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(
+        stdout(&output).contains("\u{2717} Liveness: servers"),
+        "{}",
+        stdout(&output)
+    );
+    let output = raftworks(&["fuzz", &path, "--seeds", "0..2"]);
+    assert_eq!(output.status.code(), Some(1));
+}
+
+#[test]
+fn reports_downtime_for_each_action() {
+    let result = json(&["run", &scenario("leader-crash"), "--reports", "--json"]);
+    let reports = result["reports"].as_array().unwrap();
+    assert_eq!(reports.len(), 2);
+    assert!(reports[0]["without_writes_us"].as_u64() > Some(50_000));
+    assert_eq!(reports[1]["without_writes_us"], 0);
+    assert!(reports[1]["caught_up_us"].is_u64());
+}
+
+#[test]
+fn member_that_keeps_lagging_is_not_called_caught_up() {
+    let text = "servers 3\nuntil 10s\noption pre-vote on\noption batch 4\noption window 2\n\
+                client every 10ms outstanding 8\nat 10ms timeout 1\nat 500ms crash 3\n\
+                at 4s set 1 -> 3 latency 40ms\nthen restart 3\n";
+    let path = file("lagging.raft", text.as_bytes());
+    let output = stdout(&raftworks(&["run", &path, "--reports"]));
+    let report = output.split("restart 3\n").last().unwrap();
+    assert!(report.contains("server 3 lacks committed"), "{output}");
+    assert!(!report.contains("caught up after"), "{output}");
+}
+
+#[test]
+fn summarizes_an_attack() {
+    let text = "servers 3\nclient pause 50ms\noption protection mac\nuntil 2s\n\n\
+                when leader tap all -> all\nthen after 100ms forge timeout-now from 1 to 2\n";
+    let scenario = file("tapped.raft", text.as_bytes());
+    let out = stdout(&raftworks(&["run", &scenario]));
+    assert!(
+        out.contains("\nan eavesdropper read ") && out.contains("; 0 stayed encrypted\n"),
+        "{out}"
+    );
+    assert!(out.contains("\n1 message rejected as forged\n"), "{out}");
+    let attack = &json(&["run", &scenario, "--json"])["attack"];
+    assert!(
+        attack["commands_read"].as_u64() > Some(0) && attack["forged"] == 1,
+        "{attack}"
+    );
+}
