@@ -1,7 +1,7 @@
 //! The built-in scenario files of Raftworks, embedded as text.
 //!
 //! ```
-//! let text = raftworks_scenarios::EXAMPLES.get("leader-crash").unwrap();
+//! let text = raftworks_builtin_scenarios::EXAMPLES.get("leader-crash").unwrap();
 //! assert!(text.starts_with("title \"A leader crashes"));
 //! ```
 

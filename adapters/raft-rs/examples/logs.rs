@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex};
 
 use raft_rs_adapter::RaftRs;
 use raftworks_harness::Adapter;
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::External;
-use raftworks_sim::{Scenario, ScenarioWorld};
 use slog::{Drain, Duplicate, FnValue, Level, Logger, Record, o};
 
 const SCENARIO: &str = "

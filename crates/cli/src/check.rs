@@ -3,8 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_sim::Scenario;
-use raftworks_sim::scenario::ParseError;
+use raftworks_scenario::{ParseError, Scenario};
 use serde::Serialize;
 
 use crate::output::{ERROR, counted, print_json, success_if, verdict};

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_sim::trace::{
+use raftworks_diagnose::trace::{
     ClockCorrection, ClockSkew, ImportResult, InvariantResult, InvariantStatus, OtherFormat,
     TraceError, TraceFiles, TraceFormat, TraceImporter,
 };

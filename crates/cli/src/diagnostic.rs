@@ -6,7 +6,7 @@
 use std::ops::RangeInclusive;
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
-use raftworks_sim::scenario::{Expected, ParseError, SyntaxElement};
+use raftworks_scenario::{Expected, ParseError, SyntaxElement};
 use raftworks_view::markup::escape;
 
 /// An error at a position in a file or in a command-line argument.

@@ -4,7 +4,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use raftworks_sim::scenario;
 
 use crate::input::{self, STANDARD_INPUT, io_error};
 use crate::output;
@@ -86,7 +85,7 @@ fn format_file(path: &Path, check: bool) -> Result<bool, String> {
 }
 
 fn formatted(path: &Path, text: &str) -> Result<String, String> {
-    scenario::format(text).map_err(|error| input::format_parse_error(path, text, &error))
+    raftworks_scenario::format(text).map_err(|error| input::format_parse_error(path, text, &error))
 }
 
 /// Replaces a file atomically, by writing a temporary file next to it and renaming that.

@@ -5,9 +5,9 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use raftworks_sim::recording::Recording;
-use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError};
-use raftworks_sim::{PROTECTIONS, Protection, Scenario};
+use raftworks_scenario::recording::Recording;
+use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario};
+use raftworks_sim::{PROTECTIONS, Protection};
 
 use crate::diagnostic::{self, with_help};
 

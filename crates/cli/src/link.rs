@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 

@@ -1,7 +1,7 @@
 //! The `raftworks` command: runs, checks and fuzzes Raft scenarios.
 //!
 //! This crate handles files, threads, progress bars, output and exit codes. The simulator itself
-//! is in `raftworks-sim`.
+//! is in the library crates.
 
 mod check;
 mod check_trace;

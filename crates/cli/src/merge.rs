@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_sim::fuzz::Verdict;
+use raftworks_fuzz::Verdict;
 
 use crate::diagnostic::with_help;
 use crate::fuzz::result_file;

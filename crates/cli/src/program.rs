@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use clap::Args;
 use indicatif::ProgressBar;
+use raftworks_fuzz::external::Filter;
 use raftworks_harness::{Failure, FailureKind, Harness, ProgramCommand, Report, Trial};
-use raftworks_sim::Scenario;
-use raftworks_sim::fuzz::external::Filter;
+use raftworks_scenario::Scenario;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 

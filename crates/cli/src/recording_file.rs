@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
-use raftworks_sim::recording::{Recording, RecordingError};
+use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::recording::RecordedRun;
 
 use crate::diagnostic::{Diagnostic, with_help};

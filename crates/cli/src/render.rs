@@ -4,8 +4,8 @@
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{Run, Time};
+use raftworks_scenario::{Run, parse_time};
+use raftworks_sim::Time;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use raftworks_sim::{Run, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::Time;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError};
 

@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use raftworks_check::{PROPERTIES, Property, liveness};
+use raftworks_fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
 use raftworks_harness::Harness;
-use raftworks_sim::check::liveness;
-use raftworks_sim::fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
-use raftworks_sim::{PROPERTIES, Property, Scenario};
+use raftworks_scenario::Scenario;
 use raftworks_view::i18n::time;
 
 use crate::input::{self, io_error};

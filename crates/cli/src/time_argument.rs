@@ -2,8 +2,8 @@
 //! as `1.2s`. It can also be the first words of a caption (a line of the scenario's narration),
 //! which stand for the time when that caption appears.
 
-use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{Run, Time};
+use raftworks_scenario::{Run, parse_time};
+use raftworks_sim::Time;
 use raftworks_view::app::embedding::seek_caption;
 
 /// Parses a time that cannot be a caption.

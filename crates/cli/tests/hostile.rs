@@ -7,8 +7,8 @@ use std::process::Command;
 use std::sync::Arc;
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use raftworks_sim::replay::export;
-use raftworks_sim::{Run, Scenario};
+use raftworks_scenario::replay::export;
+use raftworks_scenario::{Run, Scenario};
 use raftworks_view::markup::escape;
 use serde_json::{Value, json};
 

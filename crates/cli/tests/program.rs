@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use raftworks_sim::Property;
-use raftworks_sim::recording::Recording;
+use raftworks_check::Property;
+use raftworks_scenario::recording::Recording;
 use serde_json::Value;
 
 use crate::common::python::{assert_contains, example, exits_with, install, with_python};

@@ -4,7 +4,7 @@
 
 use std::process::{Command, Output};
 
-use raftworks_sim::recording::Recording;
+use raftworks_scenario::recording::Recording;
 use raftworks_stages::explain::{Explanation, SourceLanguage};
 use raftworks_stages::javascript::{QuickJs, Script};
 use raftworks_stages::task::{HANDLERS, Task};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use raftworks_sim::trace::{
+use raftworks_diagnose::trace::{
     ClockSkew, ImportResult, InvariantResult, InvariantStatus, ObservedRole, TraceImporter,
 };
 

@@ -31,14 +31,15 @@ pub use harness::Harness;
 pub use node::{Io, RaftNode};
 pub use pool::{Pool, Workers};
 pub use process::{HandlerProcess, Program, ProgramCommand, StartError};
+pub use raftworks_check::Property;
+pub use raftworks_fuzz::external::FailureKind;
+pub use raftworks_fuzz::shrink::ShrinkTarget;
+pub use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
+pub use raftworks_scenario::Scenario;
 pub use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Membership, MembershipModel, MessageInfo,
     NodeRole, Progress, Setup, Status,
 };
-pub use raftworks_sim::fuzz::external::FailureKind;
-pub use raftworks_sim::fuzz::shrink::ShrinkTarget;
-pub use raftworks_sim::fuzz::{InconclusiveReason, Verdict, VerdictCounts};
-pub use raftworks_sim::{Property, Scenario};
 pub use report::{Failure, FailureCount, Report};
 pub use trial::{SeedResult, Trial};
 pub use watchdog::{Hang, watch};

@@ -6,8 +6,8 @@ use raftworks_harness::{
     Adapter, Capabilities, EntryInfo, EntryKind, Input, Io, Membership, MembershipModel, RaftNode,
     Setup, Status,
 };
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::External;
-use raftworks_sim::{Scenario, ScenarioWorld};
 
 /// A server that commits and applies the addition of server 2 in a single step.
 struct AddsVoter {

@@ -1,7 +1,7 @@
 //! Tests of the liveness check for external implementations.
 
 use raftworks_harness::{Capabilities, FailureKind, Harness, Input, Report};
-use raftworks_sim::recording::Recording;
+use raftworks_scenario::recording::Recording;
 
 use crate::core_adapter::CoreNode;
 use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};

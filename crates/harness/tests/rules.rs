@@ -4,8 +4,9 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Property, Rule, Scenario, ScenarioWorld};
+use raftworks_check::Property;
+use raftworks_scenario::{ExpectationChecker, Scenario, ScenarioWorld};
+use raftworks_sim::Rule;
 
 use crate::core_adapter::behind_adapter;
 

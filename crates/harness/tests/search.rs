@@ -7,9 +7,9 @@ use std::time::Duration;
 use raftworks_harness::{
     Capabilities, FailureKind, Input, Io, Property, RaftNode, Report, Setup, Verdict,
 };
+use raftworks_scenario::recording::Recording;
 use raftworks_sim::Action;
 use raftworks_sim::external::{NodeErrorKind, Output};
-use raftworks_sim::recording::Recording;
 
 use crate::core_adapter::CoreNode;
 use crate::fixtures::{

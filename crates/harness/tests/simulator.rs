@@ -3,15 +3,15 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use raftworks_check::{PROPERTIES, Property, Requirement, ViolationDetail};
 use raftworks_harness::{Adapter, RaftNode};
-use raftworks_sim::check::safety::Requirement;
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::external::{
     Capabilities, EntryInfo, EntryKind, External, Implementation, Input, LogChange, Membership,
     MessageInfo, Node, NodeError, NodeErrorKind, NodeRole, Opaque, Output, Setup, StepResult,
 };
 use raftworks_sim::{
-    AbortReason, Action, EventKind, FailedPrecondition, PROPERTIES, Property, Run, Scenario,
-    ScenarioWorld, Selector, SkipReason, Time, ViolationDetail,
+    AbortReason, Action, EventKind, FailedPrecondition, Selector, SkipReason, Time,
 };
 
 use crate::core_adapter::CoreNode;

@@ -38,10 +38,11 @@ fn ids(ids: impl IntoIterator<Item = u64>) -> Vec<raftworks_sim::ServerId> {
 
 /// Parses a scenario and runs it until `until_us`.
 #[cfg(test)]
-fn run_of(text: &str, until_us: u64) -> raftworks_sim::Run {
-    let scenario = raftworks_sim::Scenario::parse(text).unwrap();
+fn run_of(text: &str, until_us: u64) -> raftworks_scenario::Run {
+    let scenario = raftworks_scenario::Scenario::parse(text).unwrap();
     let seed = scenario.seed;
-    let mut run = raftworks_sim::Run::new(std::sync::Arc::new(scenario), seed).with_event_index();
+    let mut run =
+        raftworks_scenario::Run::new(std::sync::Arc::new(scenario), seed).with_event_index();
     run.seek_time(raftworks_sim::Time(until_us));
     run
 }

@@ -1,6 +1,7 @@
 //! Tests of the labs' examples, URL parameters and command palette entries.
 
-use raftworks_sim::{Protection, Quorums, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::{Protection, Quorums};
 use raftworks_view::app::commands::{UiCommand, all_commands, matching_commands};
 use raftworks_view::app::share_link::with_tab;
 use raftworks_view::app::state::{AppState, Tab, UiChange};

@@ -8,9 +8,9 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use raftworks_fuzz::swarm;
 use raftworks_labs::crdt::view as crdt;
-use raftworks_sim::fuzz::swarm;
-use raftworks_sim::{Run, Scenario};
+use raftworks_scenario::{Run, Scenario};
 use raftworks_view::scenarios;
 
 #[cfg(target_arch = "wasm32")]

@@ -11,7 +11,8 @@ use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use raftworks_labs::quorum::state::ClusterState;
 use raftworks_labs::quorum::tolerance::QuorumSystem;
-use raftworks_sim::{Host, Run, Scenario, Time};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::{Host, Time};
 
 /// The quorum rules of the cluster under test.
 #[derive(Clone, Copy, Debug)]

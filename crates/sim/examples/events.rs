@@ -9,7 +9,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use mimalloc::MiMalloc;
-use raftworks_sim::{Run, Scenario, ScenarioWorld, Time};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::Time;
 
 /// Uses the same allocator as the CLI.
 #[global_allocator]

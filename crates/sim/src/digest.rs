@@ -7,7 +7,7 @@
 /// The multiplication spreads every input bit into the high half, and the shift folds it back into
 /// the low half. There is no 128-bit product because WebAssembly has no instruction for one.
 #[inline]
-pub(crate) fn mix(hash: u64, word: u64) -> u64 {
+pub fn mix(hash: u64, word: u64) -> u64 {
     let product = (hash.rotate_left(29) ^ word).wrapping_mul(0x9E37_79B9_7F4A_7C15);
     product ^ (product >> 32)
 }
@@ -25,19 +25,27 @@ pub fn avalanche(mut hash: u64) -> u64 {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Digest(u64);
 
+impl Default for Digest {
+    fn default() -> Digest {
+        Digest::new()
+    }
+}
+
 impl Digest {
     /// Returns the digest of the empty sequence.
-    pub(crate) fn new() -> Digest {
+    pub fn new() -> Digest {
         Digest(0x452F_9E1A_3C6B_07D5)
     }
 
+    /// Appends `word` to the sequence.
     #[inline]
-    pub(crate) fn add(&mut self, word: u64) {
+    pub fn add(&mut self, word: u64) {
         self.0 = mix(self.0, word);
     }
 
+    /// Appends `words` to the sequence, in order.
     #[inline]
-    pub(crate) fn add_all(&mut self, words: &[u64]) {
+    pub fn add_all(&mut self, words: &[u64]) {
         for &word in words {
             self.add(word);
         }

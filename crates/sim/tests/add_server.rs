@@ -4,10 +4,11 @@
 use std::fmt::Write as _;
 
 use proptest::prelude::*;
-use raftworks_sim::replay::export::as_scenario;
+use raftworks_scenario::replay::export::as_scenario;
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{
-    Action, Author, EventKind, FailedPrecondition, Run, Scenario, Selector, ServerId, SkipReason,
-    Time, UpcomingKind,
+    Action, Author, EventKind, FailedPrecondition, Selector, ServerId, SkipReason, Time,
+    UpcomingKind,
 };
 
 use crate::support::{act, run, run_to, step_until};

@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{EventKind, Property, Scenario, ScenarioWorld, Time};
+use raftworks_check::Property;
+use raftworks_scenario::{Scenario, ScenarioWorld, parse_action};
+use raftworks_sim::{EventKind, Time};
 
 const BUSY_CLUSTER: &str = "\
 servers 3

@@ -7,11 +7,11 @@
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use raftworks_scenario::{Directive, Run, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{
     Action, Backoff, ClientSettings, ClusterSettings, DelayDistribution, LinkChange, LinkSettings,
-    MemberChange, MemberSettings, Quorums, ReadMode, ResourceLimit, Run, Selector, ServerId,
-    Setting, Time,
+    MemberChange, MemberSettings, Quorums, ReadMode, ResourceLimit, Selector, ServerId, Setting,
+    Time,
 };
 
 /// Duration of the fault phase. All faults are healed at its end.

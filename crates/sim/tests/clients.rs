@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
+use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::{
-    CommandResult, Effect, EventKind, FailedPrecondition, Invocation, Payload, ResponseBody, Run,
-    Scenario, SkipReason, Time,
+    CommandResult, Effect, EventKind, FailedPrecondition, Invocation, Payload, ResponseBody,
+    SkipReason, Time,
 };
 
 fn run(text: &str) -> Run {

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
+use raftworks_scenario::{MarkKind, Run, Scenario, parse_action};
 use raftworks_sim::{
-    AbortReason, Address, Effect, EventKind, FailedPrecondition, Index, LossReason, MarkKind,
-    MessageId, MessageKind, Role, Run, Scenario, ServerId, SkipReason, Time,
+    AbortReason, Address, Effect, EventKind, FailedPrecondition, Index, LossReason, MessageId,
+    MessageKind, Role, ServerId, SkipReason, Time,
 };
 
 use crate::support::{act, run, run_to, step_until};

@@ -4,7 +4,9 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Property, Run, Scenario, ScenarioWorld, ServerId};
+use raftworks_check::Property;
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::ServerId;
 
 const BASE_SCENARIO: &str = "\
 servers 6

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raftworks_sim::{EventKind, MessageKind, Scenario, ScenarioWorld, ServerId, Time};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{EventKind, MessageKind, ServerId, Time};
 
 /// Runs a scenario and returns the kinds of the messages delivered between each pair of servers
 /// from `from_us` onwards.

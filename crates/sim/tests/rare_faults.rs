@@ -5,8 +5,9 @@ mod bounds;
 mod links;
 mod servers;
 
+use raftworks_scenario::Run;
 use raftworks_sim::{
-    Address, EventKind, InFlightMessage, Index, LossReason, Run, ServerId, SkipReason, Term, Time,
+    Address, EventKind, InFlightMessage, Index, LossReason, ServerId, SkipReason, Term, Time,
 };
 
 use crate::support::{act, run_to, step_until};

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::RecoveryMonitor;
-use raftworks_sim::fuzz::swarm;
-use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{EventKind, Property, Run, Scenario};
+use raftworks_check::Property;
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_fuzz::swarm;
+use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario};
+use raftworks_sim::EventKind;
 
 /// Runs a scenario to its end. Returns the results of its expectations, the reasons for any skipped
 /// actions, and the run.

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
-use raftworks_sim::scenario::{Directive, ScenarioStep};
-use raftworks_sim::{Run, Scenario};
+use raftworks_scenario::{Directive, Run, Scenario, ScenarioStep};
 
 /// Returns the servers that `selector` matches after running `lines` for one second on seven
 /// servers.

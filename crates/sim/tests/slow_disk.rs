@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Scenario, ScenarioWorld};
+use raftworks_scenario::{ExpectationChecker, Scenario, ScenarioWorld};
 
 const OPTIONS: [&str; 3] = [
     "option pre-vote on\n",

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{EventKind, Run, Scenario, SkipReason, Time};
+use raftworks_scenario::{Run, Scenario, parse_action};
+use raftworks_sim::{EventKind, SkipReason, Time};
 
 pub(crate) fn run(text: &str) -> Run {
     let scenario = Arc::new(Scenario::parse(text).expect(text));

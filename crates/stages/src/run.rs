@@ -5,10 +5,12 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::fuzz::Verdict;
-use raftworks_sim::fuzz::shrink::{FailurePoint, Search};
-use raftworks_sim::recording::Recording;
-use raftworks_sim::{EventKind, Host, Property, Role, Scenario, ScenarioWorld, ServerId, Time};
+use raftworks_check::Property;
+use raftworks_fuzz::Verdict;
+use raftworks_fuzz::shrink::{FailurePoint, Search};
+use raftworks_scenario::recording::Recording;
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{EventKind, Host, Role, ServerId, Time};
 
 use crate::api::{Call, Cluster, Rpc, Trigger};
 use crate::check::{Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker};

@@ -11,7 +11,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::fuzz::{Verdict, VerdictCounts};
+use raftworks_fuzz::{Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
 use crate::api::{CallError, Crash};

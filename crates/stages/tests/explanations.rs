@@ -5,7 +5,9 @@ mod claims;
 use std::sync::LazyLock;
 
 use claims::{false_claims, pattern};
-use raftworks_sim::{Index, Property, ScenarioWorld, ServerId, ViolationDetail};
+use raftworks_check::{Property, ViolationDetail};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Index, ServerId};
 use raftworks_stages::api::{CallError, Crash};
 use raftworks_stages::check::{Failure, Problem, Unmet};
 use raftworks_stages::explain::{

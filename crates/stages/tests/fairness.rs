@@ -3,7 +3,7 @@
 use std::sync::Mutex;
 use std::thread;
 
-use raftworks_sim::fuzz::Verdict;
+use raftworks_fuzz::Verdict;
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Report, SEEDS, Stage, Trial};
 

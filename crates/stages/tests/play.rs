@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, EventKind, Host, Run, Scenario, ServerId, Time};
+use raftworks_scenario::{Run, Scenario, parse_action};
+use raftworks_sim::{Action, EventKind, Host, ServerId, Time};
 use raftworks_stages::api::Cluster;
 use raftworks_stages::javascript::{QuickJs, Script};
 use raftworks_stages::play::{
@@ -423,7 +423,7 @@ fn a_property_counts_as_checked_only_once_it_was_evaluated() {
     let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
     assert_eq!(
         view.checked.len() + unchecked,
-        raftworks_sim::PROPERTIES.len() + 1
+        raftworks_check::PROPERTIES.len() + 1
     );
     assert!(
         view.unchecked

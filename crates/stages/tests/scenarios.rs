@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use raftworks_fuzz::Verdict;
 use raftworks_sim::Role;
-use raftworks_sim::fuzz::Verdict;
 use raftworks_stages::api::{Call, EffectKind, Trigger};
 use raftworks_stages::{Report, Stage, Trial};
 

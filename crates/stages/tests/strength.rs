@@ -1,6 +1,6 @@
 //! Checks that the tests catch bugs.
 
-use raftworks_sim::fuzz::Verdict;
+use raftworks_fuzz::Verdict;
 use raftworks_stages::api::Call;
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Outcome, Report, SEEDS, Stage, Trial};

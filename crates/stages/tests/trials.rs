@@ -1,7 +1,7 @@
 //! Checks that a trial from a link cannot make a correct server fail, or run for long.
 
-use raftworks_sim::Scenario;
-use raftworks_sim::fuzz::Verdict;
+use raftworks_fuzz::Verdict;
+use raftworks_scenario::Scenario;
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{SEEDS, Stage, Trial};
 

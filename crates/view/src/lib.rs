@@ -42,10 +42,11 @@ pub mod sequence;
 pub mod timeline;
 
 #[cfg(test)]
-pub(crate) fn run_of(text: &str, until_us: u64) -> raftworks_sim::Run {
-    let scenario = raftworks_sim::Scenario::parse(text).unwrap();
+pub(crate) fn run_of(text: &str, until_us: u64) -> raftworks_scenario::Run {
+    let scenario = raftworks_scenario::Scenario::parse(text).unwrap();
     let seed = scenario.seed;
-    let mut run = raftworks_sim::Run::new(std::sync::Arc::new(scenario), seed).with_event_index();
+    let mut run =
+        raftworks_scenario::Run::new(std::sync::Arc::new(scenario), seed).with_event_index();
     run.seek_time(raftworks_sim::Time(until_us));
     run
 }

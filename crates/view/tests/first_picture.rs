@@ -11,7 +11,8 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use expect_test::expect_file;
-use raftworks_sim::{Run, Scenario, Time};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::Time;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
 use raftworks_view::markup::{emphasis, escape};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Address, Body, Packet, Role, Run, Scenario, ServerId, Time};
+use raftworks_scenario::{Run, Scenario, parse_action};
+use raftworks_sim::{Action, Address, Body, Packet, Role, ServerId, Time};
 use raftworks_view::explain::narration::{Audience, CaptionPiece, narration};
 use raftworks_view::panels::inspector::selection_summary;
 use raftworks_view::selection::Selection;

@@ -6,15 +6,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use proptest::prelude::*;
+use raftworks_check::{PROPERTIES, Property, Requirement};
+use raftworks_fuzz::external;
+use raftworks_fuzz::external::Filter;
+use raftworks_scenario::recording::{Recording, RecordingError, ReportedFailure};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::external::{
     Capabilities, External, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Output,
     Setup, StepResult,
 };
-use raftworks_sim::fuzz::external::{self, Filter};
-use raftworks_sim::recording::{Recording, RecordingError, ReportedFailure};
-use raftworks_sim::{
-    Action, Host, PROPERTIES, Property, Requirement, Role, Run, Scenario, ScenarioWorld, Time,
-};
+use raftworks_sim::{Action, Host, Role, Time};
 use raftworks_view::app::commands::{UiCommand, all_commands, context_commands};
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions};
 use raftworks_view::cluster::{ClusterLayout, DrawOptions, ElectionTimers, Viewport, draw_cluster};

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Run, Scenario, Time};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::Time;
 use raftworks_view::explain::status::{self, Claim, ClusterStatus};
 
 /// Runs the scenario in `text` up to `at_us`.

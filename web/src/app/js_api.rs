@@ -3,8 +3,8 @@
 //! The API is documented in `docs/javascript-api.md`.
 
 use js_sys::{Array, Error, Object, Reflect};
-use raftworks_sim::analysis::report::{ServerReport, ViolationReport};
-use raftworks_sim::scenario::{ParseError, parse_action};
+use raftworks_diagnose::analysis::report::{ServerReport, ViolationReport};
+use raftworks_scenario::{ParseError, parse_action};
 use raftworks_sim::{AbortReason, Action, EventKind, FailedPrecondition, SkipReason, Time};
 use raftworks_view::markup::emphasis;
 use serde::Serialize;

@@ -4,8 +4,9 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::recording::Recording;
-use raftworks_sim::{ClusterSettings, Run, Scenario, ScenarioWorld, ServerId};
+use raftworks_scenario::recording::Recording;
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::{ClusterSettings, ServerId};
 use raftworks_stages::api::Cluster;
 use raftworks_stages::explain::{
     CallPanel, Explanation, RunLabel, SourceLanguage, call_panel, handler_lines, server_panel,

@@ -1,6 +1,6 @@
 //! Renders the text of explanations. It can quote the user's code, so it is never parsed as HTML.
 
-use raftworks_sim::Property;
+use raftworks_check::Property;
 use raftworks_stages::explain::{Span, Text};
 use yew::prelude::*;
 
@@ -41,7 +41,7 @@ mod tests {
         let urls: Vec<String> = headings
             .map(|heading| format!("book/properties.html#{}", anchor(heading)))
             .collect();
-        for property in raftworks_sim::PROPERTIES {
+        for property in raftworks_check::PROPERTIES {
             assert!(urls.contains(&property_url(property)), "{property:?}");
         }
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_stages::explain::{RunLabel, event_caption};
 use raftworks_stages::{Stage, t};
 use raftworks_view::selection::Selection;

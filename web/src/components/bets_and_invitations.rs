@@ -4,7 +4,8 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::{Action, Invitation, ScenarioWorld, ServerId};
+use raftworks_scenario::{Invitation, ScenarioWorld};
+use raftworks_sim::{Action, ServerId};
 use raftworks_view::cluster::CaptionTopic;
 use raftworks_view::describe::action_label;
 use raftworks_view::explain::answer_feedback;

@@ -1,8 +1,7 @@
 //! The pane next to the cluster view that narrates the run. It shows the scenario's title, a
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
-use raftworks_sim::Run;
-use raftworks_sim::scenario::Directive;
+use raftworks_scenario::{Directive, Run};
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header;

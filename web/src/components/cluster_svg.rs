@@ -7,7 +7,8 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raftworks_sim::{EventFlags, Run, ScenarioWorld, ServerId};
+use raftworks_scenario::{EventFlags, Run, ScenarioWorld};
+use raftworks_sim::ServerId;
 use raftworks_view::cluster::layout::LabelSide;
 use raftworks_view::cluster::{
     AnimationFrame, ClusterLayout, DrawOptions, Painter, Viewport, WhatIfOverlay, nearest, poses,

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::QuizQuestion;
+use raftworks_scenario::QuizQuestion;
 use raftworks_view::explain::answer_feedback;
 use raftworks_view::t;
 use web_sys::HtmlElement;

@@ -4,7 +4,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_view::markup::number::tenths;
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,7 +1,8 @@
 //! Explore's toolbar, and the bars that temporarily take its place: the one for choosing the sides
 //! of a partition and, on phones, the one with the selection's commands.
 
-use raftworks_sim::{Action, ReadMode, Run, Selector, ServerId};
+use raftworks_scenario::Run;
+use raftworks_sim::{Action, ReadMode, Selector, ServerId};
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand, has_cut_links, next_write};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::sandbox::CLUSTER_SIZES;

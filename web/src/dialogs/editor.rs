@@ -7,9 +7,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_sim::Scenario;
-use raftworks_sim::replay::export::{as_scenario, as_test};
-use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError, format};
+use raftworks_scenario::replay::export::{as_scenario, as_test};
+use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario, format};
 use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
 use raftworks_view::editor::{
     EditorView, completion_suffix, completions, editor, error_range_utf16, labels,

@@ -4,7 +4,8 @@
 //! been followed or either run has changed.
 
 use raftworks_labs::gallery::{self, EXAMPLE_TIME_US};
-use raftworks_sim::{Action, Run, Scenario};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::Action;
 use raftworks_view::app::state::Tab;
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use yew::prelude::*;

@@ -14,7 +14,8 @@ use raftworks_labs::crdt::view::{
     APP_ORDER, ComparisonCell, ComparisonRow, ComparisonView, CrdtComparison, ExampleApp,
     comparison, cues, draw, view,
 };
-use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
+use raftworks_scenario::{Run, RunAction, Scenario};
+use raftworks_sim::{Action, Time};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::t;
 use raftworks_view::timeline::playback_rate::{PlaybackRate, application_speed};

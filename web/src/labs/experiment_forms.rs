@@ -17,7 +17,8 @@ use raftworks_labs::failover::timeout_lab::{ConditionField, TimeoutLab, TimeoutP
 use raftworks_labs::performance::{
     PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
 };
-use raftworks_sim::{Action, Scenario};
+use raftworks_scenario::Scenario;
+use raftworks_sim::Action;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;

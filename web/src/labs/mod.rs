@@ -17,7 +17,7 @@ pub(crate) mod trial_worker;
 use raftworks_labs::quorum::{PLACEMENT_TAB, PLAN_TAB, SIZES_TAB, TOLERANCE_TAB};
 use raftworks_labs::security::view::AttackCase;
 use raftworks_labs::{LAB_TABS, LabParameters, restore_from_url};
-use raftworks_sim::Scenario;
+use raftworks_scenario::Scenario;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{Tab, UiChange};

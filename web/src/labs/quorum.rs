@@ -11,7 +11,8 @@ use raftworks_labs::quorum::view::{
     QuorumQuestion, annual_downtimes, downtime_reading, downtime_ticks, quorum_lab_view,
     voter_advice,
 };
-use raftworks_sim::{Quorums, Scenario};
+use raftworks_scenario::Scenario;
+use raftworks_sim::Quorums;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;
 use raftworks_view::{i18n, t};

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_view::sequence::display_list::{
     DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel,
 };

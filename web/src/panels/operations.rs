@@ -6,7 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_view::panels::operations::{
     HistoryDiagram, HistoryHighlight, describe_operation, followed_time_us, seek_target,
 };

@@ -1,7 +1,8 @@
 //! Form for sending a read, write or compare-and-set with the user's own key and value to any
 //! server.
 
-use raftworks_sim::{Action, ReadMode, ScenarioWorld, Selector, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, ReadMode, Selector, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::selection::Selection;
 use raftworks_view::t;

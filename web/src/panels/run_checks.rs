@@ -60,7 +60,7 @@ pub(crate) fn RunChecks(props: &RunChecksProps) -> Html {
 
 /// Renders the linearizability result for the client history.
 fn linearizability_result(player: &Player, view: &LinearizabilityView) -> Html {
-    let has_failed = view.result == raftworks_sim::LinearizabilityResult::NotLinearizable;
+    let has_failed = view.result == raftworks_check::LinearizabilityResult::NotLinearizable;
     html! {
         <div data-part="linearizability">
             <p class={has_failed.then_some("broken")}>{ run_checks::linearizability_text(view) }</p>

@@ -1,6 +1,7 @@
 //! Applies the user's actions, such as crashing a server, to the current run.
 
-use raftworks_sim::{Action, EventKind, ScenarioWorld, SkipReason, Time};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, EventKind, SkipReason, Time};
 use raftworks_view::describe;
 
 use super::Player;

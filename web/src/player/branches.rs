@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Action, Run, Scenario, Time};
+use raftworks_scenario::{ParseError, Run, Scenario};
+use raftworks_sim::{Action, Time};
 use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 use raftworks_view::controls::SetupChange;
@@ -179,8 +179,8 @@ fn shorten(name: String) -> String {
 
 #[cfg(test)]
 pub(super) mod tests {
+    use raftworks_scenario::parse_action;
     use raftworks_sim::Setting;
-    use raftworks_sim::scenario::parse_action;
     use raftworks_view::app::branches::list::branches;
     use raftworks_view::app::share_link::encode;
 
@@ -267,7 +267,7 @@ pub(super) mod tests {
         assert!(player.scenario_text().contains("pre-vote"));
         let crashed = player.with(|run, _| run.actions().len());
         assert_eq!(crashed, 1, "the user's actions should be replayed");
-        let reparsed = raftworks_sim::Scenario::parse(&player.scenario_text());
+        let reparsed = raftworks_scenario::Scenario::parse(&player.scenario_text());
         let same = player
             .with(|run, _| **run.scenario() == reparsed.expect("the run should be shareable"));
         assert!(same, "the printed scenario should be equivalent");

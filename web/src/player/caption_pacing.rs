@@ -8,7 +8,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use raftworks_sim::{MarkKind, Run};
+use raftworks_scenario::{MarkKind, Run};
 use raftworks_view::markup::emphasis;
 use raftworks_view::timeline::caption_pacing::{
     reading_ms, until_next_caption, until_next_caption_or_violation,
@@ -274,7 +274,7 @@ mod tests {
         player.open_text(text).unwrap();
         player.set_playback_rate(PlaybackRate::Reading);
         player.next_caption();
-        player.act(raftworks_sim::scenario::parse_action("crash 3").unwrap());
+        player.act(raftworks_scenario::parse_action("crash 3").unwrap());
         player.play();
         let current_caption = || {
             player.with(|run, _| {

@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Run, RunAction, Time};
+use raftworks_scenario::{Run, RunAction};
+use raftworks_sim::Time;
 use raftworks_view::app::branches::BranchTree;
 use raftworks_view::app::share_link::EmbedSettings;
 use raftworks_view::timeline::Clip;

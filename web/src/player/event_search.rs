@@ -119,7 +119,7 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
     use raftworks_view::panels::events::filter::EventCategory;
 
     use super::*;

@@ -7,7 +7,8 @@
 use std::any::Any;
 use std::rc::Rc;
 
-use raftworks_sim::{Action, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::Action;
 use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::history::HistoryStep;

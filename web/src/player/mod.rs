@@ -34,7 +34,7 @@ use std::rc::{Rc, Weak};
 pub use event_search::SearchStatus;
 pub use live::{LiveCluster, LivePart};
 pub use module_downloads::Downloads;
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 pub use raftworks_view::timeline::Playhead;
 pub(crate) use replay::SLICE_MS;
 pub use steps::StepPosition;

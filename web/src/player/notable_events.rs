@@ -2,7 +2,8 @@
 //! elections, leader changes, commits, actions such as crashing a server, safety violations and
 //! narration captions.
 
-use raftworks_sim::{EventFlags, EventSummary, Time};
+use raftworks_scenario::{EventFlags, EventSummary};
+use raftworks_sim::Time;
 use raftworks_view::t;
 
 use super::Player;

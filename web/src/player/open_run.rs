@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use raftworks_labs::LAB_TABS;
-use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Run, Scenario, Time};
+use raftworks_scenario::{ParseError, Run, Scenario};
+use raftworks_sim::Time;
 use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::history::HistoryStep;

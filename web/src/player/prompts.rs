@@ -5,8 +5,8 @@
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
-use raftworks_sim::scenario::QuizQuestion;
-use raftworks_sim::{Action, ScenarioWorld, ServerId};
+use raftworks_scenario::{QuizQuestion, ScenarioWorld};
+use raftworks_sim::{Action, ServerId};
 
 use super::Player;
 

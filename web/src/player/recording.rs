@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::share_link::{EmbedSettings, ScenarioSource};
 use raftworks_view::app::state::Tab;
@@ -115,8 +115,8 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::recording::Recording;
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
+    use raftworks_scenario::recording::Recording;
 
     use super::*;
     use crate::player::branches::tests::{digest, link, player};

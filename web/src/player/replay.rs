@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 
 use super::{MAX_EVENTS, Player};
 use crate::platform;

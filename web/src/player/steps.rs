@@ -7,7 +7,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raftworks_sim::{Run, RunAction};
+use raftworks_scenario::{Run, RunAction};
 use raftworks_view::timeline::Clip;
 use raftworks_view::timeline::steps::{Hold, ReplayStart, Steps, step_speed};
 
@@ -253,7 +253,7 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
     use raftworks_view::scenarios;
 
     use super::*;

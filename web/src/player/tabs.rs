@@ -6,7 +6,7 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
-use raftworks_sim::{Run, RunAction};
+use raftworks_scenario::{Run, RunAction};
 use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
 use raftworks_view::app::share_link::ScenarioSource;
@@ -179,7 +179,7 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
     use raftworks_view::app::history::HistoryStep;
 
     use super::*;

@@ -4,7 +4,8 @@
 //! replacement of Explore's whole run. Actions are undone by removing them from the run, and each
 //! branch has its own redo stack for them. A replaced run is kept, with its branches.
 
-use raftworks_sim::{Action, RunAction};
+use raftworks_scenario::RunAction;
+use raftworks_sim::Action;
 use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::share_link;
@@ -237,7 +238,7 @@ fn step_of(actions: &[RunAction]) -> Option<HistoryStep> {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
 
     use super::*;
     use crate::player::branches::tests::{digest, link, player};

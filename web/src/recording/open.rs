@@ -1,7 +1,7 @@
 //! Reads, plays and verifies a recording, a few milliseconds at a time. The player changes only once
 //! that has succeeded.
 
-use raftworks_sim::recording::{Recording, RecordingError};
+use raftworks_scenario::recording::{Recording, RecordingError};
 use raftworks_view::app::share_link::RECORDING_FILE;
 use raftworks_view::recording::examples::{self, Example};
 use raftworks_view::recording::{RecordedRun, Review, error_text};

@@ -5,8 +5,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::Directive;
-use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
+use raftworks_scenario::{Directive, Run, Scenario};
+use raftworks_sim::{Action, Rule, Setting, Time};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};

@@ -7,7 +7,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
 use raftworks_view::timeline::track_svg::StepMarker;

@@ -8,7 +8,8 @@
 use std::pin::Pin;
 use std::rc::Rc;
 
-use raftworks_sim::{Rule, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::Rule;
 use raftworks_view::app::commands::{BuildCommand, ImageFormat, UiCommand};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::cluster::animated_svg::ImageSubject;

@@ -3,7 +3,8 @@
 //! Each chapter is a narrated scenario, through which the user moves with Back and Next. They place
 //! bets, perform the actions that it asks for, and finish with a one-sentence takeaway.
 
-use raftworks_sim::{Action, Rule, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::{Action, Rule};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};

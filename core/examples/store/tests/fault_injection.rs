@@ -9,14 +9,15 @@ use std::hash::{BuildHasher, RandomState};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::SeqCst;
 use std::time::{Duration, Instant};
 use std::{env, fs, io, process, thread};
 
-use raftworks_core::ServerId;
-use raftworks_sim::check::linearizability::{
+use raftworks_check::linearizability::{
     LinearizabilitySearch, RegisterCall, RegisterOp, RegisterValue, SearchVerdict,
 };
+use raftworks_core::ServerId;
 use store::client::Client;
 use store::machine::Write;
 

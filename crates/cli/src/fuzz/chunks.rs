@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use indicatif::ProgressBar;
+use raftworks_check::Coverage;
 use raftworks_harness::Pool;
-use raftworks_sim::Coverage;
 
 use super::result_file::{FuzzRecord, FuzzSetup};
 use super::run_seed::{FuzzSource, SeedResult};

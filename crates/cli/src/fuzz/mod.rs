@@ -17,8 +17,8 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use program::ProgramSearch;
+use raftworks_fuzz::Verdict;
 use raftworks_harness::{Harness, Pool, Report};
-use raftworks_sim::fuzz::Verdict;
 use result_file::FuzzTotals;
 use run_seed::{FuzzFailure, FuzzSource};
 use seeds::{SeedRange, parse_seeds};

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 use std::path::Path;
 
-use raftworks_sim::Property;
-use raftworks_sim::fuzz::{Verdict, VerdictCounts};
-use raftworks_sim::replay::fingerprint::engine_digest;
+use raftworks_check::Property;
+use raftworks_fuzz::{Verdict, VerdictCounts};
+use raftworks_scenario::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -5,16 +5,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_check::{Coverage, Property, Requirement, liveness};
+use raftworks_fuzz::shrink::ShrinkTarget;
+use raftworks_fuzz::swarm::SwarmResult;
+use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
 use raftworks_harness::{Harness, Trial};
-use raftworks_sim::check::liveness::{self, RecoveryMonitor};
-use raftworks_sim::check::safety::Requirement;
-use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
-use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
-use raftworks_sim::scenario::{Directive, ExpectationChecker};
-use raftworks_sim::{
-    Action, Coverage, Property, Protection, Rule, Scenario, ScenarioWorld, Setting,
-};
+use raftworks_scenario::{Directive, ExpectationChecker, Scenario, ScenarioWorld};
+use raftworks_sim::{Action, Protection, Rule, Setting};
 use serde_json::{Value, json};
 
 use crate::shrink::parse_property;

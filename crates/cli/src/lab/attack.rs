@@ -9,14 +9,15 @@ use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
+use raftworks_check::Property;
 use raftworks_labs::security;
 use raftworks_labs::security::view::{
     AlertScore, AttackOutcome, AttackResult, Attacker, Evidence, THREATS, Threat, describe_claim,
     describe_not_applicable, run_attack, run_with_crypto, score_alerts, view, with_protection,
 };
+use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::notation::DisplayMicros;
-use raftworks_sim::scenario::Directive;
-use raftworks_sim::{Action, PROTECTIONS, Property, Protection, Scenario, Setting};
+use raftworks_sim::{Action, PROTECTIONS, Protection, Setting};
 use raftworks_view::describe;
 use serde_json::{Value, json};
 

@@ -10,7 +10,8 @@ use raftworks_labs::crdt::comparison::{
     APPS, CrdtComparison, DisplayValue, ExampleApp, RequestCounts, SyncTraffic, SystemHistory,
     SystemReport, compare, compare_sync_protocols,
 };
-use raftworks_sim::{Run, Scenario, ScenarioWorld, ServerId};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::ServerId;
 use serde_json::{Value, json};
 
 use super::table::{cells, table};

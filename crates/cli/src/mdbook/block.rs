@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
-use raftworks_sim::Scenario;
+use raftworks_scenario::Scenario;
 use raftworks_view::recording::RecordedRun;
 
 use crate::diagnostic::Diagnostic;

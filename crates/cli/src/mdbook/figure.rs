@@ -4,8 +4,8 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{Run, Scenario, Time};
+use raftworks_scenario::{Run, Scenario, parse_time};
+use raftworks_sim::Time;
 use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
 use raftworks_view::app::state::Panel;
 use raftworks_view::cluster::Viewport;

@@ -9,7 +9,7 @@ use std::io;
 use std::io::{IsTerminal as _, Write};
 
 pub(crate) use exit_code::{ERROR, FAILURE, SUCCESS, exit_code, success_if};
-use raftworks_sim::fuzz::Verdict;
+use raftworks_fuzz::Verdict;
 use raftworks_view::markup::escape;
 use serde::Serialize;
 

@@ -1,9 +1,8 @@
 //! Serializes a simulator event as one JSON line. The field names are documented in `docs/json.md`.
 
-use raftworks_sim::check::coverage::decision_labels;
-use raftworks_sim::{
-    Address, Author, Effect, Event, EventKind, LossReason, MessageId, ScenarioWorld,
-};
+use raftworks_check::coverage::decision_labels;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
 use serde_json::{Map, Value, json};
 
 /// Returns the JSON object for `event`. `caption` is the caption that the event showed, if any.

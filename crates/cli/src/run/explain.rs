@@ -7,7 +7,8 @@ use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::{Run, ScenarioWorld, Time};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::Time;
 use raftworks_view::explain::counterexample::{CounterexampleStep, find_counterexample};
 use raftworks_view::explain::status::{Claim, cluster_status};
 use raftworks_view::i18n;

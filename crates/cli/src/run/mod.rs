@@ -19,13 +19,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_diagnose::analysis::action_impact::{ImpactRecorder, ImpactReport};
+use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
-use raftworks_sim::analysis::action_impact::{ImpactRecorder, ImpactReport};
-use raftworks_sim::check::liveness::RecoveryMonitor;
-use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
-use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Run, Scenario, ScenarioWorld, Time};
+use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld};
+use raftworks_sim::Time;
 
 use crate::input::{STANDARD_INPUT, io_error};
 use crate::output::{self, print, print_json, status, success_if};

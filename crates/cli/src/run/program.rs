@@ -4,13 +4,12 @@
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
+use raftworks_fuzz::InconclusiveReason;
+use raftworks_fuzz::external::{Failure, Monitor};
 use raftworks_harness::{Harness, Report, Trial};
-use raftworks_sim::ScenarioWorld;
+use raftworks_scenario::recording::Recording;
+use raftworks_scenario::{ExpectationResult, ScenarioWorld};
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::fuzz::InconclusiveReason;
-use raftworks_sim::fuzz::external::{Failure, Monitor};
-use raftworks_sim::recording::Recording;
-use raftworks_sim::scenario::ExpectationResult;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 

@@ -2,13 +2,14 @@
 
 use std::fmt::Write as _;
 
-use raftworks_sim::analysis::action_impact::ImpactReport;
-use raftworks_sim::analysis::report::{
+use raftworks_check::liveness::NAME;
+use raftworks_diagnose::analysis::action_impact::ImpactReport;
+use raftworks_diagnose::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
-use raftworks_sim::check::liveness::NAME;
-use raftworks_sim::fuzz::Verdict;
-use raftworks_sim::{Protection, Rule, ScenarioWorld};
+use raftworks_fuzz::Verdict;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Protection, Rule};
 use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::i18n::time;
 use serde::Serialize;

@@ -103,7 +103,7 @@ fn failed(run: &FailedRun) -> TestReport {
         digest: run.digest.map(|digest| format!("{digest:016x}")),
         run: run_name(&run.replay.trial),
         failure: json!({
-            "property": explanation.property.map(raftworks_sim::Property::name),
+            "property": explanation.property.map(raftworks_check::Property::name),
             "steps": steps.collect::<Value>(),
             "call": panel.as_ref().map(call),
             "hint": hint.question.to_string(),

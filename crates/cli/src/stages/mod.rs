@@ -20,9 +20,9 @@ use std::time::Duration;
 
 use clap::{ArgGroup, Args};
 use code::{Code, Subject};
+use raftworks_fuzz::Verdict;
 use raftworks_harness::{Pool, ProgramCommand};
-use raftworks_sim::fuzz::Verdict;
-use raftworks_sim::recording::ReportedFailure;
+use raftworks_scenario::recording::ReportedFailure;
 use raftworks_stages::explain::Explanation;
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::{MAX_SEEDS, Origin};

@@ -9,9 +9,11 @@
 mod checks;
 mod inspect;
 
+use raftworks_check::Property;
+use raftworks_fuzz::external;
+use raftworks_fuzz::external::FailureKind;
+use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, MembershipModel, NodeErrorKind};
-use raftworks_sim::fuzz::external::{self, FailureKind};
-use raftworks_sim::{Property, Scenario};
 
 use self::checks::{CHECKS, Check};
 use self::inspect::Mistake;

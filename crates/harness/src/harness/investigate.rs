@@ -6,11 +6,12 @@ use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
-use raftworks_sim::Scenario;
+use raftworks_fuzz::external;
+use raftworks_fuzz::external::FailureKind;
+use raftworks_fuzz::shrink::{ShrinkTarget, Shrinker};
+use raftworks_scenario::Scenario;
+use raftworks_scenario::recording::Recording;
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::fuzz::external::{self, FailureKind};
-use raftworks_sim::fuzz::shrink::{ShrinkTarget, Shrinker};
-use raftworks_sim::recording::Recording;
 
 use super::{Harness, environment};
 use crate::report::{Failure, Report, shorten};

@@ -12,11 +12,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use raftworks_sim::Scenario;
+use raftworks_fuzz::external;
+use raftworks_fuzz::external::{Filter, Outcome};
+use raftworks_fuzz::shrink::ShrinkTarget;
+use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 use raftworks_sim::external::{External, Implementation};
-use raftworks_sim::fuzz::external::{self, Filter, Outcome};
-use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use raftworks_sim::scenario::MAX_TEXT_BYTES;
 
 use crate::report::Report;
 use crate::trial::{SeedResult, Trial};

@@ -7,10 +7,11 @@ use std::fmt;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use raftworks_check::{PROPERTIES, Property, Violation, ViolationDetail};
+use raftworks_fuzz::external::FailureKind;
+use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts, external};
+use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, Implementation};
-use raftworks_sim::fuzz::external::{self, FailureKind};
-use raftworks_sim::fuzz::{InconclusiveReason, Verdict, VerdictCounts};
-use raftworks_sim::{PROPERTIES, Property, Scenario, Violation, ViolationDetail};
 
 use crate::SeedResult;
 

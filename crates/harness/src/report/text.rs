@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
 
-use raftworks_sim::check::liveness;
-use raftworks_sim::check::safety::Requirement;
-use raftworks_sim::fuzz::external::FailureKind;
-use raftworks_sim::{PROPERTIES, Property, Scenario};
+use raftworks_check::{PROPERTIES, Property, Requirement, liveness};
+use raftworks_fuzz::external::FailureKind;
+use raftworks_scenario::Scenario;
 
 use super::{Failure, FailureCount, Report, shorten};
 

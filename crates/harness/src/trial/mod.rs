@@ -4,11 +4,12 @@ mod servers;
 
 use std::sync::Arc;
 
+use raftworks_check::{Coverage, PROPERTIES, Property, Violation};
+use raftworks_fuzz::external::Outcome;
+use raftworks_fuzz::{InconclusiveReason, Verdict, external};
+use raftworks_scenario::recording::Recording;
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::{Output, Setup, TapeStep};
-use raftworks_sim::fuzz::external::{self, Outcome};
-use raftworks_sim::fuzz::{InconclusiveReason, Verdict};
-use raftworks_sim::recording::Recording;
-use raftworks_sim::{Coverage, PROPERTIES, Property, Scenario, ScenarioWorld, Violation};
 
 /// The summary of one run. See [`Trial`].
 #[derive(Clone, Debug)]

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::Output;
-use raftworks_sim::{Host, ScenarioWorld, ServerId};
+use raftworks_sim::{Host, ServerId};
 
 use super::{Life, outputs};
 

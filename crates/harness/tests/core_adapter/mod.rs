@@ -13,8 +13,9 @@ use raftworks_harness::{
     Adapter, Capabilities, Change, EntryInfo, Input, Io, MembershipModel, MessageInfo, RaftNode,
     Setup, Status,
 };
+use raftworks_scenario::Scenario;
 use raftworks_sim::external::External;
-use raftworks_sim::{ClusterSettings, Rules, Scenario};
+use raftworks_sim::{ClusterSettings, Rules};
 
 use self::storage::{Record, Storage};
 

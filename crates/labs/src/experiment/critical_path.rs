@@ -9,9 +9,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::{
-    Address, Effect, Event, EventKind, Host, Index, MessageId, Scenario, ScenarioWorld, ServerId,
-};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Address, Effect, Event, EventKind, Host, Index, MessageId, ServerId};
 
 use super::metric::Metric;
 use super::outage::{run_to_end, with_heartbeat_phase};

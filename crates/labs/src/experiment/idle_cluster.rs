@@ -4,9 +4,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{
-    Action, ElectionReason, Note, Scenario, ScenarioWorld, Selector, ServerId, Time,
-};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Action, ElectionReason, Note, Selector, ServerId, Time};
 
 use super::outage::{can_commit, heartbeat_phase};
 
@@ -22,7 +21,7 @@ pub struct LeaderCrash {
     pub leader: ServerId,
     /// The time of the crash.
     pub time: Time,
-    /// The length of the resulting [outage](raftworks_sim::check::downtime), or `None` if the run ended first.
+    /// The length of the resulting [outage](raftworks_check::downtime), or `None` if the run ended first.
     pub failover_us: Option<u64>,
 }
 

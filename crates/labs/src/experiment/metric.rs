@@ -3,8 +3,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{Effect, Note, OperationRecord, Scenario, ScenarioWorld, Time};
+use raftworks_check::OperationRecord;
+use raftworks_check::history::OperationStatus;
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Effect, Note, Time};
 use serde::{Deserialize, Serialize};
 
 use super::outage::{outages, run_to_end, with_heartbeat_phase};
@@ -13,7 +15,7 @@ use super::statistics::Statistic;
 /// A quantity that is measured in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Metric {
-    /// The length of each [outage](raftworks_sim::check::downtime) after the first election, in milliseconds.
+    /// The length of each [outage](raftworks_check::downtime) after the first election, in milliseconds.
     Failover,
     /// The latency of each client request, in milliseconds. It is infinite for a request that
     /// was refused, abandoned or is overdue when the run ends.

@@ -27,7 +27,7 @@ pub mod variant;
 
 pub use cache::{TrialCache, TrialProgress};
 use charts::{Chart, ChartSize};
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 pub use runner::{Evaluation, Runner};
 pub use series::{BatchResults, Probe, Series, SeriesResults, TrialBatch};
 
@@ -46,7 +46,7 @@ use crate::parameters::LabParameters;
 ///
 /// use raftworks_labs::experiment::metric::Metric;
 /// use raftworks_labs::experiment::{Experiment, Probe, Runner, Series, TrialSource};
-/// use raftworks_sim::Scenario;
+/// use raftworks_scenario::Scenario;
 ///
 /// /// Measures the median failover time of a scenario, in milliseconds.
 /// struct MedianFailover(Arc<Scenario>);
@@ -68,7 +68,7 @@ use crate::parameters::LabParameters;
 /// let mut runner = Runner::new(MedianFailover(Arc::new(scenario)).into());
 /// let median_ms = runner.run_to_completion().report.unwrap();
 /// assert!((100.0..400.0).contains(&median_ms));
-/// # Ok::<(), raftworks_sim::scenario::ParseError>(())
+/// # Ok::<(), raftworks_scenario::ParseError>(())
 /// ```
 pub trait Experiment {
     /// The result of the experiment.

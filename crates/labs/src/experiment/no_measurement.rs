@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::Directive;
-use raftworks_sim::{Action, DelayDistribution, EventKind, Host, Scenario, ServerId};
+use raftworks_scenario::{Directive, Scenario};
+use raftworks_sim::{Action, DelayDistribution, EventKind, Host, ServerId};
 
 use super::metric::Metric;
 use super::outage::{run_to_end, with_heartbeat_phase};

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::downtime::Downtime;
-use raftworks_sim::{Host, Scenario, ScenarioWorld, ServerId};
+use raftworks_check::downtime::Downtime;
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Host, ServerId};
 use serde::{Deserialize, Serialize};
 
 /// The number of events after which a run is cut short.
@@ -48,7 +49,7 @@ pub(super) fn first_election(
     }
 }
 
-/// Returns the length of each [outage](raftworks_sim::check::downtime) after the first election, in
+/// Returns the length of each [outage](raftworks_check::downtime) after the first election, in
 /// microseconds, or `None` for one that lasts until the scenario ends.
 pub(super) fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
     let world = run_to_end(scenario, seed, |_| {});

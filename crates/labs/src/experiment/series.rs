@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::Scenario;
+use raftworks_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::critical_path::LatencyBreakdown;
@@ -177,7 +177,7 @@ pub struct BatchResults {
 mod scenario_as_text {
     use std::sync::Arc;
 
-    use raftworks_sim::Scenario;
+    use raftworks_scenario::Scenario;
     use serde::de::Error as _;
     use serde::{Deserialize, Deserializer, Serializer};
 

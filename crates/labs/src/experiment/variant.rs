@@ -5,8 +5,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::Scenario;
-use raftworks_sim::scenario::{Expected, ParseError};
+use raftworks_scenario::{Expected, ParseError, Scenario};
 
 /// A scenario with some settings overridden.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,11 +4,12 @@
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{InitialLink, ScenarioStep};
+use raftworks_scenario::{Scenario, ScenarioStep, ScenarioWorld};
+use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
     Action, ClusterSettings, DelayDistribution, DiskFault, DistributionShape, Fault, Host,
-    LinkChange, LinkSettings, MemberSettings, Quorums, Scenario, ScenarioWorld, Selector, ServerId,
-    ServerOverride, Setting, Time,
+    LinkChange, LinkSettings, MemberSettings, Quorums, Selector, ServerId, ServerOverride, Setting,
+    Time,
 };
 
 use super::leader_crash::TimeoutRange;

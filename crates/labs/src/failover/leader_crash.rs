@@ -5,8 +5,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{DelayDistribution, Scenario};
+use raftworks_scenario::{ParseError, Scenario};
+use raftworks_sim::DelayDistribution;
 
 use super::cluster::DISK_SPREAD;
 use crate::experiment::charts::CdfCurve;

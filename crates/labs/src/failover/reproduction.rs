@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use raftworks_sim::{Run, ScenarioWorld};
+use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_view::app::share_link::{LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 

@@ -1,9 +1,9 @@
 //! The timeout lab, a playground page that recommends election timeouts for the user's cluster. The
 //! user can replace its network and disk latencies with their own measurements.
 
+use raftworks_scenario::{Run, ScenarioWorld, parse_time};
+use raftworks_sim::Action;
 use raftworks_sim::notation::DisplayMicros;
-use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{Action, Run, ScenarioWorld};
 use raftworks_view::app::share_link::{self, ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::markup;

@@ -1,6 +1,6 @@
 //! Lists the playground's labs and their sections, each with the example on which it opens.
 
-use raftworks_sim::ScenarioWorld;
+use raftworks_scenario::ScenarioWorld;
 use raftworks_view::app::commands::{CommandCategory, CommandItem, UiCommand};
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{LinkError, Pairs};

@@ -6,7 +6,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::{DelayDistribution, Scenario};
+use raftworks_scenario::Scenario;
+use raftworks_sim::DelayDistribution;
 
 use super::{labels, samples_to_csv};
 use crate::experiment::charts::{AxisTitles, AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};

@@ -15,8 +15,8 @@ use std::sync::Arc;
 use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
 use load_test::{LoadReport, LoadTest, MIN_RATE};
 pub use parameters::{PerformanceGoal, PerformanceParameters};
-use raftworks_sim::replay::export;
-use raftworks_sim::{Run, Scenario};
+use raftworks_scenario::replay::export;
+use raftworks_scenario::{Run, Scenario};
 use raftworks_view::describe;
 use raftworks_view::markup::escape;
 

@@ -1,7 +1,7 @@
 //! Defines what the user can choose in the performance lab, such as the metric to measure and the
 //! settings to compare. These choices are stored as URL parameters.
 
-use raftworks_sim::ScenarioWorld;
+use raftworks_scenario::ScenarioWorld;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;

@@ -3,7 +3,8 @@
 //! The Raft library refuses unsafe quorum sizes, so the scenario disables a rule instead, which
 //! lowers one quorum to the largest unsafe size. Any smaller quorum permits the same run.
 
-use raftworks_sim::{Scenario, ServerId};
+use raftworks_scenario::Scenario;
+use raftworks_sim::ServerId;
 use raftworks_view::i18n::join;
 
 use super::overlap::{DisjointPair, SafetyRisk};
@@ -58,7 +59,8 @@ pub(super) fn demonstration(
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::{Quorums, ViolationDetail};
+    use raftworks_check::ViolationDetail;
+    use raftworks_sim::Quorums;
 
     use super::*;
     use crate::quorum::overlap::disjoint_for_sizes;

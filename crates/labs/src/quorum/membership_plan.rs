@@ -309,7 +309,7 @@ mod tests {
         strategy: ChangeStrategy,
     ) -> Vec<String> {
         let text = format!("servers 9\nmembers {from}\n");
-        let scenario = raftworks_sim::Scenario::parse(&text).unwrap();
+        let scenario = raftworks_scenario::Scenario::parse(&text).unwrap();
         let members = scenario.cluster.members.clone().unwrap().build().unwrap();
         let run = crate::run_of(&(text + "at 1ms timeout 1\n"), 1_000_000);
         let state = ClusterState::of(run.world());

@@ -3,10 +3,10 @@
 //! A write commits as soon as the fastest quorum has stored it, so in a cluster that spans several
 //! sites, the latency depends on where the leader is.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{
-    Backoff, Configuration, DelayDistribution, DistributionShape, Host, Index, ScenarioWorld,
-    ServerId,
+    Backoff, Configuration, DelayDistribution, DistributionShape, Host, Index, ServerId,
 };
 
 use crate::experiment::statistics::median_delay_us;
@@ -114,7 +114,7 @@ fn ack_latency_us(world: &ScenarioWorld, leader: ServerId, server: ServerId) -> 
 mod tests {
     use std::sync::Arc;
 
-    use raftworks_sim::Scenario;
+    use raftworks_scenario::Scenario;
 
     use super::*;
     use crate::experiment::metric::Metric;
@@ -141,7 +141,7 @@ mod tests {
             [near(3), near(4), near(5), far(1), far(2)]
         );
         let mut world = world("");
-        let crash = raftworks_sim::scenario::parse_action("crash 4").unwrap();
+        let crash = raftworks_scenario::parse_action("crash 4").unwrap();
         world.act(world.now(), crash);
         let left = [(3, 61_000), (5, 61_000), (1, 61_000), (2, 61_000)];
         let mut left = left.map(|(id, latency)| (ServerId(id), latency));

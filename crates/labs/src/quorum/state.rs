@@ -5,10 +5,9 @@
 //! its own replacement: if it can send but not receive, its heartbeats keep resetting the election
 //! timers, and only CheckQuorum makes it step down (dissertation §6.2).
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{
-    Backoff, Body, DeliveryOutcome, Host, Packet, Position, ScenarioWorld, ServerId,
-};
+use raftworks_sim::{Backoff, Body, DeliveryOutcome, Host, Packet, Position, ServerId};
 
 use super::timers;
 use super::tolerance::{QuorumSystem, VoterMask, singletons};

@@ -1,7 +1,8 @@
 //! Detects timer settings under which elections may fail by chance (§5.6:
 //! `broadcastTime ≪ electionTimeout`).
 
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, ScenarioWorld};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{DelayDistribution, DistributionShape, Host};
 
 /// Returns whether the timers leave so little room that elections may repeat.
 pub(super) fn are_tight(world: &ScenarioWorld) -> bool {

@@ -7,7 +7,8 @@
 //!   joint consensus.
 //! - `quorums=2 2`: are these election and commit quorum sizes safe?
 
-use raftworks_sim::{Quorums, ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Quorums, ServerId};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::i18n::join;
 

@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::fuzz::swarm;
+use raftworks_fuzz::{SwarmProfile, swarm};
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{
     Action, Attack, Event, EventKind, FailedPrecondition, Fault, Host, LossReason, Protection,
-    Scenario, ScenarioWorld, SkipReason, SwarmProfile,
+    SkipReason,
 };
 
 use super::{LEADERLESS_LIMIT_US, THREATS, with_protection};

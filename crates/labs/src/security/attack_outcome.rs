@@ -8,9 +8,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
+use raftworks_check::Property;
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{
     Action, Attack, Client, Digest, EquivocationProof, Event, EventKind, FailedPrecondition, Fault,
-    Host, Index, LossReason, MessageId, Property, Scenario, ScenarioWorld, SkipReason, Time,
+    Host, Index, LossReason, MessageId, SkipReason, Time,
 };
 
 use crate::experiment::outage::run_to_end;

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
-use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Protection, Scenario, Setting};
+use raftworks_scenario::{ParseError, Scenario};
+use raftworks_sim::{Protection, Setting};
 
 use super::AttackOutcome;
 
@@ -49,7 +49,7 @@ macro_rules! threats {
             /// Returns the source text of the attack's scenario, which has no message protection.
             pub fn text(self) -> &'static str {
                 match self { $(Threat::$Threat => {
-                    raftworks_scenarios::ATTACKS.get($name).unwrap_or_default()
+                    raftworks_builtin_scenarios::ATTACKS.get($name).unwrap_or_default()
                 })* }
             }
         }

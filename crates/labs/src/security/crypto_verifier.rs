@@ -7,10 +7,10 @@
 
 use std::collections::BTreeMap;
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Attack, Command, EquivocationProof, Event, EventKind, FailedPrecondition,
-    InFlightMessage, LossReason, Message, MessageId, Packet, Protection, ScenarioWorld, Seal,
-    SkipReason,
+    InFlightMessage, LossReason, Message, MessageId, Packet, Protection, Seal, SkipReason,
 };
 
 use super::cryptography::Keyring;

@@ -32,7 +32,7 @@ pub use attacks::{Attacker, THREATS, Threat, with_protection};
 pub use crypto_verifier::CryptoVerifier;
 pub use cryptography::Keyring;
 pub use equivocation_proof::{Evidence, EvidenceError, SignedClaim, SignedMessage};
-use raftworks_sim::{Scenario, ScenarioWorld};
+use raftworks_scenario::{Scenario, ScenarioWorld};
 
 /// Runs a scenario while applying real cryptography to every message. Returns the final world and
 /// the verifier, which can export evidence.

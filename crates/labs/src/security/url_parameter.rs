@@ -1,7 +1,8 @@
 //! Reads and writes the URL parameters that select an attack and a protection level in the security
 //! lab, as in `attack=forge-votes&protection=signatures`.
 
-use raftworks_sim::{PROTECTIONS, ScenarioWorld};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::PROTECTIONS;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 

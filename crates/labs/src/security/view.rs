@@ -2,7 +2,7 @@
 //! text explains why an attack succeeds or fails at a given level of message protection, such as
 //! authenticated messages.
 
-use raftworks_sim::scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{PROTECTIONS, Protection};
 
 use crate::security::labels;

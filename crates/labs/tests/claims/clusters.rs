@@ -5,7 +5,8 @@
 
 use std::ops::Range;
 
-use raftworks_sim::{Scenario, SplitMix64};
+use raftworks_scenario::Scenario;
+use raftworks_sim::SplitMix64;
 
 /// Returns the seeds of the clusters to check: `LAB_CLUSTERS` if it is set, or else `0..default`.
 pub(crate) fn cluster_seeds(default: u64) -> Range<u64> {

@@ -3,11 +3,13 @@
 
 use std::sync::Arc;
 
+use raftworks_check::OperationRecord;
+use raftworks_check::history::OperationStatus;
 use raftworks_labs::crdt::comparison::{
     APPS, CrdtComparison, DisplayValue, ExampleApp, RequestRecord, compare,
 };
-use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{CommandKind, Invocation, OperationRecord, Run, Scenario, ScenarioWorld, Time};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::{CommandKind, Invocation, Time};
 
 use crate::clusters::{cluster_seeds, random_cluster};
 

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use raftworks_labs::experiment::Runner;
 use raftworks_labs::failover::cluster::Cluster;
 use raftworks_labs::failover::timeout_advice::{TimeoutAdvice, TimeoutAssessment, TimeoutSearch};
-use raftworks_sim::{Action, EventKind, Host, Note, Scenario, ScenarioWorld, Selector, Time};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Action, EventKind, Host, Note, Selector, Time};
 
 use crate::clusters::{Rng, cluster_seeds, random_cluster_text};
 

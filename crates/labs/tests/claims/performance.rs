@@ -5,14 +5,15 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use raftworks_check::history::OperationStatus;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
 use raftworks_labs::experiment::variant::ScenarioVariant;
 use raftworks_labs::experiment::{Experiment, Runner};
 use raftworks_labs::performance::benchmark::{Benchmark, BottleneckScope};
 use raftworks_labs::performance::load_test::LoadTest;
-use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{Note, Scenario, ScenarioWorld};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::Note;
 
 use crate::clusters::{cluster_seeds, random_cluster, random_cluster_text};
 

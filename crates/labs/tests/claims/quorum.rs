@@ -15,10 +15,9 @@ use raftworks_labs::quorum::tolerance::QuorumSystem;
 use raftworks_labs::quorum::view::{
     LabButton, QuorumCache, QuorumLabView, QuorumQuestion, quorum_lab_view, voter_advice,
 };
-use raftworks_sim::scenario::parse_action;
+use raftworks_scenario::{ScenarioWorld, parse_action};
 use raftworks_sim::{
-    Action, Configuration, DiskState, EventKind, Host, Note, Quorums, Role, ScenarioWorld,
-    ServerId, VoteRefusal,
+    Action, Configuration, DiskState, EventKind, Host, Note, Quorums, Role, ServerId, VoteRefusal,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use raftworks_labs::security::{
     AttackOutcome, AttackResult, LEADERLESS_LIMIT_US, THREATS, Threat, run_attack,
 };
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{
     Action, Attack, Body, Command, EventKind, LossReason, Message, Note, PROTECTIONS, Packet,
-    Protection, Scenario, ScenarioWorld, ServerId, Time,
+    Protection, ServerId, Time,
 };
 
 use crate::clusters::{Rng, cluster_seeds};

@@ -15,11 +15,10 @@
 mod attack;
 mod fault;
 
-pub use attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
-pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
-
 use std::fmt;
 
+pub use attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
+pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 use raftworks_core::{
     ChangeRefusal, ConfigError, ConfigurationError, Index, ServerId, TransferRefusal,
 };
@@ -229,7 +228,7 @@ impl Action {
     }
 
     /// Returns mutable references to the [selectors](Action::selectors).
-    pub(crate) fn selectors_mut(&mut self) -> [Option<&mut Selector>; 2] {
+    pub fn selectors_mut(&mut self) -> [Option<&mut Selector>; 2] {
         selectors_of!(self)
     }
 
@@ -257,7 +256,7 @@ impl Action {
 
     /// Returns the selector that [`Action::with_target`] would replace: the affected servers, or
     /// the server that a client contacts first.
-    pub(crate) fn target(&self) -> Option<Selector> {
+    pub fn target(&self) -> Option<Selector> {
         self.clone().target_mut().cloned()
     }
 

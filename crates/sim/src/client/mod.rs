@@ -13,12 +13,11 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
+pub(crate) use requests::{ClientDriver, create_clients};
 
 use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
 use crate::settings::ClientSettings;
-
-pub(crate) use requests::{ClientDriver, create_clients};
 
 /// Maximum number of writes that the user's client can queue.
 pub(crate) const MAX_QUEUED_WRITES: usize = 16;
@@ -74,7 +73,8 @@ pub struct Client {
     pub(crate) id: ClientId,
     pub(crate) settings: ClientSettings,
     pub(crate) automatic: bool,
-    pub(crate) sequence: u64,
+    /// The sequence number of the client's latest operation.
+    pub sequence: u64,
     /// Number of operations skipped because too many were already in flight.
     pub(crate) skipped: u64,
     /// Operations in flight, oldest first.

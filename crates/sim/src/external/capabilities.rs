@@ -6,9 +6,8 @@ use crate::{Protection, Rules};
 
 /// The features of an implementation and its adapter. Start from [`Capabilities::NONE`], so that
 /// new fields do not break your code.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(default, deny_unknown_fields))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(default, deny_unknown_fields)]
 #[allow(clippy::struct_excessive_bools, reason = "independent features")]
 pub struct Capabilities {
     /// The node reports its term, role and commit index.
@@ -45,9 +44,8 @@ pub struct Capabilities {
 }
 
 /// The time at which a membership change takes effect on a server.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum MembershipModel {
     /// The membership never changes.
     #[default]

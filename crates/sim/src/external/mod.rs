@@ -20,16 +20,16 @@ use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
-use crate::action::Action;
-use crate::digest::Digest;
-
-pub use crate::message::{ExternalMessage, MessageInfo, Opaque};
 pub use capabilities::{Capabilities, MembershipModel};
 pub use protocol::{
     Change, EntryInfo, EntryKind, Input, LogChange, Membership, NodeRole, Output, Progress, Setup,
     Status, StepResult,
 };
 pub use tape::{Tape, TapeStep};
+
+use crate::action::Action;
+use crate::digest::Digest;
+pub use crate::message::{ExternalMessage, MessageInfo, Opaque};
 
 /// A Raft implementation that can run in the simulator.
 pub trait Implementation: Any + Send + Sync {
@@ -130,8 +130,7 @@ impl fmt::Debug for External {
 }
 
 /// The reason why a node cannot continue. See [`World::node_error`](crate::World::node_error).
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct NodeError {
     /// The category, which determines whether the error is a finding.
     pub kind: NodeErrorKind,
@@ -140,9 +139,8 @@ pub struct NodeError {
 }
 
 /// The category of a [`NodeError`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum NodeErrorKind {
     /// The implementation panicked or threw an exception. This is a finding.
     Panic,

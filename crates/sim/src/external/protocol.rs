@@ -6,8 +6,7 @@
 use crate::message::{MessageInfo, Opaque};
 
 /// The settings that a server starts with.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct Setup {
     /// The server's ID, starting at 1.
@@ -96,9 +95,8 @@ impl<M> Input<M> {
 }
 
 /// A requested membership change.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Change {
     /// Adds a voter, or promotes a learner.
     AddVoter(u64),
@@ -174,9 +172,8 @@ pub enum Output {
 }
 
 /// A node's role.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum NodeRole {
     /// A follower or learner.
     #[default]
@@ -190,9 +187,8 @@ pub enum NodeRole {
 }
 
 /// A node's state in memory, including changes that are not yet durable.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(default, deny_unknown_fields))]
+#[derive(Clone, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Status {
     /// `currentTerm`.
     pub term: u64,
@@ -221,9 +217,8 @@ pub struct Status {
 }
 
 /// The members of a configuration, in any order.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(default, deny_unknown_fields))]
+#[derive(Clone, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Membership {
     /// The voters, or the new voters during joint consensus. Empty if the node has not joined yet.
     pub voters: Vec<u64>,
@@ -234,9 +229,8 @@ pub struct Membership {
 }
 
 /// A leader's replication progress for one follower.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(deny_unknown_fields))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Progress {
     /// The follower's ID.
     pub id: u64,
@@ -247,8 +241,7 @@ pub struct Progress {
 }
 
 /// A change to a node's log: `entries` replace everything from index `first` on.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct LogChange {
     /// The first index that changed. It is above [`Status::snapshot_index`].
     pub first: u64,
@@ -257,8 +250,7 @@ pub struct LogChange {
 }
 
 /// The meaning of a log entry.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct EntryInfo {
     /// The term in which the entry was created.
     pub term: u64,
@@ -267,9 +259,8 @@ pub struct EntryInfo {
 }
 
 /// The contents of a log entry.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(rename_all = "snake_case"))]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum EntryKind {
     /// An entry without a client command, such as a new leader's no-op.
     Noop,

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    Change, Config, Configuration, Entry, Index, Message, Note, Observer, Output, Position,
-    Progress, ReadId, ReadKind, Saved, Server, ServerId, Snapshot, Time, Write, WriteId,
+    Change, Config, Configuration, Index, Message, Note, Observer, Output, Position, Progress,
+    ReadId, ReadKind, Saved, Server, ServerId, Snapshot, Time, WriteId,
 };
 
 use crate::action::AdminRefusal;
@@ -45,7 +45,8 @@ impl CoreNode {
         self.latest
     }
 
-    pub(crate) fn followers(&self) -> impl Iterator<Item = FollowerProgress> + '_ {
+    /// Returns the progress of each follower, if the node is leader.
+    pub fn followers(&self) -> impl Iterator<Item = FollowerProgress> + '_ {
         self.server.followers().iter().map(follower_progress)
     }
 
@@ -54,12 +55,14 @@ impl CoreNode {
         self.followers().find(|follower| follower.id == id)
     }
 
-    pub(crate) fn has_caught_up(&self, id: ServerId) -> bool {
+    /// Returns whether the node is leader and considers follower `id` to have caught up.
+    pub fn has_caught_up(&self, id: ServerId) -> bool {
         let mut followers = self.server.followers().iter();
         followers.any(|follower| follower.id() == id && follower.catch_up().done)
     }
 
-    pub(crate) fn incoming_snapshot(&self) -> Option<SnapshotProgress> {
+    /// Returns the progress of the snapshot that the node is receiving, if any.
+    pub fn incoming_snapshot(&self) -> Option<SnapshotProgress> {
         self.server.incoming_snapshot().map(snapshot_progress)
     }
 }
@@ -154,7 +157,7 @@ impl CoreNode {
     /// Handles one input. Every input to a node goes through this function.
     // Callers pass a fixed variant, so inlining removes the `match`.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
-    pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
+    pub fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
         self.latest = self.latest.max(now);
         let server = &mut self.server;
         let accepted = match input {
@@ -229,11 +232,6 @@ impl CoreNode {
         self.server.poll()
     }
 
-    /// Returns the entries that `write` appends.
-    pub(crate) fn entries_of(&self, write: &Write) -> impl Iterator<Item = &Entry<Command>> {
-        self.server.entries_of(write)
-    }
-
     /// Returns the snapshot that the node has installed since its notes were last drained.
     #[inline]
     pub(crate) fn installed_snapshot(&mut self) -> Option<&Arc<Snapshot>> {
@@ -250,16 +248,6 @@ impl CoreNode {
         } else {
             notes.append(buffered);
         }
-    }
-
-    /// Returns the next work for the state machine, ignoring [`NodeInput::ApplyUpTo`].
-    pub(crate) fn next_to_apply(&self) -> Option<Output<Command>> {
-        self.server.next_to_apply()
-    }
-
-    /// Returns the snapshots whose data must stay on the disk.
-    pub(crate) fn snapshots_in_use(&self) -> impl Iterator<Item = &Arc<Snapshot>> {
-        self.server.snapshots_in_use()
     }
 
     /// Returns the snapshot being received, and the number of bytes received.

@@ -34,13 +34,13 @@ pub struct PendingWrite {
     /// The virtual time at which the write completes.
     pub done_at: Time,
     /// The entries in the `log` range.
-    pub(crate) entries: Vec<Entry<Command>>,
+    pub entries: Vec<Entry<Command>>,
     /// The server's term when it issued the write.
-    pub(crate) term: Term,
+    pub term: Term,
     /// The index of the event that issued the write.
     pub(crate) issued_in: u64,
     /// Whether `log` only deletes a [stale log](Disk::has_stale_log).
-    pub(crate) removes_stale_log: bool,
+    pub removes_stale_log: bool,
     /// The records of an external node. The other fields then hold their assumed meaning.
     pub(crate) records: Option<Box<RecordWrite>>,
 }
@@ -55,7 +55,7 @@ pub(crate) struct RecordWrite {
 
 impl PendingWrite {
     /// Returns the snapshot that this write installs, if it stores the final chunk of one.
-    pub(crate) fn installed(&self) -> Option<&Arc<Snapshot>> {
+    pub fn installed(&self) -> Option<&Arc<Snapshot>> {
         match self.snapshot.as_deref() {
             Some(SnapshotWrite::Part {
                 snapshot,
@@ -185,12 +185,12 @@ impl Disk {
     }
 
     /// Returns the position of the snapshot's last entry, or the default if there is no snapshot.
-    pub(crate) fn covered(&self) -> Position {
+    pub fn covered(&self) -> Position {
         self.snapshot.as_ref().map(|it| it.last).unwrap_or_default()
     }
 
     /// Returns the entry at `index`, unless it is compacted.
-    pub(crate) fn entry(&self, index: Index) -> Option<&Entry<Command>> {
+    pub fn entry(&self, index: Index) -> Option<&Entry<Command>> {
         let offset = index.0.checked_sub(self.origin.0 + 1)?;
         self.log
             .get(offset as usize)
@@ -203,7 +203,7 @@ impl Disk {
 
     /// Returns whether the log ends before the snapshot or conflicts with it. A crash leaves such a
     /// log behind if it interrupts the installation of a snapshot.
-    pub(crate) fn has_stale_log(&self) -> bool {
+    pub fn has_stale_log(&self) -> bool {
         let covered = self.covered();
         match self.entry(covered.index) {
             Some(entry) => entry.term != covered.term,
@@ -212,13 +212,13 @@ impl Disk {
     }
 
     /// Returns the position of the last entry that a restart recovers, counting the snapshot.
-    pub(crate) fn last(&self) -> Position {
+    pub fn last(&self) -> Position {
         let last = self.last_entry().filter(|_| !self.has_stale_log());
         last.map_or(self.covered(), Entry::position)
     }
 
     /// Returns the serialized data of `snapshot`, if it is on this disk.
-    pub(crate) fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
+    pub fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
         let mut images = self.images.iter();
         let name = |it: &Snapshot| (it.last, it.taken_by);
         let found = images.find(|(other, _)| name(other) == name(snapshot))?;
@@ -271,7 +271,7 @@ impl Disk {
     }
 
     /// Returns the durable state that a restarting server would load.
-    pub(crate) fn saved(&self) -> Saved<Command> {
+    pub fn saved(&self) -> Saved<Command> {
         Saved {
             hard_state: self.hard_state,
             snapshot: self.snapshot.clone(),
@@ -384,7 +384,7 @@ impl Disk {
 
     /// Returns the steps of the oldest pending write that follow its hard state, in the order that
     /// the core prescribes. A crash can happen between any two of them.
-    pub(crate) fn write_steps(&self) -> Vec<WriteStep> {
+    pub fn write_steps(&self) -> Vec<WriteStep> {
         let Some(write) = self.pending.front() else {
             return Vec::new();
         };
@@ -408,7 +408,7 @@ impl Disk {
 
     /// Reduces the oldest pending write to its hard state and `steps`, which must be a prefix of
     /// [`Disk::write_steps`].
-    pub(crate) fn tear(&mut self, steps: &[WriteStep]) {
+    pub fn tear(&mut self, steps: &[WriteStep]) {
         let Some(write) = self.pending.front_mut() else {
             return;
         };
@@ -443,7 +443,7 @@ impl Disk {
 
     /// Makes the oldest pending write durable and returns it, with its entries moved into the log.
     /// Calls `on_write` before anything changes.
-    pub(crate) fn finish(&mut self, on_write: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
+    pub fn finish(&mut self, on_write: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
         let mut write = self.pending.pop_front()?;
         on_write(&write);
         if let Some(write) = &mut write.records {
@@ -542,8 +542,9 @@ impl Disk {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raftworks_core::{Configuration, Position, ServerId};
+
+    use super::*;
 
     fn snapshot(index: u64) -> Arc<Snapshot> {
         Arc::new(Snapshot {

@@ -25,27 +25,34 @@ pub(crate) const MAX_NUMBER: u64 = 1 << 48;
 #[derive(Clone, Debug)]
 pub struct ExternalNode {
     /// The settings that the node was asked to run with.
-    pub(crate) config: Config,
+    pub config: Config,
     pub(crate) capabilities: Capabilities,
-    pub(crate) role: Role,
-    pub(crate) term: Term,
-    pub(crate) voted_for: Option<ServerId>,
+    /// The node's role.
+    pub role: Role,
+    /// The node's current term.
+    pub term: Term,
+    /// The candidate that it has voted for in that term.
+    pub voted_for: Option<ServerId>,
     pub(crate) leader: Option<ServerId>,
-    pub(crate) log: ReportedLog,
+    /// The log, as far as the node reports it.
+    pub log: ReportedLog,
     pub(crate) snapshot: Option<Arc<Snapshot>>,
     /// The commit index, limited to the log if that is reported.
-    pub(crate) commit: Index,
-    pub(crate) applied: Index,
+    pub commit: Index,
+    /// The index of the last entry that it has applied.
+    pub applied: Index,
     pub(crate) stable: Index,
-    pub(crate) configuration: Arc<Configuration>,
+    /// The membership that it currently uses.
+    pub configuration: Arc<Configuration>,
     pub(crate) configuration_index: Index,
     /// The indexes of the membership entries in the log, in order.
     pub(crate) changes: Vec<Index>,
-    pub(crate) followers: Vec<FollowerProgress>,
+    /// The progress of each follower, if the node is leader and reports it.
+    pub followers: Vec<FollowerProgress>,
     /// The replies to this candidate's latest vote request.
     pub(crate) votes: Vec<(ServerId, bool)>,
     /// The latest report, as it was received.
-    pub(crate) status: Status,
+    pub status: Status,
     pub(crate) io: NodeIo,
 }
 
@@ -98,7 +105,8 @@ impl ExternalNode {
         }
     }
 
-    pub(crate) fn hard_state(&self) -> HardState {
+    /// Returns the term and the vote.
+    pub fn hard_state(&self) -> HardState {
         HardState {
             term: self.term,
             voted_for: self.voted_for,

@@ -16,6 +16,9 @@ pub(crate) mod external_node;
 mod node;
 mod reported_log;
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 pub(crate) use caller::Caller;
 pub use clock::Clock;
 pub use core_node::{CoreNode, NodeInput, NodeReply};
@@ -24,12 +27,8 @@ pub use disk::{Disk, DiskState, PendingWrite, WriteStep};
 pub(crate) use external_io::{ExternalCluster, PendingRequest};
 pub use external_node::ExternalNode;
 pub use node::{FollowerProgress, LogView, SimNode, SnapshotProgress};
-pub use reported_log::ReportedLog;
-
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use raftworks_core::{Entry, Index, ReadId, Role, ServerId, Term, Time, WriteId};
+pub use reported_log::ReportedLog;
 
 use crate::kv::{ClientId, Command, CommandResult, MIN_WRITE_BYTES, Store};
 use crate::rng::{KeyedRng, Purpose};
@@ -206,6 +205,21 @@ impl Host {
     /// Returns the reads of clients that the core has accepted but not yet served.
     pub fn pending_reads(&self) -> impl ExactSizeIterator<Item = ReadId> + '_ {
         self.pending_reads.iter().map(|pending| pending.read)
+    }
+
+    /// Returns the log indexes at which the server has appended a client's request, and has yet to
+    /// answer it. Another entry may have overwritten the request since.
+    pub fn pending_indexes(&self, client: ClientId, sequence: u64) -> impl Iterator<Item = Index> {
+        self.pending_commands
+            .iter()
+            .filter(move |(_, pending)| pending.client == client && pending.sequence == sequence)
+            .map(|(index, _)| *index)
+    }
+
+    /// Returns whether the server has accepted a client's read, but not yet served it.
+    pub fn holds_read(&self, client: ClientId, sequence: u64) -> bool {
+        let mut reads = self.pending_reads.iter();
+        reads.any(|pending| pending.client == client && pending.sequence == sequence)
     }
 
     /// Returns the first incarnation whose disk lost data that it had reported as durable.

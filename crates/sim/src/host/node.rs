@@ -338,18 +338,24 @@ impl SimNode {
     }
 }
 
-/// Access to the node itself, for the code that runs it.
+/// Access to the node itself, for the code that runs or checks it.
 impl SimNode {
+    /// Returns the node, if it runs `raftworks-core`.
     #[inline]
-    pub(crate) fn as_core(&self) -> Option<&CoreNode> {
+    pub fn as_core(&self) -> Option<&CoreNode> {
         match &self.0 {
             Backend::Core(node) => Some(node),
             Backend::External(_) => None,
         }
     }
 
+    /// Returns the node, which must run `raftworks-core`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if it runs another implementation.
     #[inline]
-    pub(crate) fn core(&self) -> &CoreNode {
+    pub fn core(&self) -> &CoreNode {
         self.as_core().expect("the node runs the core")
     }
 
@@ -361,8 +367,9 @@ impl SimNode {
         }
     }
 
+    /// Returns the node, if it runs another implementation.
     #[inline]
-    pub(crate) fn external(&self) -> Option<&ExternalNode> {
+    pub fn external(&self) -> Option<&ExternalNode> {
         match &self.0 {
             Backend::Core(_) => None,
             Backend::External(node) => Some(node),

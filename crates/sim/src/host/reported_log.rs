@@ -24,21 +24,24 @@ impl ReportedLog {
         }
     }
 
-    pub(crate) fn base(&self) -> Position {
+    /// Returns the position that precedes the first entry.
+    pub fn base(&self) -> Position {
         self.base
     }
 
-    pub(crate) fn last(&self) -> Position {
+    /// Returns the position of the last entry, or the base if there is none.
+    pub fn last(&self) -> Position {
         self.entries.last().map_or(self.base, Entry::position)
     }
 
-    pub(crate) fn get(&self, index: Index) -> Option<&Entry<Command>> {
+    /// Returns the entry at `index`, if the log has one.
+    pub fn get(&self, index: Index) -> Option<&Entry<Command>> {
         let offset = (index > self.base.index).then(|| index.0 - self.origin.0 - 1)?;
         self.entries.get(usize::try_from(offset).ok()?)
     }
 
     /// Returns the entries from `first` on.
-    pub(crate) fn suffix(&self, first: Index) -> impl Iterator<Item = &Entry<Command>> {
+    pub fn suffix(&self, first: Index) -> impl Iterator<Item = &Entry<Command>> {
         let before = first.previous().clamp(self.base.index, self.last().index);
         self.entries.iter_from((before.0 - self.origin.0) as usize)
     }

@@ -158,7 +158,8 @@ impl Command {
         &self.0.key
     }
 
-    pub(crate) fn shared_key(&self) -> &Arc<str> {
+    /// Returns the key in a form that can be cloned without allocating.
+    pub fn shared_key(&self) -> &Arc<str> {
         &self.0.key
     }
 
@@ -194,7 +195,6 @@ impl raftworks_core::Command for Command {
 }
 
 /// Serializes the command as its `Display` text.
-#[cfg(feature = "report")]
 impl serde::Serialize for Command {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)

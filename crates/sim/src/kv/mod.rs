@@ -14,8 +14,7 @@ pub use store::{ApplyResult, Store, hash_of_outcome, hash_of_value};
 
 /// Identifier of a client. Client 0 is the interactive user, and the scenario's clients are
 /// numbered from 1.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[cfg_attr(feature = "report", derive(serde::Serialize))]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, serde::Serialize)]
 pub struct ClientId(pub u32);
 
 impl ClientId {

@@ -274,7 +274,7 @@ fn execute(
 /// Integers are little-endian, and strings have a one-byte length prefix.
 impl Store {
     /// Serializes the store, including its sessions if `with_sessions` is set.
-    pub(crate) fn image(&self, with_sessions: bool) -> Vec<u8> {
+    pub fn image(&self, with_sessions: bool) -> Vec<u8> {
         let mut image = Vec::new();
         let session_count = if with_sessions {
             self.sessions.len()

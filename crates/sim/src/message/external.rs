@@ -46,9 +46,8 @@ impl fmt::Debug for Opaque {
 
 /// The meaning of a message, in the terms of Figure 2 of the paper. `term` is the term in the
 /// message.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[cfg_attr(feature = "report", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "report", serde(tag = "type", deny_unknown_fields))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(tag = "type", deny_unknown_fields)]
 #[allow(missing_docs, reason = "the fields have the names of Figure 2")]
 pub enum MessageInfo {
     /// A candidate's request for a vote.

@@ -37,7 +37,7 @@ pub struct Link {
     pub flaps: Option<(DutyCycle, Time)>,
     /// Whether the link has uniform latency and no faults other than loss, duplication or a cut, so
     /// that sending can take the fast path.
-    pub(crate) fast_path: bool,
+    pub fast_path: bool,
     /// Cached log-normal parameters of the latency.
     latency_cache: LogNormalCache,
     /// The time at which the last queued message finishes transmitting.
@@ -84,7 +84,7 @@ impl Link {
     }
 
     /// Returns the time at which a flapping link went down, or `None` if it is up at `now`.
-    pub(crate) fn flapped_down_at(&self, now: Time) -> Option<Time> {
+    pub fn flapped_down_at(&self, now: Time) -> Option<Time> {
         let (duty_cycle, since) = self.flaps?;
         if !is_down((duty_cycle, since), now) {
             return None;

@@ -22,18 +22,28 @@ use crate::rng::lognormal::LogNormalCache;
 /// reuse one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
-pub(crate) enum Purpose {
+pub enum Purpose {
+    /// Seed of a server's own generator.
     ServerSeed = 1,
+    /// Latency of a message.
     Latency = 2,
+    /// Loss of a message.
     Loss = 3,
+    /// Duplication of a message.
     Duplication = 4,
+    /// Duration of a disk write.
     DiskLatency = 5,
+    /// Pause between a client's operations.
     ThinkTime = 6,
+    /// A client's choices, such as its next operation.
     ClientChoice = 7,
     /// Extra random delay on top of a link's latency.
     Jitter = 30,
+    /// Choice of the messages that arrive much later than the others.
     Straggler = 31,
+    /// Latency of such a message.
     StragglerLatency = 32,
+    /// Corruption of a message.
     Corruption = 33,
     /// Choice of the message to drop when a link exceeds its capacity.
     OverflowDrop = 34,
@@ -51,21 +61,21 @@ pub(crate) enum Purpose {
 
 /// A stateless RNG that derives every value from the run's seed and a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct KeyedRng(pub(crate) u64);
+pub struct KeyedRng(pub u64);
 
 /// Denominator for probabilities, which are given in parts per million.
-pub(crate) const MILLION: u32 = 1_000_000;
+pub const MILLION: u32 = 1_000_000;
 
 impl KeyedRng {
     /// Returns 64 random bits for `purpose` and `key`.
-    pub(crate) fn bits(self, purpose: Purpose, key: [u64; 4]) -> u64 {
+    pub fn bits(self, purpose: Purpose, key: [u64; 4]) -> u64 {
         let start = mix(self.0 ^ 0x243F_6A88_85A3_08D3, purpose as u64);
         avalanche(key.iter().fold(start, |bits, &part| mix(bits, part)))
     }
 
     /// Returns a uniformly distributed number in `low..=high`. The range may span at most 2^32
     /// values.
-    pub(crate) fn between(self, purpose: Purpose, key: [u64; 4], low: u64, high: u64) -> u64 {
+    pub fn between(self, purpose: Purpose, key: [u64; 4], low: u64, high: u64) -> u64 {
         debug_assert!(low <= high, "a range runs upwards");
         if low == high {
             return low;

@@ -47,7 +47,7 @@ impl World {
 
     /// Chooses the voters to heal. They form a quorum in every active configuration, and each
     /// surplus voter is included at random.
-    pub(crate) fn choose_healed_quorum(&self) -> Result<Vec<ServerId>, SkipReason> {
+    pub fn choose_healed_quorum(&self) -> Result<Vec<ServerId>, SkipReason> {
         let active = self.active_configurations();
         let voters = |members: &Members| members.voters().to_vec();
         let mut quorum: Vec<ServerId> = active.iter().flat_map(voters).collect();

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{FailedPrecondition, Run, Scenario, ServerId, SkipReason, Time};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::{FailedPrecondition, ServerId, SkipReason, Time};
 
 use super::{
     act, assert_applied, assert_no_effect, assert_no_violations, leader_and_follower, max_term,

@@ -1,7 +1,8 @@
 //! Tests for link and message faults: clogging, flapping, corruption, limited capacity and
 //! bandwidth, jitter and partial partitions.
 
-use raftworks_sim::{Address, EventKind, LossReason, MessageKind, Run, ServerId, SkipReason, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::{Address, EventKind, LossReason, MessageKind, ServerId, SkipReason, Time};
 
 use super::{
     act, assert_applied, assert_no_effect, assert_no_violations, count_lost, in_flight_on_link,

@@ -1,7 +1,8 @@
 //! Tests for server and disk faults: unsynced and torn writes, slow servers, and stuck, full,
 //! failing or corrupt disks.
 
-use raftworks_sim::{Address, DiskState, EventKind, Index, Run, ServerId, SkipReason, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::{Address, DiskState, EventKind, Index, ServerId, SkipReason, Time};
 
 use super::{
     act, assert_applied, assert_no_effect, assert_no_violations, last_index, leader_and_follower,

@@ -64,7 +64,7 @@ impl Cluster {
         }))
     }
 
-    /// Returns the value for [`Scenario::implementation`](raftworks_sim::Scenario::implementation).
+    /// Returns the value for [`Scenario::implementation`](raftworks_scenario::Scenario::implementation).
     pub fn implementation(&self) -> External {
         External::new(Adapter(SendWrapper::new(Rc::clone(&self.0))))
     }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use raftworks_sim::{Host, Index, Role, ScenarioWorld, ServerId, Term, Time};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Host, Index, Role, ServerId, Term, Time};
 
 use super::Problem;
 use crate::api::{Call, EffectKind, Trigger};

@@ -12,7 +12,8 @@ mod rules;
 
 pub(crate) use goal::{GoalChecker, GoalStatus};
 pub use goal::{RECOVERY_LIMIT_US, Unmet};
-use raftworks_sim::{ServerId, Time, Violation};
+use raftworks_check::Violation;
+use raftworks_sim::{ServerId, Time};
 pub(crate) use rules::RuleChecker;
 
 use crate::api::{CallError, Crash};

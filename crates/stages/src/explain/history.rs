@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::Arc;
 
-use raftworks_sim::{Action, EventKind, Role, ScenarioWorld, ServerId, Time};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, EventKind, Role, ServerId, Time};
 
 use super::SourceLanguage;
 use crate::Replay;

@@ -27,9 +27,12 @@ mod violations;
 use std::ops::RangeInclusive;
 
 use history::History;
-pub use panel::{CallPanel, ConsoleLine, Field, PanelRow, StateRow, StateValue};
-pub use panel::{call_panel, event_caption, server_panel};
-use raftworks_sim::{Property, Time};
+pub use panel::{
+    CallPanel, ConsoleLine, Field, PanelRow, StateRow, StateValue, call_panel, event_caption,
+    server_panel,
+};
+use raftworks_check::Property;
+use raftworks_sim::Time;
 pub use raftworks_view::explain::counterexample::Highlights;
 pub use reports::{Notice, PassSummary, RunLabel, progress_text, trial_title};
 pub use source::{SourceLanguage, handler_lines};

@@ -1,6 +1,6 @@
 //! The text for everything but a failure: a pass, the progress, and code that cannot be tested.
 
-use raftworks_sim::fuzz::Verdict;
+use raftworks_fuzz::Verdict;
 
 use super::history::Record;
 use super::{SourceLanguage, Text, errors};

@@ -5,7 +5,8 @@
 
 use std::fmt::Display;
 
-use raftworks_sim::{Property, ServerId, Time};
+use raftworks_check::Property;
+use raftworks_sim::{ServerId, Time};
 use raftworks_view::describe::{capitalize, servers};
 
 use super::history::{History, Record};
@@ -58,7 +59,8 @@ macro_rules! cause {
     };
 }
 
-pub(super) use {cause, story};
+pub(super) use cause;
+pub(super) use story;
 
 /// A diagnosis. Its texts are messages whose code is still enclosed in backticks.
 #[derive(Default)]

@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use raftworks_sim::Property;
+use raftworks_check::Property;
 
 use super::SourceLanguage;
 

@@ -1,6 +1,7 @@
 //! Explains violations of the simulator's safety properties.
 
-use raftworks_sim::{Property, Role, ServerId, Violation, ViolationDetail};
+use raftworks_check::{Property, Violation, ViolationDetail};
+use raftworks_sim::{Role, ServerId};
 use raftworks_view::describe::{self, capitalize, servers};
 use raftworks_view::i18n::join;
 

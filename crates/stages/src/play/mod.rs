@@ -7,7 +7,7 @@
 //! A reply is stored under a hash of all calls that its server has had since its start. It is
 //! therefore valid in every run with those calls, and rewinding, undoing and branching need no
 //! special cases. A batch also lists the digests of the states that the worker has stepped from. In
-//! any other state, a run [waits](raftworks_sim::Run::is_waiting), and so does a view that
+//! any other state, a run [waits](raftworks_scenario::Run::is_waiting), and so does a view that
 //! simulates ahead on a fork.
 //!
 //! - `simulator`: the worker's side.
@@ -24,10 +24,11 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use raftworks_scenario::Scenario;
 use raftworks_sim::external::{
     Capabilities, External, Implementation, Node, NodeError, Opaque, Setup, StepResult,
 };
-use raftworks_sim::{Action, DelayDistribution, Digest, Fault, ReadMode, Scenario};
+use raftworks_sim::{Action, DelayDistribution, Digest, Fault, ReadMode};
 use send_wrapper::SendWrapper;
 use serde::{Deserialize, Serialize};
 pub use simulator::Simulator;

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Scenario, ScenarioWorld, Time};
+use raftworks_scenario::{Scenario, ScenarioWorld, parse_action};
+use raftworks_sim::Time;
 
 use super::{Batch, CallKeys, MAX_STREAM_BYTES, Request, StreamError, hash, scenario};
 use crate::api::Cluster;

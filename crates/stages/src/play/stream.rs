@@ -5,8 +5,9 @@ use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use raftworks_scenario::{Run, RunAction, Scenario, ScenarioWorld};
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::{AbortReason, Action, Run, RunAction, Scenario, ScenarioWorld, Time};
+use raftworks_sim::{AbortReason, Action, Time};
 
 use super::{Batch, CallKeys, MAX_EVENTS, ReadyStates, Request, StreamError, scenario};
 use crate::api::{Call, CallError, Cluster};

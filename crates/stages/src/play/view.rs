@@ -1,10 +1,8 @@
 //! The text next to a cluster of the learner's servers. It reports what was observed, because the
 //! reasons that hold for the core need not hold for their code.
 
-use raftworks_sim::check::safety::Requirement;
-use raftworks_sim::{
-    MarkKind, PROPERTIES, Property, Run, ScenarioWorld, Violation, ViolationDetail,
-};
+use raftworks_check::{PROPERTIES, Property, Requirement, Violation, ViolationDetail};
+use raftworks_scenario::{MarkKind, Run, ScenarioWorld};
 use raftworks_view::explain::counterexample::{
     Counterexample, RecordedFailure, explain_recording, worst_violation,
 };

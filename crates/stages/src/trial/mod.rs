@@ -10,9 +10,10 @@
 mod random;
 mod scenarios;
 
-use raftworks_sim::scenario::{Directive, InitialLink, ScenarioStep, Schedule};
+use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
-    Action, ClusterSettings, LinkChange, LinkSettings, ReadMode, Scenario, Selector, ServerId, Time,
+    Action, ClusterSettings, LinkChange, LinkSettings, ReadMode, Selector, ServerId, Time,
 };
 pub use scenarios::{SCENARIOS, StageScenario};
 use serde::{Deserialize, Serialize};

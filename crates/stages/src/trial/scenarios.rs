@@ -4,7 +4,7 @@
 //! Some designs ignore a forced timeout, or the candidate, until a real timeout has passed. Where it
 //! matters, a script therefore waits for the longest election timeout before it starts an election.
 
-use raftworks_sim::Scenario;
+use raftworks_scenario::Scenario;
 
 use super::Plan;
 use crate::stage::Stage;

@@ -3,7 +3,8 @@
 //! This shares no code with the explanations. It reads each sentence as a learner would, and a
 //! sentence that it does not know is an error.
 
-use raftworks_sim::{Role, ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Role, ServerId};
 use raftworks_stages::Replay;
 use raftworks_stages::api::{Call, EffectKind, Rpc, State, Timer, Trigger};
 use raftworks_stages::explain::{Explanation, Step};

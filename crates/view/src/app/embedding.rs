@@ -4,7 +4,8 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use raftworks_sim::{Run, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::Time;
 
 use crate::app::state::Panel;
 use crate::markup::emphasis;

@@ -1,7 +1,7 @@
 //! View model of the playground's header: the scenario's title, the seed, and a warning if the run
 //! deviates from standard Raft.
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 
 use crate::controls::rule_switches;
 use crate::markup::emphasis;

@@ -94,7 +94,7 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
 
     use super::*;
 

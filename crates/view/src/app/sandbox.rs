@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Directive, parse_action};
-use raftworks_sim::{Action, Author, EventKind, Run, Scenario, ScenarioWorld, Selector, Time};
+use raftworks_scenario::{Directive, Run, Scenario, ScenarioWorld, parse_action};
+use raftworks_sim::{Action, Author, EventKind, Selector, Time};
 
 use crate::app::branches::SavedRun;
 use crate::app::share_link::ScenarioSource;
@@ -92,8 +92,9 @@ fn without_names(action: &Action, world: &ScenarioWorld) -> Action {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::analysis::report::ServerReport;
-    use raftworks_sim::{Index, MarkKind, Rule};
+    use raftworks_diagnose::analysis::report::ServerReport;
+    use raftworks_scenario::MarkKind;
+    use raftworks_sim::{Index, Rule};
 
     use super::*;
     use crate::app::share_link::{ShareLink, decode, encode};

@@ -1,7 +1,7 @@
 //! Draws the clients in the cluster view, each with its pending request or last result.
 
-use raftworks_sim::scenario::Directive;
-use raftworks_sim::{Action, Client, CommandKind, Invocation, ResponseBody, ScenarioWorld};
+use raftworks_scenario::{Directive, ScenarioWorld};
+use raftworks_sim::{Action, Client, CommandKind, Invocation, ResponseBody};
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, Motion, SvgPart};

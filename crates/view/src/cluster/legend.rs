@@ -5,9 +5,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{
-    Address, MessageId, MessageKind, Role, Scenario, ScenarioWorld, ServerId, Term,
-};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Address, MessageId, MessageKind, Role, ServerId, Term};
 
 use super::cells::CellStyle;
 use super::links::{LinkView, link_endpoints, violation_arrows};

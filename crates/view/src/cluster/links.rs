@@ -1,7 +1,8 @@
 //! Draws the lines between the servers in the cluster view: the network links and, after a property
 //! is violated, arrows for the messages that led to the violation.
 
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, Role, ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{DelayDistribution, DistributionShape, Host, Role, ServerId};
 
 use super::partitions::connected_components;
 use super::{ClusterLayout, DrawOptions, Motion, SvgPart};

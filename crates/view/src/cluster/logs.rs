@@ -1,6 +1,6 @@
 //! Draws the servers' logs as an SVG table with one row per server, aligned by index.
 
-use raftworks_sim::ScenarioWorld;
+use raftworks_scenario::ScenarioWorld;
 
 use super::cells::CellStyle;
 use super::{SvgPart, Viewport};

@@ -1,9 +1,10 @@
 //! Draws the in-flight messages in the cluster view.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Address, Body, CommandKind, DeliveryOutcome, Host, InFlightMessage, Invocation, MessageId,
-    MessageKind, Packet, ResponseBody, ScenarioWorld,
+    MessageKind, Packet, ResponseBody,
 };
 
 use super::motion::message_path;

@@ -3,7 +3,8 @@
 //! When there are too many messages to draw individually, all messages with the same sender and
 //! receiver are drawn as one marker with a count.
 
-use raftworks_sim::{Address, InFlightMessage, MessageId, ScenarioWorld, Term};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Address, InFlightMessage, MessageId, Term};
 
 use super::{ClusterLayout, Motion, SvgPart};
 use crate::describe::address;

@@ -41,9 +41,9 @@ pub use motion::{
     AnimationFrame, Pose, message_opacity, message_position, nearest, poses, position_of,
 };
 pub use painter::Painter;
-pub use raftworks_sim::scenario::CaptionTopic;
-use raftworks_sim::scenario::{Directive, ScenarioStep};
-use raftworks_sim::{Action, ScenarioWorld, ServerId};
+pub use raftworks_scenario::CaptionTopic;
+use raftworks_scenario::{Directive, ScenarioStep, ScenarioWorld};
+use raftworks_sim::{Action, ServerId};
 pub use server::{VoteStatus, votes};
 pub use timers::ElectionTimers;
 pub use what_if_overlay::WhatIfOverlay;

@@ -4,7 +4,8 @@
 //! Between two events, only the in-flight messages and the election timeout rings change. This
 //! module computes their state at a given time, without redrawing anything.
 
-use raftworks_sim::{DeliveryOutcome, InFlightMessage, ScenarioWorld, Time};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{DeliveryOutcome, InFlightMessage, Time};
 
 use super::layout::ClusterLayout;
 use super::links::links;

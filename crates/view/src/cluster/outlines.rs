@@ -2,7 +2,8 @@
 
 use std::f64::consts::TAU;
 
-use raftworks_sim::{ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::ServerId;
 
 use super::{ClusterLayout, DrawOptions, SvgPart};
 use crate::markup::svg::{Drawing, Point, polyline};

@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::ScenarioWorld;
+use raftworks_scenario::ScenarioWorld;
 
 use super::links::{LinkView, links, violation_arrows};
 use super::message::{MessageMarker, messages};

@@ -3,7 +3,8 @@
 //! Each run of neighbours on the ring that are on the same side gets a rounded patch. A bridge
 //! joins the patches of one side, so that `1 3 | 2 4 5` is as easy to see as `1 2 | 3 4 5`.
 
-use raftworks_sim::{ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::ServerId;
 
 use super::{ClusterLayout, DrawOptions, SvgPart};
 use crate::markup::svg::{Drawing, Point, curve_to, polyline};

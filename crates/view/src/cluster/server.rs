@@ -4,10 +4,9 @@
 //! election timeout. A label beside the server shows its role, the end of its log and, during an
 //! election, its votes. While the caption is about values, they replace the role.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
-use raftworks_sim::{
-    Body, DeliveryOutcome, Host, Message, Packet, Role, ScenarioWorld, ServerId, Term,
-};
+use raftworks_sim::{Body, DeliveryOutcome, Host, Message, Packet, Role, ServerId, Term};
 
 use super::cells::CellStyle;
 use super::layout::{ClusterLayout, LabelPosition, LabelSide};

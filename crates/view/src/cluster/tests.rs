@@ -29,7 +29,7 @@ fn draw_scenario(text: &str, until_us: u64, options: &DrawOptions<'_>) -> Vec<Sv
 #[test]
 fn initial_writes_are_not_attributed_to_the_user() {
     let mut run = run_of("servers 3\nwhen leader write x=1 to leader\n", 1_000_000);
-    let mentions_write = |world: &raftworks_sim::ScenarioWorld| {
+    let mentions_write = |world: &raftworks_scenario::ScenarioWorld| {
         let layout = ClusterLayout::new(viewport(816.0, 656.0), 3, visible_clients(world, true));
         let parts = draw_cluster(world, &layout, &DrawOptions::default());
         parts
@@ -37,7 +37,7 @@ fn initial_writes_are_not_attributed_to_the_user() {
             .any(|part| part.accessible_name.contains("wrote"))
     };
     assert!(!mentions_write(run.world()));
-    let write = raftworks_sim::scenario::parse_action("write x=2").unwrap();
+    let write = raftworks_scenario::parse_action("write x=2").unwrap();
     run.act(Time(1_000_000), write);
     run.seek_time(Time(2_000_000));
     assert!(mentions_write(run.world()));

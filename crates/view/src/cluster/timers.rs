@@ -3,8 +3,8 @@
 //! A scenario can force a timeout long before the timer would expire. The ring then drains while
 //! that step approaches, so that no election seems to start without a reason.
 
-use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
-use raftworks_sim::{Action, Host, ScenarioWorld, Selector, ServerId, Time, UpcomingStep};
+use raftworks_scenario::{Directive, ScenarioStep, ScenarioWorld, Schedule, UpcomingStep};
+use raftworks_sim::{Action, Host, Selector, ServerId, Time};
 
 /// The election timeout rings of a cluster, between two events.
 pub struct ElectionTimers {

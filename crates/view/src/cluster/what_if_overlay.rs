@@ -1,7 +1,8 @@
 //! Draws a hypothetical state over the cluster view, such as failed servers, cut links and the
 //! resulting quorums. It lets the user preview failures without changing the run.
 
-use raftworks_sim::{ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::ServerId;
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, SvgPart};

@@ -4,8 +4,9 @@
 //! Client 0 belongs to the user, and its controls act immediately. The other clients generate a
 //! workload defined by the scenario, so changing their settings restarts the run.
 
+use raftworks_scenario::Run;
 use raftworks_sim::notation::{DisplayMicros, Percent};
-use raftworks_sim::{Action, ClientSettings, DelayDistribution, KeyDistribution, ReadMode, Run};
+use raftworks_sim::{Action, ClientSettings, DelayDistribution, KeyDistribution, ReadMode};
 
 use super::setup::SetupChange;
 use super::{

@@ -1,9 +1,8 @@
 //! Defines the buttons and sliders that act on the whole cluster. For example, they let the user
 //! partition the network or change the settings of every link, disk or clock at once.
 
-use raftworks_sim::{
-    Action, ClockFault, Fault, Host, Run, ScenarioWorld, Selector, ServerId, Topology,
-};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{Action, ClockFault, Fault, Host, Selector, ServerId, Topology};
 
 use super::{
     Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link, server, setup,

@@ -3,10 +3,11 @@
 
 use std::fmt::{self, Display, Formatter};
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::{
     Action, DelayDistribution, DistributionShape, DutyCycle, Fault, Link, LinkChange, LinkSettings,
-    ScenarioWorld, Selector, ServerId,
+    Selector, ServerId,
 };
 
 use super::{

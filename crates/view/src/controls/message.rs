@@ -1,8 +1,9 @@
 //! Defines the controls that appear when the user selects an in-flight message. They let the user
 //! drop, duplicate, hold, delay or immediately deliver the message.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::notation::DisplayMicros;
-use raftworks_sim::{Action, Fault, MessageId, ScenarioWorld};
+use raftworks_sim::{Action, Fault, MessageId};
 
 use super::{Control, ControlGroup, ControlId, group};
 

@@ -28,8 +28,8 @@ use std::fmt::Display;
 pub use id::ControlId;
 pub use link::{LINK_SCOPES, LatencyModel, LinkScope};
 pub use options::{OptionGroup, OptionView, options};
-use raftworks_sim::scenario::{ParseError, parse_action};
-use raftworks_sim::{Action, Run, ScenarioWorld, ServerId};
+use raftworks_scenario::{ParseError, Run, ScenarioWorld, parse_action};
+use raftworks_sim::{Action, ServerId};
 pub use server::{DISK_CONDITIONS, DiskCondition};
 pub use setup::SetupChange;
 

@@ -1,8 +1,9 @@
 //! Controls for the Raft options, such as pre-vote and the heartbeat interval, grouped by topic.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Backoff, ClusterSettings, DelayDistribution, LIMITS, PROTECTIONS, ResourceLimit,
-    ScenarioWorld, ServerId, Setting,
+    ServerId, Setting,
 };
 
 use super::{Control, ControlChoice, ControlInput, labels};

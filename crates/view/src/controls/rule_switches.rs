@@ -1,7 +1,8 @@
 //! The user can turn off individual rules of Raft to see what breaks. This module provides the list
 //! of on/off switches, and the text of a badge that marks a run in which a rule was turned off.
 
-use raftworks_sim::{Rule, ScenarioWorld};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::Rule;
 
 use crate::describe::RuleText;
 use crate::scenarios::{chapter_count, chapter_rule};
@@ -63,7 +64,7 @@ fn modified_label(off: &[Rule], ever_off: &[Rule]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
 
     use super::*;
     use crate::run_of;

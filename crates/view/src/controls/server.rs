@@ -2,11 +2,12 @@
 //! crash or restart it. The controls for the whole cluster reuse this module's disk and clock
 //! settings.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{
     Action, ClockFault, DelayDistribution, DiskFault, DiskState, Fault, Host, Index, MemberChange,
-    MemberSettings, ScenarioWorld, Selector, ServerId, ServerOverride, Setting, SurvivingWrites,
+    MemberSettings, Selector, ServerId, ServerOverride, Setting, SurvivingWrites,
 };
 
 use super::{

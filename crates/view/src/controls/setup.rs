@@ -4,8 +4,8 @@
 //! Changing the initial servers or clients replays the same seed and actions with the new setup, as
 //! a branch.
 
-use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{ClientSettings, Run, Scenario, Setting};
+use raftworks_scenario::{ParseError, Run, Scenario};
+use raftworks_sim::{ClientSettings, Setting};
 
 use super::{Control, ControlEffect, ControlId};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Run, ServerId};
+use raftworks_scenario::{Run, parse_action};
+use raftworks_sim::{Action, ServerId};
 
 use super::*;
 use crate::{run_of, selection};

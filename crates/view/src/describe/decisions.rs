@@ -1,9 +1,10 @@
 //! Turns a Raft server's decisions, such as refusing an `AppendEntries` request, into
 //! sentences for the user.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, ScenarioWorld, ServerId,
-    StepDownReason, TransferEnd, VoteRefusal,
+    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, ServerId, StepDownReason,
+    TransferEnd, VoteRefusal,
 };
 
 use super::Sentence;

@@ -1,9 +1,10 @@
 //! Describes a simulation event, such as the delivery of a message, in one sentence for the user.
 //! The sentences use the terminology of the Raft paper.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
-    Note, Packet, ResponseBody, ScenarioWorld, ServerId,
+    Note, Packet, ResponseBody, ServerId,
 };
 
 use super::Sentence;

@@ -1,10 +1,8 @@
 //! Error messages for two kinds of failed run. Either an assertion in the scenario (an
 //! `expect` line) did not hold, or the cluster did not recover after the faults stopped.
 
-use raftworks_sim::check::liveness::{LivenessFailure, Operation};
-use raftworks_sim::scenario::{
-    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
-};
+use raftworks_check::liveness::{LivenessFailure, Operation};
+use raftworks_scenario::{ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure};
 use raftworks_sim::{DelayDistribution, ServerId};
 
 use super::{role_name, violation};

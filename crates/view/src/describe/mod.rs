@@ -82,7 +82,7 @@ mod tests {
         let controls = crate::controls::ControlId::ALL.iter();
         let lists: [Vec<&str>; 3] = [
             rules.map(|rule| rule_text(rule).keywords).collect(),
-            raftworks_sim::PROPERTIES
+            raftworks_check::PROPERTIES
                 .map(|property| property_text(property).keywords)
                 .to_vec(),
             controls.map(|&id| control_text(id).keywords).collect(),

@@ -1,7 +1,7 @@
 //! Turns an error from parsing a scenario file into a message.
 
+use raftworks_scenario::{Expected, InputLimit, ParseError, SyntaxElement};
 use raftworks_sim::DelayDistribution;
-use raftworks_sim::scenario::{Expected, InputLimit, ParseError, SyntaxElement};
 
 use super::refusals::members_error;
 use crate::t;
@@ -146,8 +146,7 @@ fn describe_limit(kind: InputLimit, limit: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::Scenario;
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::{Scenario, parse_action};
 
     use super::*;
 

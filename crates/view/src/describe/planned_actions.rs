@@ -2,7 +2,7 @@
 //! server that a step will affect may not be known yet, so the text uses phrases such as "the
 //! leader".
 
-use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
+use raftworks_scenario::{Directive, ScenarioStep, Schedule};
 use raftworks_sim::{Action, Fault, Selector};
 
 use super::actions::{action_text, targets};
@@ -143,7 +143,7 @@ fn selector_text(selector: &Selector) -> String {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
 
     use super::*;
     use crate::run_of;

@@ -1,7 +1,7 @@
 //! Descriptions of the properties that the simulator checks during a run, such as
 //! Election Safety.
 
-use raftworks_sim::Property;
+use raftworks_check::Property;
 
 use crate::t;
 

@@ -1,9 +1,10 @@
 //! Text that tells the user which correctness property a run violated and how, such as by electing
 //! two leaders in one term. Also explains why the simulator aborted a run.
 
-use raftworks_sim::{
-    AbortReason, ConfigurationRule, Promise, Property, SnapshotFault, Violation, ViolationDetail,
+use raftworks_check::{
+    ConfigurationRule, Promise, Property, SnapshotFault, Violation, ViolationDetail,
 };
+use raftworks_sim::AbortReason;
 
 use super::address;
 use crate::t;

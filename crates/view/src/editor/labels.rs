@@ -1,6 +1,6 @@
 //! Status messages, help text and file names of the scenario editor.
 
-use raftworks_sim::scenario::ParseError;
+use raftworks_scenario::ParseError;
 
 use crate::describe::parse_error;
 use crate::t;

@@ -9,8 +9,7 @@
 pub mod labels;
 pub mod seed_check;
 
-use raftworks_sim::Scenario;
-use raftworks_sim::scenario::{Completion, ParseError, complete};
+use raftworks_scenario::{Completion, ParseError, Scenario, complete};
 
 /// Maximum number of completions.
 const MAX_COMPLETIONS: usize = 24;

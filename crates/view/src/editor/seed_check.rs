@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Run, Scenario};
+use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario};
 
 use crate::{describe, t};
 

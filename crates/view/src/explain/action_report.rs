@@ -3,9 +3,10 @@
 
 use std::cell::RefCell;
 
-use raftworks_sim::analysis::action_impact::{ImpactReport, ReportStart};
-use raftworks_sim::analysis::replicas::ReplicaComparison;
-use raftworks_sim::{Action, Event, EventKind, Run, RunAction};
+use raftworks_diagnose::analysis::action_impact::{ImpactReport, ReportStart};
+use raftworks_diagnose::analysis::replicas::ReplicaComparison;
+use raftworks_scenario::{Run, RunAction};
+use raftworks_sim::{Action, Event, EventKind};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -137,8 +138,8 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_scenario::parse_action;
     use raftworks_sim::Time;
-    use raftworks_sim::scenario::parse_action;
 
     use super::*;
     use crate::run_of;

@@ -1,7 +1,8 @@
 //! Feedback text shown after the user answers a quiz question or predicts an outcome, such as which
 //! server will win an election.
 
-use raftworks_sim::{ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::ServerId;
 
 use crate::markup::emphasis;
 use crate::t;

@@ -1,8 +1,9 @@
-//! Words the [health check](raftworks_sim::analysis::health_check) as a short note, which menus
+//! Words the [health check](raftworks_diagnose::analysis::health_check) as a short note, which menus
 //! show beside an action.
 
-use raftworks_sim::analysis::health_check::{HealthNote, QuorumKind, health_check};
-use raftworks_sim::{Action, ScenarioWorld};
+use raftworks_diagnose::analysis::health_check::{HealthNote, QuorumKind, health_check};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::Action;
 
 use crate::t;
 
@@ -11,8 +12,8 @@ use crate::t;
 /// ```
 /// use std::sync::Arc;
 ///
-/// use raftworks_sim::scenario::parse_action;
-/// use raftworks_sim::{Scenario, ScenarioWorld};
+/// use raftworks_scenario::parse_action;
+/// use raftworks_scenario::{Scenario, ScenarioWorld};
 /// use raftworks_view::explain::health_check::health_note;
 ///
 /// let world = ScenarioWorld::new(Arc::new(Scenario::parse("servers 2\n").unwrap()), 1);

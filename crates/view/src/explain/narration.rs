@@ -8,7 +8,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{EventKind, Run, ScenarioWorld, Term};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{EventKind, Term};
 
 use crate::describe::Sentence;
 use crate::explain::news;
@@ -307,7 +308,7 @@ mod tests {
         assert_eq!(paused(&run_of(text, 0)), "Our database");
         let mut run = run_of(text, 1_000_000);
         assert_eq!(paused(&run), "Somebody leads.");
-        let crash = raftworks_sim::scenario::parse_action("crash leader").unwrap();
+        let crash = raftworks_scenario::parse_action("crash leader").unwrap();
         run.act(raftworks_sim::Time(1_000_000), crash);
         assert!(paused(&run).contains(" is down."), "{}", paused(&run));
     }
@@ -316,7 +317,7 @@ mod tests {
     fn user_action_shows_the_cluster_status() {
         let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
         let mut run = run_of(text, 1_000_000);
-        let crash = raftworks_sim::scenario::parse_action("crash leader").unwrap();
+        let crash = raftworks_scenario::parse_action("crash leader").unwrap();
         run.act(raftworks_sim::Time(1_000_000), crash);
         for playing in [true, false] {
             assert_eq!(at(&run, playing).source, CaptionSource::Status);

@@ -5,10 +5,8 @@
 //! never hides the present: while writes do not complete, or after a violation, the status is the
 //! headline, and the status's warnings are always shown.
 
-use raftworks_sim::{
-    DataLoss, JoinStage, MessageId, MessageKind, Position, ScenarioWorld, ServerId,
-    SignificantEvent, StepDownReason,
-};
+use raftworks_scenario::{DataLoss, JoinStage, ScenarioWorld, SignificantEvent};
+use raftworks_sim::{MessageId, MessageKind, Position, ServerId, StepDownReason};
 
 use super::status::{Claim, ClusterStatus, describe_request};
 use crate::describe::{self, capitalize, number_word};

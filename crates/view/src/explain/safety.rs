@@ -1,6 +1,7 @@
 //! The limits of what the safety checks say about a run.
 
-use raftworks_sim::{Invocation, ReadMode, ScenarioWorld};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Invocation, ReadMode};
 
 /// Returns whether the user's latest response was to a read that bypassed Raft. The checks exclude
 /// such reads, so passing them says nothing about the value that the user saw.

@@ -1,7 +1,8 @@
 //! Computes the data for showing how far one log entry has been replicated: which servers have
 //! persisted the entry, when each of them did so, and when the entry was committed.
 
-use raftworks_sim::{Index, Run, ScenarioWorld, ServerId, Term};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{Index, ServerId, Term};
 
 use crate::describe::NO_VALUE;
 use crate::{describe, i18n, t};

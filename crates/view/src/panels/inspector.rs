@@ -3,10 +3,11 @@
 
 use std::borrow::Cow;
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Body, Command, DeliveryOutcome, Host, InFlightMessage, Index, Invocation, Packet, Role,
-    ScenarioWorld, ServerId, Time,
+    ServerId, Time,
 };
 
 use super::members::role_in_cluster;
@@ -664,7 +665,7 @@ mod tests {
 
     #[test]
     fn lease_time_follows_the_clock_of_the_leader() {
-        let lease = |run: &raftworks_sim::Run, id, now_us| {
+        let lease = |run: &raftworks_scenario::Run, id, now_us| {
             let view = inspector(run.world(), now_us, Selection::Server(id));
             let InspectorView::Server { fields, .. } = view else {
                 panic!("no server");

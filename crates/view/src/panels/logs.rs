@@ -3,9 +3,8 @@
 
 use std::ops::Range;
 
-use raftworks_sim::{
-    Command, CommandKind, Host, Index, Payload, Role, ScenarioWorld, ServerId, Term,
-};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Command, CommandKind, Host, Index, Payload, Role, ServerId, Term};
 
 use crate::markup::shorten;
 use crate::markup::svg::text_width;
@@ -313,7 +312,7 @@ fn entry_title(host: &Host, cell: &LogCell) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::Run;
+    use raftworks_scenario::Run;
 
     use super::*;
     use crate::run_of;

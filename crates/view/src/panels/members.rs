@@ -1,10 +1,10 @@
 //! Computes the contents of the membership panel, which shows whether each server is a voter or a
 //! learner. This module also parses the form in which the user changes the membership.
 
-use raftworks_sim::scenario::parse_action;
+use raftworks_scenario::{ScenarioWorld, parse_action};
 use raftworks_sim::{
     Action, AdminRefusal, Configuration, Host, MemberChange, MemberSettings, Members, Mode,
-    Quorums, Role, ScenarioWorld, ServerId, SkipReason,
+    Quorums, Role, ServerId, SkipReason,
 };
 
 use crate::describe::servers;

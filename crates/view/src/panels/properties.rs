@@ -1,7 +1,7 @@
 //! Computes the contents of the properties panel. The panel lists each property that the simulator
 //! checks, such as Election Safety, with its first violation if there is one.
 
-use raftworks_sim::ScenarioWorld;
+use raftworks_scenario::ScenarioWorld;
 
 use crate::describe;
 
@@ -27,7 +27,7 @@ pub struct PropertyView {
 
 /// Returns every checked property with its status in `world`.
 pub fn properties(world: &ScenarioWorld) -> Vec<PropertyView> {
-    let properties = raftworks_sim::PROPERTIES.into_iter();
+    let properties = raftworks_check::PROPERTIES.into_iter();
     properties
         .filter(|property| property.is_checked())
         .map(|property| {
@@ -37,7 +37,7 @@ pub fn properties(world: &ScenarioWorld) -> Vec<PropertyView> {
             PropertyView {
                 number: property.number(),
                 is_theorem: property.is_theorem(),
-                is_warning: property.severity() == raftworks_sim::Severity::Warning,
+                is_warning: property.severity() == raftworks_check::Severity::Warning,
                 name: property.name(),
                 meaning: text.meaning,
                 keywords: text.keywords,
@@ -55,7 +55,7 @@ mod tests {
     #[test]
     fn properties_hold_until_one_is_violated() {
         let run = run_of("servers 3\n", 1_000_000);
-        let checked = raftworks_sim::PROPERTIES
+        let checked = raftworks_check::PROPERTIES
             .into_iter()
             .filter(|p| p.is_checked());
         assert_eq!(properties(run.world()).len(), checked.count());

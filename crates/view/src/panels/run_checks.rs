@@ -4,13 +4,12 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::{
+use raftworks_check::liveness::{
     LivenessBounds, LivenessChecker, LivenessFailure, LivenessRequirement,
 };
-use raftworks_sim::{
-    Action, CommandResult, CoverageItem, EventKind, KeyAnalysis, LinearizabilityResult,
-    OperationRecord, ResponseBody, ScenarioWorld, ServerId, Time,
-};
+use raftworks_check::{CoverageItem, KeyAnalysis, LinearizabilityResult, OperationRecord};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, CommandResult, EventKind, ResponseBody, ServerId, Time};
 
 use crate::describe::{liveness_failure, servers};
 use crate::i18n::{duration, time};
@@ -107,7 +106,7 @@ fn key_linearization(
 }
 
 fn observed_operation(record: &OperationRecord) -> ObservedOperation {
-    use raftworks_sim::check::history::OperationStatus;
+    use raftworks_check::history::OperationStatus;
     let response = match &record.status {
         OperationStatus::Completed { outcome, .. } => Some(describe::outcome(outcome)),
         OperationStatus::Failed { .. } => {

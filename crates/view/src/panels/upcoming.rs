@@ -1,9 +1,10 @@
 //! Builds the rows of the panel that lists a simulation's next events. A row can be an in-flight
 //! message, a pending disk write, a timer or a scheduled action.
 
+use raftworks_scenario::{Run, ScenarioWorld, UpcomingStep};
 use raftworks_sim::{
-    Action, Address, Body, DeliveryOutcome, Fault, Host, InFlightMessage, MessageId, Packet, Run,
-    ScenarioWorld, Selector, ServerId, Time, UpcomingEvent, UpcomingKind, UpcomingStep,
+    Action, Address, Body, DeliveryOutcome, Fault, Host, InFlightMessage, MessageId, Packet,
+    Selector, ServerId, Time, UpcomingEvent, UpcomingKind,
 };
 
 use crate::describe::{self, client_name, lane, message_name};
@@ -318,8 +319,8 @@ pub fn button_labels(button: UpcomingButton) -> (&'static str, &'static str) {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_scenario::parse_action;
     use raftworks_sim::EventKind;
-    use raftworks_sim::scenario::parse_action;
 
     use super::*;
     use crate::run_of;

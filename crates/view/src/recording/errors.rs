@@ -1,6 +1,6 @@
 //! Error messages for recordings that cannot be played.
 
-use raftworks_sim::recording::{Recording, RecordingError};
+use raftworks_scenario::recording::{Recording, RecordingError};
 
 use crate::describe::parse_error;
 use crate::t;

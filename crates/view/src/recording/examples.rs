@@ -2,7 +2,7 @@
 //!
 //! The files are in `docs/recordings/`, and are downloaded on demand.
 
-use raftworks_sim::recording::Recording;
+use raftworks_scenario::recording::Recording;
 
 use crate::t;
 

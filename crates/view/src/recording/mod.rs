@@ -18,11 +18,13 @@ pub mod properties;
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-use raftworks_sim::check::liveness::RecoveryMonitor;
+pub use errors::error_text;
+use properties::{Check, Verdict};
+use raftworks_check::Violation;
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_scenario::recording::{Recording, RecordingError, ReportedFailure};
+use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld};
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::recording::{Recording, RecordingError, ReportedFailure};
-use raftworks_sim::scenario::{ExpectationChecker, ExpectationResult};
-use raftworks_sim::{Run, Scenario, ScenarioWorld, Violation};
 
 use crate::explain::counterexample::{
     Counterexample, RecordedFailure, explain_recording, explain_reported, most_serious,
@@ -30,9 +32,6 @@ use crate::explain::counterexample::{
 use crate::explain::status::observed_status;
 use crate::timeline::Playhead;
 use crate::{describe, t};
-use properties::{Check, Verdict};
-
-pub use errors::error_text;
 
 /// Plays a recording to its end, a few events at a time, and checks it.
 pub struct Review {

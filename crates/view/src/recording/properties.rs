@@ -3,9 +3,10 @@
 //! A property counts as checked only if the implementation reports what the check needs and the run
 //! has evaluated it at least once.
 
-use raftworks_sim::check::liveness::{self, RecoveryMonitor};
-use raftworks_sim::check::safety::Requirement;
-use raftworks_sim::{PROPERTIES, Property, ScenarioWorld, Time, Violation};
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_check::{PROPERTIES, Property, Requirement, Violation, liveness};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::Time;
 
 use crate::explain::counterexample::RecordedFailure;
 use crate::{i18n, t};

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Run, Scenario, Time};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::Time;
 
 /// The scenario. Its network is slow and its heartbeats are rare, so that each write can be followed.
 pub const TEXT: &str = "title \"Replicating writes\"

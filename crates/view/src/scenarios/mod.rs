@@ -8,8 +8,8 @@ pub mod introduction;
 pub mod recap;
 pub mod rule_examples;
 
+use raftworks_builtin_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_core::Rule as RaftRule;
-use raftworks_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_sim::Rule;
 
 use crate::t;
@@ -201,7 +201,7 @@ pub fn category_label(category: ScenarioCategory) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::Scenario;
+    use raftworks_scenario::Scenario;
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! Example scenarios from `scenarios/rules/`, one per rule, each showing what goes wrong when that
 //! rule is disabled.
 
-use raftworks_scenarios::RULES;
+use raftworks_builtin_scenarios::RULES;
 use raftworks_sim::Rule;
 
 /// Returns the scenario that fails when `rule` is disabled.
@@ -11,7 +11,7 @@ pub fn example(rule: Rule) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::Scenario;
+    use raftworks_scenario::Scenario;
 
     use super::*;
 

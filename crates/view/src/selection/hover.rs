@@ -8,7 +8,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use raftworks_sim::{Address, EventFlags, EventSummary, InFlightMessage, MessageKind};
+use raftworks_scenario::{EventFlags, EventSummary};
+use raftworks_sim::{Address, InFlightMessage, MessageKind};
 
 use super::{Selection, lane_of};
 

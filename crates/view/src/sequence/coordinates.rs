@@ -1,7 +1,8 @@
 //! Computes the pixel position of each event in the sequence diagram, and finds the event that is
 //! under the pointer.
 
-use raftworks_sim::{EventIndex, EventSummary, EventTag, Time};
+use raftworks_scenario::{EventIndex, EventSummary, EventTag};
+use raftworks_sim::Time;
 
 use super::viewport::ViewWindow;
 use super::{DiagramFilter, DiagramPlayhead, EventCategory, category_of};

@@ -3,7 +3,7 @@
 //! Each lane becomes a histogram of event counts, with markers for new leaders, faults and
 //! violations. The number of shapes depends on the width rather than on the length of the run.
 
-use raftworks_sim::{EventFlags, EventTag};
+use raftworks_scenario::{EventFlags, EventTag};
 
 use super::display_list::{DisplayList, Paint, ShapeStyle};
 use super::{Plot, term_paint};
@@ -79,7 +79,7 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
 fn draw_mark(
     list: &mut DisplayList,
     plot: &Plot<'_>,
-    summary: &raftworks_sim::EventSummary,
+    summary: &raftworks_scenario::EventSummary,
     x: f64,
     last: &mut [f64],
 ) {

@@ -1,7 +1,8 @@
 //! Draws individual events in the sequence diagram when it is zoomed in far enough to tell them
 //! apart. Messages are drawn as arrows, and other important events as markers.
 
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
+use raftworks_scenario::{EventFlags, EventSummary, EventTag};
+use raftworks_sim::MessageKind;
 
 use super::display_list::{DiagramShape, DisplayList, Paint, ShapeStyle};
 use super::heartbeats::Folds;

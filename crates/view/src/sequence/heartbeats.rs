@@ -4,7 +4,8 @@
 //! log. Idle heartbeats and their replies are not drawn. A bracket below the leader's lane counts
 //! them instead.
 
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind};
+use raftworks_scenario::{EventFlags, EventSummary, EventTag};
+use raftworks_sim::MessageKind;
 
 use super::display_list::{DisplayList, Paint, ShapeStyle};
 use super::placement::LabelPlacer;

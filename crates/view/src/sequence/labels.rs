@@ -1,6 +1,7 @@
 //! Labels and legend of the sequence diagram.
 
-use raftworks_sim::{Event, EventFlags, EventSummary, MessageKind};
+use raftworks_scenario::{EventFlags, EventSummary};
+use raftworks_sim::{Event, MessageKind};
 
 use super::EventCategory;
 use crate::describe::{event_sentence, message_name};

@@ -1,7 +1,8 @@
 //! Draws the background of the sequence diagram: the time axis, a horizontal line (a *lane*) for
 //! each server and client, and each server's role over time.
 
-use raftworks_sim::{Role, RoleChange, Time};
+use raftworks_scenario::RoleChange;
+use raftworks_sim::{Role, Time};
 
 use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
 use super::viewport::axis_step;

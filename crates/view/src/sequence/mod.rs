@@ -27,7 +27,8 @@ mod tests;
 
 pub use coordinates::{EventGeometry, Plot};
 use display_list::{DisplayList, Paint, ShapeStyle};
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, Term};
+use raftworks_scenario::{EventFlags, EventSummary, EventTag};
+use raftworks_sim::{MessageKind, Term};
 use viewport::ViewWindow;
 
 use crate::markup::term_colours;

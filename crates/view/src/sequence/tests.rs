@@ -1,6 +1,7 @@
 //! Tests that the sequence diagram matches the run it is drawn from.
 
-use raftworks_sim::{EventKind, EventTag, MessageKind, Run, Time};
+use raftworks_scenario::{EventTag, Run};
+use raftworks_sim::{EventKind, MessageKind, Time};
 
 use super::display_list::{DiagramShape, DisplayList, LabelBackground, PAINTS, Paint};
 use super::viewport::ViewWindow;
@@ -167,7 +168,7 @@ fn filter_hides_lanes_and_categories() {
         .summaries()
         .iter()
         .filter(|summary| plot.shows(summary));
-    let is_unrelated = |summary: &&raftworks_sim::EventSummary| {
+    let is_unrelated = |summary: &&raftworks_scenario::EventSummary| {
         summary.lane().is_some() && summary.lane() != Some(1) && summary.sender_lane() != Some(1)
     };
     assert_eq!(shown.filter(is_unrelated).count(), 0);

@@ -4,7 +4,8 @@
 //! which collapses idle periods. All positions here, including `end` (the end of the run), are in
 //! the current unit.
 
-use raftworks_sim::{EventIndex, Time};
+use raftworks_scenario::EventIndex;
+use raftworks_sim::Time;
 
 /// Minimum span of the time axis, in microseconds.
 const MIN_SPAN_US: f64 = 500.0;

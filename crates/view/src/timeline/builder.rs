@@ -4,8 +4,9 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use raftworks_sim::check::downtime::Outage;
-use raftworks_sim::{MarkKind, Role, Run, RunMark, ServerId, Term};
+use raftworks_check::downtime::Outage;
+use raftworks_scenario::{MarkKind, Run, RunMark};
+use raftworks_sim::{Role, ServerId, Term};
 
 use super::{
     Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, OutageSpan, TermBand, TimelineView, WIDTH,
@@ -260,8 +261,8 @@ fn outage(server: Option<ServerId>, x: f64, to: f64) -> OutageSpan {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_scenario::parse_action;
     use raftworks_sim::Action;
-    use raftworks_sim::scenario::parse_action;
 
     use super::*;
     use crate::run_of;

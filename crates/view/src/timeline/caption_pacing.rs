@@ -2,7 +2,7 @@
 //! narration). This module estimates the reading time, and simulates ahead to find out when the
 //! next caption appears.
 
-use raftworks_sim::{Run, ScenarioWorld};
+use raftworks_scenario::{Run, ScenarioWorld};
 
 /// Splits `text` into its first sentence and the remainder.
 pub fn split_first_sentence(text: &str) -> (&str, &str) {

@@ -16,7 +16,8 @@ pub mod steps;
 pub mod track_svg;
 
 pub use builder::TimelineBuilder;
-use raftworks_sim::{Run, ServerId};
+use raftworks_scenario::Run;
+use raftworks_sim::ServerId;
 
 /// Width of the timeline's coordinate space. The renderer scales it to the actual width.
 pub const WIDTH: f64 = 1200.0;
@@ -87,7 +88,7 @@ pub struct TimelineView {
     pub milestones: Vec<Milestone>,
     /// Term bands, in chronological order.
     pub bands: Vec<TermBand>,
-    /// The [outages](raftworks_sim::check::downtime), in timeline units and chronological order.
+    /// The [outages](raftworks_check::downtime), in timeline units and chronological order.
     pub downtime: Vec<std::ops::Range<f64>>,
     /// Crashes, pauses and partitions.
     pub outages: Vec<OutageSpan>,

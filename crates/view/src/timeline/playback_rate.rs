@@ -17,7 +17,7 @@ pub const DEFAULT_SPEED: f64 = 0.05;
 pub const APPLICATION_PLAYBACK_S: u64 = 32;
 
 /// Returns the speed at which a scenario that has an `application` plays.
-pub fn application_speed(scenario: &raftworks_sim::Scenario) -> f64 {
+pub fn application_speed(scenario: &raftworks_scenario::Scenario) -> f64 {
     (scenario.until.0 / APPLICATION_PLAYBACK_S) as f64 / 1e6
 }
 

@@ -3,7 +3,7 @@
 //! Each step ends at a *hold*: the point at which a caption appears, and which it describes. The run
 //! is deterministic, so the holds ahead of the playhead are found by simulating a copy.
 
-use raftworks_sim::{MarkKind, Run, ScenarioWorld};
+use raftworks_scenario::{MarkKind, Run, ScenarioWorld};
 
 use super::Clip;
 

@@ -1,6 +1,7 @@
 //! Experiments on copies of a cluster in which the scenario has stopped.
 
-use raftworks_sim::{Action, Host, ScenarioWorld, Selector, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, Host, Selector, ServerId};
 
 /// The outcome of a write by the user's client.
 pub(crate) struct Probe {

@@ -1,10 +1,10 @@
 //! The oracles for the health check before an action. They perform the action on a copy of the
 //! cluster, and count the servers, links and entries that result.
 
-use raftworks_sim::analysis::health_check::{HealthNote, QuorumKind, health_check};
+use raftworks_diagnose::analysis::health_check::{HealthNote, QuorumKind, health_check};
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Configuration, DiskState, EventKind, Host, Index, Link, Members, ScenarioWorld,
-    ServerId,
+    Action, Configuration, DiskState, EventKind, Host, Index, Link, Members, ServerId,
 };
 
 use crate::Tally;

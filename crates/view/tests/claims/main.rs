@@ -29,8 +29,9 @@ use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_sim::analysis::faults::{ActiveFault, ServerFault};
-use raftworks_sim::{Action, Host, Run, Scenario, ScenarioWorld, Selector, Time};
+use raftworks_diagnose::analysis::faults::{ActiveFault, ServerFault};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::{Action, Host, Selector, Time};
 use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_status};
 
 /// Number of moments to check in each run.

@@ -3,11 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raftworks_sim::check::history::{OperationRecord, OperationStatus};
+use raftworks_check::OperationRecord;
+use raftworks_check::history::OperationStatus;
+use raftworks_scenario::{DataLoss, JoinStage, Run, ScenarioWorld, SignificantEvent};
 use raftworks_sim::{
-    Action, Address, Body, ClientId, Command, DataLoss, EventKind, Host, InFlightMessage, Index,
-    Invocation, JoinStage, MessageId, MessageKind, Packet, Position, ResponseBody, Role, Run,
-    ScenarioWorld, ServerId, SignificantEvent, SimNode, StepDownReason,
+    Action, Address, Body, ClientId, Command, EventKind, Host, InFlightMessage, Index, Invocation,
+    MessageId, MessageKind, Packet, Position, ResponseBody, Role, ServerId, SimNode,
+    StepDownReason,
 };
 
 use crate::Tally;

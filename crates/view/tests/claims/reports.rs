@@ -1,8 +1,9 @@
 //! The oracles for downtime and for the comparison of the replicas.
 
-use raftworks_sim::analysis::replicas::ReplicaComparison;
-use raftworks_sim::check::history::OperationStatus;
-use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, ScenarioWorld, SimNode, Time};
+use raftworks_check::history::OperationStatus;
+use raftworks_diagnose::analysis::replicas::ReplicaComparison;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Time};
 
 use crate::Tally;
 use crate::fork::{Probe, probe, timeout_us};

@@ -4,9 +4,9 @@
 //! Both get a few lasting faults and settings, including those that the fuzzer avoids because Raft
 //! does not tolerate them.
 
-use raftworks_sim::fuzz::swarm::{self, SwarmProfile};
-use raftworks_sim::scenario::{ScenarioStep, parse_action};
-use raftworks_sim::{Action, Rule, Scenario, ScenarioWorld, SplitMix64, Time};
+use raftworks_fuzz::{SwarmProfile, swarm};
+use raftworks_scenario::{Scenario, ScenarioStep, ScenarioWorld, parse_action};
+use raftworks_sim::{Action, Rule, SplitMix64, Time};
 
 /// A source of random choices.
 pub(crate) struct Rng(SplitMix64);

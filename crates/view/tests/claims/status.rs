@@ -1,9 +1,10 @@
 //! The oracles for the claims of a cluster's status, and for its button that undoes a fault.
 
-use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
+use raftworks_diagnose::analysis::faults::{ActiveFault, LinkFault, ServerFault};
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Address, ClientId, Configuration, DiskState, Host, Invocation, Link, Mode, Payload, Position,
-    ReadMode, Role, Rule, ScenarioWorld, ServerId, ServerOverride,
+    ReadMode, Role, Rule, ServerId, ServerOverride,
 };
 use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, RequestState, Route};
 

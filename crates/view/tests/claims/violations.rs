@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_sim::{Action, EventKind, Host, Rule, Run, Scenario, ScenarioWorld, ServerId, Time};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::{Action, EventKind, Host, Rule, ServerId, Time};
 use raftworks_view::explain::counterexample::{
     BrokenAssumption, Counterexample, CounterexampleStep, find_counterexample,
 };

@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raftworks_sim::analysis::causes::{CausalLink, Cause, causes};
+use raftworks_diagnose::analysis::causes::{CausalLink, Cause, causes};
+use raftworks_scenario::{EventFlags, EventTag, Run, Scenario, ScenarioWorld};
 use raftworks_sim::{
-    Action, Address, EventFlags, EventKind, EventTag, Host, Index, MessageId, MessageKind, Note,
-    Run, Scenario, ScenarioWorld, ServerId, Term, TimerReason, WriteId,
+    Action, Address, EventKind, Host, Index, MessageId, MessageKind, Note, ServerId, Term,
+    TimerReason, WriteId,
 };
 use raftworks_view::explain::why::answer;
 

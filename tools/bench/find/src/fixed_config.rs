@@ -6,9 +6,10 @@
 //! six types of fault occurs about every half second.
 
 use raftworks_core::{ServerId, Time};
-use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule};
-use raftworks_sim::{Action, ClientSettings, ClusterSettings, LinkSettings};
-use raftworks_sim::{DelayDistribution, Scenario, Selector, SplitMix64};
+use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
+use raftworks_sim::{
+    Action, ClientSettings, ClusterSettings, DelayDistribution, LinkSettings, Selector, SplitMix64,
+};
 
 const SERVERS: u64 = 5;
 /// Duration of fault injection, the same as in a swarm run.

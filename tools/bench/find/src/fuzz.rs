@@ -4,8 +4,9 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use raftworks_sim::fuzz::swarm::{self, SwarmProfile, SwarmResult};
+use raftworks_fuzz::shrink::ShrinkTarget;
+use raftworks_fuzz::swarm::SwarmResult;
+use raftworks_fuzz::{SwarmProfile, swarm};
 use raftworks_sim::{Rule, Setting};
 
 use crate::fixed_config;

@@ -20,11 +20,10 @@ mod search;
 
 use std::process::ExitCode;
 
-use raftworks_sim::Rule;
-use raftworks_sim::fuzz::swarm::SwarmProfile;
-
 use fuzz::Fuzzer;
 use model_check::{BreadthFirst, RandomWalks};
+use raftworks_fuzz::SwarmProfile;
+use raftworks_sim::Rule;
 use report::{Row, Score, Summary};
 use search::{Budget, Search};
 

@@ -9,9 +9,8 @@ use std::panic::catch_unwind;
 use std::process::ExitCode;
 
 use cpu_time::ProcessTime;
-use raftworks_sim::SwarmProfile;
-use raftworks_sim::fuzz::shrink::ShrinkTarget;
-use raftworks_sim::fuzz::swarm;
+use raftworks_fuzz::shrink::ShrinkTarget;
+use raftworks_fuzz::{SwarmProfile, swarm};
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();

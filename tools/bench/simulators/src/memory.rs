@@ -3,10 +3,11 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
 use cpu_time::ThreadTime;
-use raftworks_sim::{Run, Scenario};
+use raftworks_scenario::{Run, Scenario};
 
 /// Global allocator that tracks the number of live heap bytes.
 struct CountingAllocator;

@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use cpu_time::ThreadTime;
 use raftworks_core::Time;
-use raftworks_sim::{
-    ClientSettings, ClusterSettings, DelayDistribution, EventKind, Packet, Scenario, ScenarioWorld,
-};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{ClientSettings, ClusterSettings, DelayDistribution, EventKind, Packet};
 
 use crate::heartbeats::{HEARTBEAT_INTERVAL, LATENCY, NODES};
 

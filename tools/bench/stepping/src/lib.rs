@@ -5,7 +5,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use raftworks_sim::{Scenario, ScenarioWorld};
+use raftworks_scenario::{Scenario, ScenarioWorld};
 
 const BUSY: &str = include_str!("../../../../crates/sim/examples/busy.raft");
 

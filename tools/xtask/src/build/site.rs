@@ -13,9 +13,12 @@ use crate::install::tools;
 use crate::process::{cargo, copy_folder, files_in, run as run_command};
 
 /// Crates whose API documentation is published.
-const CRATES: [&str; 4] = [
+const CRATES: [&str; 7] = [
     "raftworks-core",
     "raftworks-sim",
+    "raftworks-check",
+    "raftworks-scenario",
+    "raftworks-fuzz",
     "raftworks-harness",
     "raftworks-labs",
 ];

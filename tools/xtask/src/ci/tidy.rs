@@ -20,6 +20,16 @@ fn forbidden_words() -> Vec<String> {
     words.iter().map(|(a, b)| format!("{a}{b}")).collect()
 }
 
+/// The code whose results must be the same on every machine.
+const DETERMINISTIC_SOURCES: [&str; 6] = [
+    "core/src/",
+    "crates/sim/src/",
+    "crates/check/src/",
+    "crates/scenario/src/",
+    "crates/fuzz/src/",
+    "crates/diagnose/src/",
+];
+
 /// Nondeterministic types, which the core and the simulator must not use.
 const NONDETERMINISTIC: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
@@ -85,7 +95,7 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
         {
             report(number, format!("`{word}` must not be committed"));
         }
-        let must_be_deterministic = ["core/src/", "crates/sim/src/"]
+        let must_be_deterministic = DETERMINISTIC_SOURCES
             .iter()
             .any(|prefix| file.starts_with(prefix));
         for word in NONDETERMINISTIC
@@ -126,8 +136,8 @@ mod tests {
                 && is_unregistered("crates/sim/tests/new/main.rs")
         );
         assert!(
-            !is_unregistered("crates/sim/tests/causes.rs")
-                && !is_unregistered("crates/sim/tests/digests.rs")
+            !is_unregistered("crates/sim/tests/faults.rs")
+                && !is_unregistered("crates/scenario/tests/digests.rs")
         );
         assert!(!is_unregistered("crates/view/tests/new.rs"));
     }

@@ -179,12 +179,12 @@ fn claims() -> TaskResult {
 
 fn differential() -> TaskResult {
     let seeds = ("DIFFERENTIAL_SEEDS", "20000");
-    run_extended_test("raftworks-sim", "all", "differential::", seeds)
+    run_extended_test("raftworks-check", "all", "differential::", seeds)
 }
 
 fn rules() -> TaskResult {
     run_extended_test(
-        "raftworks-sim",
+        "raftworks-fuzz",
         "all",
         "rules::disabled_rules_never_cause_a_panic",
         ("RULES_SEEDS", "500"),

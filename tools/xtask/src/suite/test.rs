@@ -397,7 +397,7 @@ fn release() -> TaskResult {
         "--quiet",
         "--release",
         "--package",
-        "raftworks-sim",
+        "raftworks-scenario",
         "--test",
         "digests",
     ]))

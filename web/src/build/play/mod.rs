@@ -12,7 +12,8 @@ use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
 use js_sys::{Function, Promise};
-use raftworks_sim::{Action, Run, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::{Action, Time};
 use raftworks_stages::play::{Batch, Command, Ending, Output, Request, Stream, StreamError};
 use raftworks_stages::{Stage, t};
 use raftworks_view::app::commands::UiCommand;

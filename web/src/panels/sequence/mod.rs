@@ -7,7 +7,8 @@ mod toolbar;
 
 use std::rc::Rc;
 
-use raftworks_sim::{EventKind, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::EventKind;
 use raftworks_view::selection::Selection;
 use raftworks_view::selection::hover::{HoverTarget, lane_of_address};
 use raftworks_view::sequence::EventCategory;

@@ -6,7 +6,8 @@
 
 use std::cell::{Cell, RefCell};
 
-use raftworks_sim::{Address, DeliveryOutcome, MessageId, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::{Address, DeliveryOutcome, MessageId};
 use raftworks_view::describe;
 use raftworks_view::selection::hover::lane_of_address;
 use raftworks_view::selection::{Selection, lane_of};
@@ -192,7 +193,9 @@ impl DiagramSurface {
         if !window.compact {
             return position.max(0.0) as u64;
         }
-        let summaries = run.event_index().map(raftworks_sim::EventIndex::summaries);
+        let summaries = run
+            .event_index()
+            .map(raftworks_scenario::EventIndex::summaries);
         let summary = summaries.and_then(|summaries| {
             summaries
                 .get(position.max(0.0) as usize)

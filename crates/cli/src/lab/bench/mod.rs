@@ -20,7 +20,8 @@ use raftworks_labs::failover::reproduction::ReproductionLab;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
 use raftworks_labs::performance::load_test::LoadTest;
 use raftworks_labs::performance::{self, PerformanceGoal};
-use raftworks_sim::{Scenario, Setting};
+use raftworks_scenario::Scenario;
+use raftworks_sim::Setting;
 use serde_json::Value;
 
 use super::experiment_output::{

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use clap::Args;
 use raftworks_labs::quorum::placement::rank_leaders;
 use raftworks_labs::quorum::state::depends_on_chance;
-use raftworks_sim::{Action, Run, ScenarioWorld, ServerId, Time};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{Action, ServerId, Time};
 use serde_json::{Value, json};
 
 use crate::input;

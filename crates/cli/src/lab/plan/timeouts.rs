@@ -12,9 +12,9 @@ use raftworks_labs::failover::leader_crash::{CRASHES, TimeoutRange};
 use raftworks_labs::failover::timeout_advice::{
     TimeoutAdvice, TimeoutAssessment, TimeoutReport, TimeoutSearch,
 };
+use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule, parse_time};
 use raftworks_sim::notation::DisplayMicros;
-use raftworks_sim::scenario::{Directive, ScenarioStep, Schedule, parse_time};
-use raftworks_sim::{Action, DelayDistribution, DiskFault, Fault, Scenario, Time};
+use raftworks_sim::{Action, DelayDistribution, DiskFault, Fault, Time};
 use serde_json::{Value, json};
 
 use crate::diagnostic::with_help;

@@ -4,10 +4,11 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Directive, InitialLink, ParseError, Schedule};
+use raftworks_scenario::{Directive, ParseError, Scenario, ScenarioWorld, Schedule};
+use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
-    Action, ClusterSettings, DelayDistribution, LinkChange, LinkSettings, Options, Rules, Scenario,
-    ScenarioWorld, Selector, ServerId, Time,
+    Action, ClusterSettings, DelayDistribution, LinkChange, LinkSettings, Options, Rules, Selector,
+    ServerId, Time,
 };
 
 use super::{APPS, ExampleApp};
@@ -28,7 +29,9 @@ impl ExampleApp {
             ExampleApp::Name => "name",
             ExampleApp::Configuration => "configuration",
         };
-        raftworks_scenarios::CRDT.get(name).unwrap_or_default()
+        raftworks_builtin_scenarios::CRDT
+            .get(name)
+            .unwrap_or_default()
     }
 
     /// Parses the application's built-in scenario.

@@ -4,8 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::check::history::LinearizabilityResult;
-use raftworks_sim::{Digest, Host, ScenarioWorld, Selector, ServerId, Time};
+use raftworks_check::LinearizabilityResult;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Digest, Host, Selector, ServerId, Time};
 
 use super::example_apps::{AppData, DisplayValue, ExampleApp};
 use super::linearizability::{AppCall, is_linearizable};

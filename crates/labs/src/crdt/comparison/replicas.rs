@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::{Address, ScenarioWorld, ServerId, Time};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Address, ServerId, Time};
 use serde::Serialize;
 
 use super::example_apps::{AppData, ExampleApp};

@@ -7,9 +7,10 @@
 use std::collections::BTreeMap;
 use std::mem::replace;
 
+use raftworks_check::OperationRecord;
+use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{
-    ClientId, CommandKind, Effect, EventKind, Index, Invocation, OperationRecord, Run,
-    ScenarioWorld, Selector, ServerId, Time,
+    ClientId, CommandKind, Effect, EventKind, Index, Invocation, Selector, ServerId, Time,
 };
 use serde::Serialize;
 

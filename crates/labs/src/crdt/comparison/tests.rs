@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{DeliveryOutcome, Run, Scenario, ScenarioWorld};
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::DeliveryOutcome;
 
 use super::*;
 

@@ -11,7 +11,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use drawing::draw;
-use raftworks_sim::{ClientId, Run, ServerId, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::{ClientId, ServerId, Time};
 use raftworks_view::describe;
 use raftworks_view::describe::{capitalize, number_word};
 use raftworks_view::timeline::caption_pacing::reading_ms;

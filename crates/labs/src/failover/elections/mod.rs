@@ -8,7 +8,8 @@ mod parameters;
 mod replay;
 
 pub use parameters::{ElectionParameters, TimingSlider};
-use raftworks_sim::{Action, Run};
+use raftworks_scenario::Run;
+use raftworks_sim::Action;
 use raftworks_view::i18n;
 pub use replay::{CrashMarker, CrashReplay};
 
@@ -300,7 +301,7 @@ fn format_failover(ms: f64) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::Scenario;
+    use raftworks_scenario::Scenario;
 
     use super::*;
     use crate::experiment::{Runner, report_of};

@@ -3,9 +3,9 @@
 
 use std::ops::RangeInclusive;
 
+use raftworks_scenario::{ScenarioWorld, parse_time};
+use raftworks_sim::DelayDistribution;
 use raftworks_sim::notation::DisplayMicros;
-use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{DelayDistribution, ScenarioWorld};
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
 use raftworks_view::i18n;

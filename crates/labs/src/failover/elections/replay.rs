@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::ScenarioStep;
-use raftworks_sim::{Action, Scenario, Selector, Time};
+use raftworks_scenario::{Scenario, ScenarioStep};
+use raftworks_sim::{Action, Selector, Time};
 use raftworks_view::i18n;
 use raftworks_view::markup::svg::Point;
 
@@ -89,7 +89,8 @@ impl ElectionReport {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::{Host, Run};
+    use raftworks_scenario::Run;
+    use raftworks_sim::Host;
 
     use super::*;
     use crate::experiment::{Runner, report_of};

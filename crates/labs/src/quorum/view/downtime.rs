@@ -1,7 +1,8 @@
 //! Computes the expected downtime per year for clusters of 3 to 7 servers. The quorum lab shows
 //! these figures, and advises the user whether to add or remove voters.
 
-use raftworks_sim::{Action, Host, Members, ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, Host, Members, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::describe::servers;
 use raftworks_view::panels::members::effective_configuration;

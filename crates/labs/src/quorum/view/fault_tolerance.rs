@@ -1,7 +1,8 @@
 //! The quorum lab's view of fault tolerance. The user marks servers as stopped or links as cut,
 //! without changing the run. The view then shows how many more servers can fail.
 
-use raftworks_sim::{Action, Configuration, Host, ScenarioWorld, Selector, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, Configuration, Host, Selector, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe::{capitalize, servers};

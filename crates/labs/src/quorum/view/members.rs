@@ -1,9 +1,9 @@
 //! Builds the part of the quorum lab that plans a membership change. The user picks which servers
 //! should be voters, sees the steps that lead there, and executes them one at a time.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, AdminRefusal, Configuration, Host, MemberChange, ScenarioWorld, Selector, ServerId,
-    SkipReason,
+    Action, AdminRefusal, Configuration, Host, MemberChange, Selector, ServerId, SkipReason,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, UiChange};

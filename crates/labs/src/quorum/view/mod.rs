@@ -17,7 +17,8 @@ pub use downtime::{
     AnnualDowntime, annual_downtimes, downtime_reading, downtime_ticks, voter_advice,
 };
 pub use question::{MAX_EXTRA_DELAY_MS, QuorumQuestion, WhatIf};
-use raftworks_sim::{Action, EventKind, Members, Quorums, Scenario, ScenarioWorld, ServerId};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{Action, EventKind, Members, Quorums, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;

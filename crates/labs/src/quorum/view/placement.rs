@@ -1,8 +1,9 @@
 //! Builds the part of the quorum lab that recommends which server should be the leader. For each
 //! server, it shows the estimated commit latency if that server were the leader.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Configuration, DelayDistribution, Host, LinkChange, ScenarioWorld, Selector, ServerId,
+    Action, Configuration, DelayDistribution, Host, LinkChange, Selector, ServerId,
 };
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;

@@ -3,7 +3,8 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::{Host, Quorums, ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Host, Quorums, ServerId};
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange, toggle_server};
 use raftworks_view::panels::members::effective_configuration;

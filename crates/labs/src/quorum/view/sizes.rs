@@ -2,7 +2,8 @@
 //! they are, the view shows how many failures the cluster tolerates. Otherwise it shows two quorums
 //! that do not overlap.
 
-use raftworks_sim::{Action, Configuration, MemberChange, Quorums, ScenarioWorld};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, Configuration, MemberChange, Quorums};
 use raftworks_view::app::commands::UiCommand;
 
 use super::{LabButton, LabDetails, QuorumLabView, refusal_reason, show_disjoint_quorums};

@@ -1,6 +1,7 @@
 //! Tests of the quorum lab's answers and of the actions behind its buttons.
 
-use raftworks_sim::{Host, Run, Selector};
+use raftworks_scenario::Run;
+use raftworks_sim::{Host, Selector};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::selection;
 

@@ -1,6 +1,6 @@
 //! View model of the branch menu.
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 
 use super::{Branch, BranchTree, SavedRun};
 use crate::t;

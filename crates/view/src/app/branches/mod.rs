@@ -8,7 +8,7 @@
 pub mod list;
 mod persistence;
 
-use raftworks_sim::{Run, RunAction};
+use raftworks_scenario::{Run, RunAction};
 
 use crate::app::share_link::ScenarioSource;
 use crate::i18n::time;

@@ -1,8 +1,8 @@
 //! The commands in the context menu of a selected server, link, message or client.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Client, EventKind, Fault, Host, LinkChange, MemberChange, ScenarioWorld, Selector,
-    ServerId,
+    Action, Client, EventKind, Fault, Host, LinkChange, MemberChange, Selector, ServerId,
 };
 
 use super::{CommandCategory, CommandItem, UiCommand, next_write};

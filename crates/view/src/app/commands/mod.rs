@@ -16,7 +16,8 @@ mod palette;
 pub use context_menu::{context_commands, has_cut_links};
 pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
-use raftworks_sim::{Action, CommandKind, Invocation, Rule, ScenarioWorld};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, CommandKind, Invocation, Rule};
 
 use crate::app::state::{Dialog, Panel, RECORDING_PANELS, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;

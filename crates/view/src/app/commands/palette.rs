@@ -1,7 +1,7 @@
 //! The command palette (`/`): collects all available commands and filters them by a search query.
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Action, Rule, Run, ScenarioWorld, Selector, ServerId, Setting};
+use raftworks_scenario::{Run, ScenarioWorld, parse_action};
+use raftworks_sim::{Action, Rule, Selector, ServerId, Setting};
 
 use super::{CommandCategory, CommandItem, UiCommand, context_commands, global_commands};
 use crate::app::state::{Tab, UiChange};

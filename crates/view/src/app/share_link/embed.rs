@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_time;
-use raftworks_sim::{Run, Scenario, Time};
+use raftworks_scenario::{Run, Scenario, parse_time};
+use raftworks_sim::Time;
 
 use super::{
     ExpectedValue, LinkError, Pairs, RECORDING_PARAMETER, ScenarioSource, ShareLink, decode,

@@ -23,8 +23,7 @@ use std::sync::Arc;
 
 pub use embed::{EmbedSettings, decode_embed, decode_embed_with_pauses};
 use form_urlencoded::{Serializer, parse};
-use raftworks_sim::scenario::{ParseError, parse_run_action};
-use raftworks_sim::{Run, RunAction, Scenario};
+use raftworks_scenario::{ParseError, Run, RunAction, Scenario, parse_run_action};
 
 use crate::app::state::Tab;
 use crate::scenarios;
@@ -406,8 +405,8 @@ pub fn shorten(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use raftworks_scenario::parse_action;
     use raftworks_sim::Time;
-    use raftworks_sim::scenario::parse_action;
 
     use super::*;
 

@@ -10,7 +10,8 @@ mod steps;
 
 use std::fmt::Write as _;
 
-use raftworks_sim::{Run, ScenarioWorld, Time};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::Time;
 pub use scene::ImageSubject;
 use scene::Scene;
 use sprite::{AnimationSheet, Keyframe, Sprite};
@@ -20,9 +21,8 @@ use super::{
     CaptionTopic, DrawOptions, ElectionTimers, Motion, SvgPart, Viewport, message_opacity,
     topic_class,
 };
-use crate::markup::emphasis;
-use crate::markup::escape;
 use crate::markup::svg::{Anchor, Drawing, Point, split_in_half};
+use crate::markup::{emphasis, escape};
 use crate::t;
 use crate::timeline::caption_pacing::{reading_ms, split_first_sentence, until_next_caption};
 use crate::timeline::playback_rate::{DEFAULT_SPEED, reading_speed};

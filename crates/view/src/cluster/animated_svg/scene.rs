@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Run, ScenarioWorld, Time};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::Time;
 
 use crate::cluster::logs::LogTable;
 use crate::cluster::{

@@ -1,6 +1,7 @@
 //! Animates a few chosen events of a long run, and skips the time between them.
 
-use raftworks_sim::{Run, ServerId, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::{ServerId, Time};
 
 use super::{Animation, RecordOptions, Recorder, split_headline, wrap_small_print};
 use crate::cluster::DrawOptions;

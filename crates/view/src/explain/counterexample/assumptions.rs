@@ -3,10 +3,8 @@
 //! Without them, a property can be violated although every server acts correctly. They are listed as
 //! things that happened. Whether one of them caused the violation is not examined.
 
-use raftworks_sim::{
-    Action, ClockFault, DataLoss, DiskFault, EventKind, Fault, Host, MarkKind, Rule, Run,
-    ScenarioWorld, ServerId,
-};
+use raftworks_scenario::{DataLoss, MarkKind, Run, ScenarioWorld};
+use raftworks_sim::{Action, ClockFault, DiskFault, EventKind, Fault, Host, Rule, ServerId};
 
 use crate::explain::news::describe_data_loss;
 use crate::{about_servers, describe, i18n, t};

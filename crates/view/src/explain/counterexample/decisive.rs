@@ -9,7 +9,9 @@
 //! with the same actions. Random choices are keyed by their cause, so the rule is the only
 //! difference between the replay and the original.
 
-use raftworks_sim::{Action, Rule, Run, Scenario, ScenarioWorld, Setting, Violation};
+use raftworks_check::Violation;
+use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_sim::{Action, Rule, Setting};
 
 use crate::scenarios::rule_examples::example;
 

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Rule, Run, Scenario, Setting};
+use raftworks_scenario::{Run, Scenario};
+use raftworks_sim::{Rule, Setting};
 
 use super::failure_event;
 use crate::scenarios::rule_examples::example;

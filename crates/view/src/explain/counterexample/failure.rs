@@ -4,7 +4,9 @@
 
 use std::cmp::Reverse;
 
-use raftworks_sim::{Property, Run, ScenarioWorld, Time, Violation};
+use raftworks_check::{Property, Violation};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::Time;
 
 /// How far to simulate past the first violation in search of a harmful one, in virtual
 /// microseconds.

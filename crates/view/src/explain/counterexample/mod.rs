@@ -20,9 +20,9 @@ use assumptions::broken_assumptions;
 pub use demonstration::{demonstration, fails};
 pub(crate) use failure::most_serious;
 pub use failure::worst_violation;
-use raftworks_sim::{
-    Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation, ViolationDetail,
-};
+use raftworks_check::{Violation, ViolationDetail};
+use raftworks_scenario::Run;
+use raftworks_sim::{Event, EventKind, MessageKind, Note, Rule, ServerId, Term};
 pub(crate) use recorded::explain_reported;
 pub use recorded::{RecordedFailure, explain_recording};
 use steps::{KeyEvent, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair, ViolationFocus};
@@ -114,7 +114,8 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 /// ```
 /// use std::sync::Arc;
 ///
-/// use raftworks_sim::{Rule, Run, Scenario};
+/// use raftworks_scenario::{Run, Scenario};
+/// use raftworks_sim::Rule;
 /// use raftworks_view::explain::counterexample::find_counterexample;
 /// use raftworks_view::scenarios::rule_examples::example;
 ///

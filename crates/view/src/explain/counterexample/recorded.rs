@@ -3,9 +3,11 @@
 //! No rule was disabled, so the cause is unknown. The explanation states what the checkers observed
 //! and marks each step that violated a property. It predicts no consequences.
 
-use raftworks_sim::check::liveness::{self, LivenessFailure};
-use raftworks_sim::recording::ReportedFailure;
-use raftworks_sim::{Event, EventKind, Note, Run, ServerId, Violation, ViolationDetail};
+use raftworks_check::liveness::LivenessFailure;
+use raftworks_check::{Violation, ViolationDetail, liveness};
+use raftworks_scenario::Run;
+use raftworks_scenario::recording::ReportedFailure;
+use raftworks_sim::{Event, EventKind, Note, ServerId};
 
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
 use super::text::{headline, to_sentence};

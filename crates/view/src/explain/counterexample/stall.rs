@@ -7,8 +7,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::ExpectationChecker;
-use raftworks_sim::{Action, Rule, Run, ScenarioWorld, Setting};
+use raftworks_scenario::{ExpectationChecker, Run, ScenarioWorld};
+use raftworks_sim::{Action, Rule, Setting};
 
 use super::decisive::{bisect, demonstrated_rule};
 

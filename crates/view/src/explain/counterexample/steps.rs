@@ -1,9 +1,11 @@
 //! Picks the few events that best explain how a run came to violate an invariant. Events are scored
 //! by relevance, and the best ones are shown to the user as a counterexample.
 
+use raftworks_check::ViolationDetail;
+use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{
-    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Role, Run, ScenarioWorld,
-    ServerId, Term, Time, ViolationDetail,
+    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Role, ServerId, Term,
+    Time,
 };
 
 use crate::describe;

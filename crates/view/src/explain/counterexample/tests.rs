@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Action, Scenario, Setting, Time};
+use raftworks_scenario::Scenario;
+use raftworks_sim::{Action, Setting, Time};
 
 use super::*;
 use crate::run_of;

@@ -1,7 +1,8 @@
 //! Text that explains a counterexample: a run that fails because one of Raft's rules was disabled.
 //! The text says what went wrong, such as two leaders in one term, and which step broke the rule.
 
-use raftworks_sim::{Property, Rule, ViolationDetail};
+use raftworks_check::{Property, ViolationDetail};
+use raftworks_sim::Rule;
 
 use crate::describe::{detail, rule_text};
 use crate::t;

@@ -3,7 +3,8 @@
 //! The status of our own core relies on its rules and its internal state. This one states only who
 //! leads and who has stopped.
 
-use raftworks_sim::{Host, ScenarioWorld, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Host, ServerId};
 
 use crate::{about_servers, i18n, t};
 

@@ -1,9 +1,10 @@
 //! States a cluster's faults as precisely as a sentence allows, and labels the buttons that undo
 //! them.
 
-use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
+use raftworks_diagnose::analysis::faults::{ActiveFault, LinkFault, ServerFault};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::ServerId;
 use raftworks_sim::world::availability::QuorumAnalysis;
-use raftworks_sim::{ScenarioWorld, ServerId};
 
 use super::Claim;
 use crate::describe::{number_word, servers_or_count};

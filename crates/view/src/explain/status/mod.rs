@@ -19,8 +19,9 @@ mod summary;
 pub use claim::{Claim, RequestState};
 pub use external::observed_status;
 pub use faults::Route;
-use raftworks_sim::analysis::faults::{ActiveFault, active_faults, undo};
-use raftworks_sim::{Action, ScenarioWorld};
+use raftworks_diagnose::analysis::faults::{ActiveFault, active_faults, undo};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::Action;
 pub use request::describe_request;
 
 /// A plain-language summary of the cluster's status.

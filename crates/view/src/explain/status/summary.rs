@@ -1,10 +1,11 @@
 //! Chooses the claims that summarize a cluster's status: who leads, which faults are active, and
 //! how the working voters compare with a quorum.
 
-use raftworks_sim::analysis::faults::{ActiveFault, LinkFault, ServerFault};
-use raftworks_sim::check::downtime::Downtime;
+use raftworks_check::downtime::Downtime;
+use raftworks_diagnose::analysis::faults::{ActiveFault, LinkFault, ServerFault};
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{Configuration, Host, Role, ScenarioWorld, ServerId, Time};
+use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
 
 use super::Claim;
 use super::faults::fault_claim;

@@ -3,7 +3,8 @@
 //! The server and the kind are checked against an event's summary, which is cheap. The text is
 //! checked against its caption, for which the event has to be replayed.
 
-use raftworks_sim::{EventFlags, EventSummary, EventTag, MessageKind, ServerId};
+use raftworks_scenario::{EventFlags, EventSummary, EventTag};
+use raftworks_sim::{MessageKind, ServerId};
 
 use crate::t;
 

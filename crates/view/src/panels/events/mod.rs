@@ -8,13 +8,12 @@ pub mod search;
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::Run;
+use raftworks_scenario::Run;
 
 use super::virtual_list::VirtualList;
-use crate::describe;
-use crate::i18n;
 use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
+use crate::{describe, i18n};
 
 /// The caption cache is cleared when it grows beyond this size.
 const MAX_CACHED_CAPTIONS: usize = 400;

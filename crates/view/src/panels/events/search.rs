@@ -3,7 +3,7 @@
 //! A filter with a text has to replay events to obtain their captions. The search therefore runs in
 //! slices with a work budget, so that it does not block the UI.
 
-use raftworks_sim::{Run, RunCursor};
+use raftworks_scenario::{Run, RunCursor};
 
 use super::filter::EventFilter;
 use crate::{describe, t};

@@ -4,10 +4,10 @@
 //! Each client has a lane, and each operation is a bar from its invocation to its response. A dot
 //! on the bar marks the linearization point, at which the operation took effect.
 
-use raftworks_sim::check::history::{OperationRecord, OperationStatus};
-use raftworks_sim::{
-    CommandResult, Index, Invocation, LinearizabilityResult, ResponseBody, Run, ScenarioWorld,
-};
+use raftworks_check::history::OperationStatus;
+use raftworks_check::{LinearizabilityResult, OperationRecord};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{CommandResult, Index, Invocation, ResponseBody};
 
 use crate::describe::{client_name, outcome};
 use crate::i18n::time;

@@ -1,7 +1,7 @@
 //! Tests for the layout and hit testing of the client history diagram.
 
+use raftworks_scenario::parse_action;
 use raftworks_sim::Time;
-use raftworks_sim::scenario::parse_action;
 
 use super::*;
 use crate::run_of;

@@ -5,7 +5,8 @@ mod replication_and_failure_detection;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raftworks_sim::{ClientId, CommandKind, Host, Index, Run, ScenarioWorld, ServerId};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{ClientId, CommandKind, Host, Index, ServerId};
 
 use crate::panels::logs::role_label;
 use crate::{describe, t};
@@ -211,7 +212,7 @@ fn session_label(last: u64, result: Option<&str>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::scenario::parse_action;
+    use raftworks_scenario::parse_action;
 
     use super::*;
     use crate::run_of;

@@ -2,9 +2,8 @@
 //! replicated its log to each follower. The other shows how accurately followers detect that the
 //! leader has failed.
 
-use raftworks_sim::{
-    EventTag, FollowerProgress, Host, Role, RoleChange, Run, ScenarioWorld, ServerId, Time,
-};
+use raftworks_scenario::{EventTag, RoleChange, Run, ScenarioWorld};
+use raftworks_sim::{FollowerProgress, Host, Role, ServerId, Time};
 
 use super::{StateCell, StateRow};
 use crate::{describe, i18n, t};

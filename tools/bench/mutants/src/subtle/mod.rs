@@ -11,8 +11,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::project::{self, Outcome};
 use catalog::{HandwrittenMutant, MUTANTS};
+
+use crate::project::{self, Outcome};
 
 /// CPU time limit for detecting one mutant.
 const TIME_LIMIT_SECONDS: u64 = 60;
@@ -157,7 +158,15 @@ fn source(root: &Path, file: &str) -> PathBuf {
 /// Copies the core and the simulator to the build folder, applies the mutants, and returns it.
 fn copy_sources(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
     let folder = root.join("target/mutants/subtle");
-    project::copy(root, &folder, &["core", "crates/sim"])?;
+    let members = [
+        "core",
+        "crates/sim",
+        "crates/check",
+        "crates/scenario",
+        "crates/fuzz",
+        "scenarios",
+    ];
+    project::copy(root, &folder, &members)?;
     for (file, text) in files {
         project::write(&source(&folder, file), text)?;
     }

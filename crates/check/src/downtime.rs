@@ -1,0 +1,374 @@
+//! Measures downtime. Reports, labs and the playground's timeline all use this definition.
+//!
+//! An **outage** is a period in which no leader makes progress with writes. A leader makes
+//! progress when it commits or applies a new entry of its own term or, if it has no entry to commit
+//! and room for one, when a quorum acknowledges a heartbeat.
+//!
+//! - An outage starts when the serving leader crashes, is paused or deposed, loses its quorum or
+//!   stops accepting writes. A flapping link counts once it has been down for a heartbeat interval.
+//!   If the leader instead makes no progress for a maximum election timeout, for whatever reason,
+//!   the outage is backdated to its last progress.
+//! - A leader can keep committing the entries that were in flight. If that takes longer than a
+//!   heartbeat interval, the start of the outage follows those commits.
+//! - An outage ends when a leader makes progress and accepts writes.
+//!
+//! The **failover time** of a leader's failure is the length of the outage that it starts.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_scenario::{Run, Scenario};
+//! use raftworks_sim::Time;
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash leader\n").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 1);
+//! run.seek_time(Time(2_000_000));
+//!
+//! // The first outage is the election at startup.
+//! let outage = run.downtime().outages().nth(1).unwrap();
+//! assert_eq!(outage.start, Time(1_000_000));
+//! assert!(outage.end.is_some());
+//! ```
+
+use raftworks_core::{CommitReason, Index, Note, Round, ServerId, Term, Time};
+use raftworks_sim::chunked_vec::ChunkedVec;
+use raftworks_sim::host::host_index;
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::{Action, EventKind, Host, World};
+
+/// A period in which no leader completed writes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Outage {
+    /// The time at which writes stopped.
+    pub start: Time,
+    /// The time at which writes resumed, or `None` if they have not.
+    pub end: Option<Time>,
+}
+
+/// The outages of a run so far, and the time at which its members last caught up.
+#[derive(Clone, Debug)]
+pub struct Downtime {
+    outages: ChunkedVec<Outage>,
+    /// The leader that completes writes, and the time of its last progress.
+    serving: Option<(ServerId, Time)>,
+    /// The time at which the serving leader last went from having no entry to commit to having one.
+    busy_since: Time,
+    /// During an outage, the last entry that was submitted before it started.
+    last_submitted: (Term, Index),
+    /// The last progress of each server as leader, by host index.
+    progress: Vec<LeaderProgress>,
+    /// A summary of the state that quorums depend on, so that they are not analyzed at every event.
+    epoch: u64,
+    last_commit: Time,
+    leaderless_since: Option<Time>,
+    /// The commit index that the running members must apply next, and the time when it was chosen.
+    catch_up_target: Option<(Index, Time)>,
+    caught_up_at: Option<Time>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct LeaderProgress {
+    term: Term,
+    committed: Index,
+    applied: Index,
+    round: Round,
+    is_idle: bool,
+}
+
+impl Downtime {
+    /// Creates the record of a cluster that has no leader yet.
+    pub fn new(world: &World) -> Downtime {
+        let mut outages = ChunkedVec::default();
+        let start = world.now();
+        outages.push(Outage { start, end: None });
+        Downtime {
+            outages,
+            serving: None,
+            busy_since: start,
+            last_submitted: (Term(0), Index::ZERO),
+            progress: vec![LeaderProgress::default(); world.hosts().len()],
+            epoch: 0,
+            last_commit: start,
+            leaderless_since: Some(start),
+            catch_up_target: None,
+            caught_up_at: None,
+        }
+    }
+
+    /// Returns all outages in order. The first one lasts from the start of the run until its first
+    /// leader commits.
+    pub fn outages(&self) -> impl DoubleEndedIterator<Item = Outage> + '_ {
+        self.outages.iter().copied()
+    }
+
+    /// Returns the start of the outage in progress, if there is one.
+    pub fn unavailable_since(&self) -> Option<Time> {
+        let ongoing = self.outages.last().filter(|outage| outage.end.is_none());
+        ongoing.map(|outage| outage.start)
+    }
+
+    /// Returns the total downtime between `from` and `to`, in microseconds. An outage in progress
+    /// counts as lasting until `to`.
+    pub fn between(&self, from: Time, to: Time) -> u64 {
+        let is_over = |outage: &Outage| outage.end.is_some_and(|end| end <= from);
+        let later = self
+            .outages
+            .iter_from(self.outages.partition_point(is_over));
+        let overlap = |outage: &Outage| {
+            let end = outage.end.map_or(to, |end| end.min(to));
+            end.0.saturating_sub(outage.start.max(from).0)
+        };
+        later.take_while(|it| it.start < to).map(overlap).sum()
+    }
+
+    /// Returns the last time at which a leader advanced its commit index, or the start of the run.
+    pub fn last_commit(&self) -> Time {
+        self.last_commit
+    }
+
+    /// Returns the time at which every running member had applied the entries that were committed
+    /// by the latest fault, administrative action or outage.
+    ///
+    /// Returns `None` if that has not happened yet, or if a member has since fallen more than an
+    /// election timeout behind.
+    pub fn caught_up_at(&self) -> Option<Time> {
+        self.caught_up_at
+    }
+
+    /// Returns the time since which no server has considered itself leader, or `None` if one does.
+    pub fn leaderless_since(&self) -> Option<Time> {
+        self.leaderless_since
+    }
+
+    /// Records the latest event of `world`.
+    pub fn observe(&mut self, world: &World) {
+        let now = world.now();
+        let intervened = matches!(
+            &world.event().kind,
+            EventKind::Acted { action, skipped: None, .. }
+                if !action.is_request() && *action != Action::TakeOver
+        );
+        if intervened {
+            let servers = world.hosts().len();
+            self.progress.resize(servers, LeaderProgress::default());
+        }
+        let mut epoch = 0_u64;
+        for host in world.hosts() {
+            let node = host.node();
+            let state = node.term().0.wrapping_add(node.configuration_index().0);
+            epoch = epoch
+                .wrapping_mul(31)
+                .wrapping_add(state ^ u64::from(host.is_up()) << 63);
+            if host.is_leader() {
+                self.observe_leader(world, host);
+            }
+        }
+        let is_commit = |(_, note): &(ServerId, Note)| {
+            matches!(
+                note,
+                Note::CommitAdvanced {
+                    reason: CommitReason::Majority,
+                    ..
+                }
+            )
+        };
+        if world.event().notes.iter().any(is_commit) {
+            self.last_commit = now;
+        }
+        let has_changed = std::mem::replace(&mut self.epoch, epoch) != epoch || intervened;
+        if let Some((id, last_progress)) = self.serving {
+            let leader = &world.hosts()[host_index(id)];
+            self.observe_serving(world, leader, last_progress, has_changed);
+        }
+        if world.hosts().iter().any(Host::is_leader) {
+            self.leaderless_since = None;
+        } else {
+            self.leaderless_since.get_or_insert(now);
+        }
+        // If the cluster has split in two, the members of one half do not speak for the other.
+        let is_sole = |leader: &ServerId| {
+            let is_rival = |host: &Host| host.id() != *leader && host.is_leader();
+            !world.hosts().iter().any(is_rival)
+                || QuorumAnalysis::new(world).authority().id() == *leader
+        };
+        let leader = self.serving.map(|(id, _)| id).filter(is_sole);
+        if intervened || leader.is_none() {
+            (self.catch_up_target, self.caught_up_at) = (None, None);
+        }
+        if let Some(leader) = leader {
+            self.observe_catch_up(world, &world.hosts()[host_index(leader)]);
+        }
+    }
+
+    /// Starts an outage if the serving `leader` has stopped. `has_changed` says whether the event
+    /// may have changed its quorum.
+    fn observe_serving(
+        &mut self,
+        world: &World,
+        leader: &Host,
+        last_progress: Time,
+        has_changed: bool,
+    ) {
+        let (now, config) = (world.now(), leader.node().config());
+        let waiting_since = last_progress.max(self.busy_since);
+        if now > waiting_since.after_us(config.election_timeout_max_us) {
+            return self.start_outage(last_progress, applied(leader));
+        }
+        // A flapping link goes down between events. A brief interruption only delays a message.
+        let is_long_ago = |time: Time| now > time.after_us(config.heartbeat_interval_us);
+        if is_long_ago(last_progress)
+            && let Some(cut_at) = quorum_flapped_down_at(world, leader)
+            && is_long_ago(cut_at)
+        {
+            return self.start_outage(cut_at.max(last_progress), applied(leader));
+        }
+        if !is_open_for_writes(leader) || (has_changed && !is_able(world, leader)) {
+            // A crash can remove entries from the leader's log that its followers still have.
+            let last = leader.is_leader().then(|| leader.node().log().last().index);
+            let term = self.progress[host_index(leader.id())].term;
+            self.start_outage(now, (term, last.unwrap_or(Index(u64::MAX))));
+        }
+    }
+
+    /// Records the progress that `leader` has made since the previous event.
+    fn observe_leader(&mut self, world: &World, leader: &Host) {
+        let (now, node) = (world.now(), leader.node());
+        let last = node.log().last();
+        let has_work = last.term == node.term() && last.index > node.last_applied();
+        let new = LeaderProgress {
+            is_idle: !has_work && !has_full_log(leader),
+            term: node.term(),
+            committed: node.commit_index(),
+            applied: node.last_applied(),
+            round: node.confirmed_round(),
+        };
+        let old = std::mem::replace(&mut self.progress[host_index(leader.id())], new);
+        if old.is_idle && !new.is_idle && self.serving.is_some_and(|(id, _)| id == leader.id()) {
+            self.busy_since = now;
+        }
+        let has_applied = (new.term, new.applied) > (old.term, old.applied);
+        let has_committed = (new.term, new.committed) > (old.term, old.committed)
+            && node.log().term_at(new.committed) == Some(new.term);
+        let has_progressed = has_committed
+            || (has_applied && applied(leader).0 == new.term)
+            || (new.is_idle && new.term == old.term && new.round > old.round);
+        let heartbeat_us = node.config().heartbeat_interval_us;
+        let is_old = |since: Time| now > since.after_us(heartbeat_us);
+        let is_late_commit = has_committed && self.unavailable_since().is_some_and(is_old);
+        match &mut self.serving {
+            Some((id, since)) if has_progressed && *id == leader.id() => *since = now,
+            // After a forced reconfiguration, two leaders can complete writes at the same time.
+            Some(serving) if has_progressed && is_able(world, leader) => {
+                *serving = (leader.id(), now);
+            }
+            None if has_progressed && is_able(world, leader) => self.end_outage(leader.id(), now),
+            // A write from this outage has completed, but a new one would not.
+            None if has_applied && applied(leader) > self.last_submitted => {
+                self.restart_outage(leader, now);
+            }
+            None if is_late_commit => self.restart_outage(leader, now),
+            _ => {}
+        }
+    }
+
+    fn start_outage(&mut self, start: Time, last_submitted: (Term, Index)) {
+        (self.serving, self.last_submitted) = (None, last_submitted);
+        self.outages.push(Outage { start, end: None });
+    }
+
+    /// Records that `leader` has made progress during an outage, although it cannot continue.
+    fn restart_outage(&mut self, leader: &Host, now: Time) {
+        let heartbeat_us = leader.node().config().heartbeat_interval_us;
+        let last = self.outages.len() - 1;
+        // The outage so far was none if commits have continued throughout it.
+        if let Some(outage) = self.outages.get_mut(last)
+            && outage.start <= self.last_commit
+            && now <= self.last_commit.after_us(heartbeat_us)
+        {
+            outage.start = now;
+            self.last_submitted = applied(leader);
+            return;
+        }
+        self.end_outage(leader.id(), now);
+        self.start_outage(now, applied(leader));
+    }
+
+    fn end_outage(&mut self, leader: ServerId, now: Time) {
+        self.serving = Some((leader, now));
+        if let Some(outage) = self.outages.get_mut(self.outages.len() - 1) {
+            outage.end = Some(now);
+        }
+    }
+
+    fn observe_catch_up(&mut self, world: &World, leader: &Host) {
+        let (now, node) = (world.now(), leader.node());
+        let (target, since) = *self
+            .catch_up_target
+            .get_or_insert((node.commit_index(), now));
+        // A forced reconfiguration can lock the leader out, and the member then applies its own log.
+        let has_seceded = |host: &Host| {
+            host.node()
+                .configuration()
+                .locked_out()
+                .any(|id| id == leader.id())
+        };
+        let lags = |host: &Host| {
+            (host.node().last_applied() < target || has_seceded(host))
+                && host.is_running()
+                && node.configuration().contains(host.id())
+        };
+        let is_late = now > since.after_us(node.config().election_timeout_max_us);
+        if is_late {
+            self.caught_up_at = None;
+        }
+        if !world.hosts().iter().any(lags) {
+            self.catch_up_target = None;
+            // After a long round, the entries that were committed meanwhile need another one.
+            if !is_late || target == node.commit_index() {
+                self.caught_up_at.get_or_insert(now);
+            }
+        }
+    }
+}
+
+/// Returns the term and index of the last entry that `host` has applied.
+fn applied(host: &Host) -> (Term, Index) {
+    let index = host.node().last_applied();
+    (host.node().log().term_at(index).unwrap_or_default(), index)
+}
+
+/// Returns whether nothing visibly prevents `leader` from completing writes.
+fn is_able(world: &World, leader: &Host) -> bool {
+    // With a rule disabled, a leader may commit without a quorum, so only its progress counts.
+    let needs_quorum = world.settings().options.rules.never_disabled();
+    is_open_for_writes(leader) && (!needs_quorum || QuorumAnalysis::new(world).can_commit(leader))
+}
+
+/// Returns whether `leader` accepts writes, or may only be waiting for room in its log.
+fn is_open_for_writes(leader: &Host) -> bool {
+    // Under load, a log can be full between any two snapshots while commits continue. Only the lack
+    // of progress shows that it stays full.
+    leader.accepts_writes() || (leader.is_leader() && !leader.is_paused() && has_full_log(leader))
+}
+
+fn has_full_log(host: &Host) -> bool {
+    host.node().log().len() >= host.node().config().max_log_entries
+}
+
+/// Returns the time since which flapping links have separated `leader` from its quorum, if they do.
+fn quorum_flapped_down_at(world: &World, leader: &Host) -> Option<Time> {
+    let down_at = |id: ServerId| {
+        let links = [world.link(leader.id(), id), world.link(id, leader.id())];
+        let times = links.map(|link| link?.flapped_down_at(world.now()));
+        times.into_iter().flatten().min()
+    };
+    let lacks_quorum = |time: &Time| {
+        let stores = |id| {
+            let can_store =
+                QuorumAnalysis::new(world).can_contribute(leader.id(), id, Contribution::Store);
+            can_store && down_at(id).is_none_or(|down_at| down_at > *time)
+        };
+        !leader.node().configuration().missing(stores).is_empty()
+    };
+    let times = world.hosts().iter().filter_map(|host| down_at(host.id()));
+    times.filter(lacks_quorum).min()
+}

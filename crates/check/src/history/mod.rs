@@ -1,0 +1,280 @@
+//! History of client operations, which is the input to the linearizability check.
+//!
+//! Each operation has one record, created when its client first sends it. Records are stored in
+//! shared chunks, so a checkpoint copies only a few pointers. The oldest records are evicted in
+//! very long runs.
+
+mod bounded_list;
+mod key_search;
+
+use bounded_list::SlidingWindow;
+pub use key_search::{KeyAnalysis, KeySearch, LinearizabilityResult};
+use raftworks_core::{Index, ServerId, Time};
+use raftworks_sim::{ClientId, Command, CommandResult, Invocation, ReadMode};
+
+/// A position in a run: an event index and its time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Moment {
+    /// Index of the event.
+    pub event: u64,
+    /// Virtual time of the event.
+    pub time: Time,
+}
+
+/// Status of an operation, as seen by its client.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum OperationStatus {
+    /// The client is still waiting for a response.
+    Pending,
+    /// The client received a successful response.
+    Completed {
+        /// Arrival of the response.
+        at: Moment,
+        /// Server that responded.
+        by: ServerId,
+        /// Result in the response.
+        outcome: CommandResult,
+        /// Log index of the command or, for a read, the last index that the server had applied.
+        index: Index,
+    },
+    /// The client gave up without learning the result. The operation may still take effect.
+    Abandoned {
+        /// Position at which the client gave up.
+        at: Moment,
+    },
+    /// The client was told that the operation failed, meaning that it did not and never will take
+    /// effect.
+    Failed {
+        /// Arrival of the response.
+        at: Moment,
+        /// Server that responded.
+        by: ServerId,
+    },
+}
+
+/// Effect of a command, recorded when the first server applies it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CommandEffect {
+    /// Log index at which the command took effect.
+    pub index: Index,
+    /// Result of the command.
+    pub outcome: CommandResult,
+    /// Position at which the command was first applied.
+    pub at: Moment,
+}
+
+/// Maximum number of contacted servers to retain per operation.
+const MAX_CONTACTED: usize = 6;
+
+/// The servers that a client most recently contacted for one operation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ContactedServers {
+    servers: [u8; MAX_CONTACTED],
+    count: u32,
+}
+
+impl ContactedServers {
+    fn push(&mut self, server: ServerId) {
+        if self.count as usize >= MAX_CONTACTED {
+            self.servers.rotate_left(1);
+        }
+        let last = (self.count as usize).min(MAX_CONTACTED - 1);
+        self.servers[last] = server.0 as u8;
+        self.count += 1;
+    }
+
+    /// Returns the total number of attempts.
+    pub fn count(&self) -> u32 {
+        self.count
+    }
+
+    /// Returns the servers of up to six most recent attempts, oldest first.
+    pub fn servers(&self) -> impl Iterator<Item = ServerId> + '_ {
+        let kept = self.servers.iter().take(self.count as usize);
+        kept.map(|&id| ServerId(u64::from(id)))
+    }
+}
+
+/// History record of one client operation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OperationRecord {
+    /// Number of the operation within the run, starting at 0.
+    pub number: u64,
+    /// Client that issued the operation.
+    pub client: ClientId,
+    /// Requested operation.
+    pub invocation: Invocation,
+    /// Position at which the client first sent the request.
+    pub invoked: Moment,
+    /// Servers that the client contacted.
+    pub contacted: ContactedServers,
+    /// Effect of the command, once any server has applied it.
+    pub effect: Option<CommandEffect>,
+    /// Current status of the operation.
+    pub status: OperationStatus,
+    /// Index of the latest write to the key that any client had observed before this operation
+    /// began.
+    pub(crate) min_version: Index,
+    /// Highest index of any command that had completed before this operation began.
+    pub(crate) must_follow: Index,
+}
+
+impl OperationRecord {
+    /// Returns whether this is a stale read, which may return a value of any age.
+    pub fn is_stale_read(&self) -> bool {
+        matches!(
+            self.invocation,
+            Invocation::Read {
+                mode: ReadMode::Stale,
+                ..
+            }
+        )
+    }
+
+    /// Returns the position at which the client received a success or failure response, if it has.
+    pub fn returned(&self) -> Option<Moment> {
+        match self.status {
+            OperationStatus::Completed { at, .. } | OperationStatus::Failed { at, .. } => Some(at),
+            OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
+        }
+    }
+
+    /// Returns the position at which the client received a response or gave up, if it has.
+    pub fn ended(&self) -> Option<Moment> {
+        match self.status {
+            OperationStatus::Pending => None,
+            OperationStatus::Completed { at, .. }
+            | OperationStatus::Abandoned { at }
+            | OperationStatus::Failed { at, .. } => Some(at),
+        }
+    }
+}
+
+/// The client operations of a run, in order of invocation.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    records: SlidingWindow<OperationRecord>,
+    /// Mapping from sequence number to operation number, for each client.
+    clients: Vec<SlidingWindow<u64>>,
+}
+
+impl History {
+    /// Returns the number of operations invoked, including evicted ones.
+    pub fn len(&self) -> u64 {
+        self.records.end()
+    }
+
+    /// Returns whether no operation has been invoked.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Returns the number of old operations that have been evicted.
+    pub fn evicted(&self) -> u64 {
+        self.records.start()
+    }
+
+    /// Returns the operation with the given number, or `None` if it was evicted or does not exist.
+    pub fn get(&self, number: u64) -> Option<&OperationRecord> {
+        self.records.get(number)
+    }
+
+    /// Returns the retained operations in order of invocation.
+    pub fn records(&self) -> impl Iterator<Item = &OperationRecord> {
+        self.records.iter()
+    }
+
+    /// Looks up an operation by client and sequence number.
+    pub fn get_by_sequence(&self, client: ClientId, sequence: u64) -> Option<&OperationRecord> {
+        self.get(self.number_of(client, sequence)?)
+    }
+
+    fn number_of(&self, client: ClientId, sequence: u64) -> Option<u64> {
+        let client = self.clients.get(client.0 as usize)?;
+        client.get(sequence.checked_sub(1)?).copied()
+    }
+
+    /// Records the invocation of an operation and returns its number.
+    pub(crate) fn begin(
+        &mut self,
+        client: ClientId,
+        invocation: &Invocation,
+        now: Moment,
+        min_version: Index,
+        must_follow: Index,
+    ) -> u64 {
+        let number = self.records.end();
+        let slot = client.0 as usize;
+        if self.clients.len() <= slot {
+            self.clients.resize_with(slot + 1, SlidingWindow::default);
+        }
+        // Clients invoke operations in sequence order, so this only ever appends.
+        while self.clients[slot].end() < invocation.sequence() {
+            self.clients[slot].push(number);
+        }
+        self.records.push(OperationRecord {
+            number,
+            client,
+            invocation: invocation.clone(),
+            invoked: now,
+            contacted: ContactedServers::default(),
+            effect: None,
+            status: OperationStatus::Pending,
+            min_version,
+            must_follow,
+        });
+        number
+    }
+
+    /// Records an attempt sent to `server`.
+    pub(crate) fn record_attempt(&mut self, number: u64, server: ServerId) {
+        if let Some(record) = self.records.get_mut(number) {
+            record.contacted.push(server);
+        }
+    }
+
+    /// Records the first application of a command. Returns `false` if the history has no matching
+    /// invocation.
+    pub(crate) fn record_effect(&mut self, command: &Command, effect: CommandEffect) -> bool {
+        let number = self.number_of(command.client(), command.sequence());
+        match number.and_then(|number| self.records.get_mut(number)) {
+            Some(record) => {
+                record.effect = Some(effect);
+                true
+            }
+            None => false,
+        }
+    }
+
+    /// Forgets the effects of all entries after index `kept`.
+    pub(crate) fn discard_after(&mut self, kept: Index) {
+        for number in self.records.start()..self.records.end() {
+            if let Some(record) = self.records.get_mut(number) {
+                record.effect.take_if(|effect| effect.index > kept);
+                record.must_follow = record.must_follow.min(kept);
+            }
+        }
+    }
+
+    /// Sets the final status of an operation.
+    pub(crate) fn set_status(&mut self, number: u64, status: OperationStatus) {
+        if let Some(record) = self.records.get_mut(number) {
+            record.status = status;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keeps_the_most_recently_contacted_servers() {
+        let mut contacted = ContactedServers::default();
+        for server in 1..=8 {
+            contacted.push(ServerId(server));
+        }
+        assert_eq!(contacted.count(), 8);
+        assert!(contacted.servers().map(|id| id.0).eq(3..=8));
+    }
+}

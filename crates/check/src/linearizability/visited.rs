@@ -1,0 +1,145 @@
+//! Remembers the states that the linearizability search has visited, so that it explores none
+//! twice. A state consists of the operations ordered so far and the register value that they
+//! produce.
+//!
+//! The bit set of completed operations is stored without its leading all-ones words, and both sets
+//! without their trailing zero words. The size of a state therefore depends on the number of
+//! unresolved operations, not on the length of the history. States are compared in full, so hash
+//! collisions cannot affect the result.
+
+use raftworks_sim::digest::{avalanche, mix};
+
+use super::RegisterValue;
+
+/// Hash set with linear probing, whose variable-length keys are stored back to back in `words`.
+#[derive(Clone, Debug)]
+pub(super) struct VisitedStates {
+    words: Vec<u64>,
+    /// Offset of each key in `words` plus one, or 0 for an empty slot. The length is a power of
+    /// two.
+    table: Vec<u32>,
+    count: usize,
+    key: Vec<u64>,
+}
+
+impl VisitedStates {
+    pub(super) fn new() -> VisitedStates {
+        VisitedStates {
+            words: Vec::new(),
+            table: vec![0; 64],
+            count: 0,
+            key: Vec::new(),
+        }
+    }
+
+    /// Inserts a state and returns whether it is new.
+    pub(super) fn insert(
+        &mut self,
+        completed: &[u64],
+        pending: &[u64],
+        value: RegisterValue,
+    ) -> bool {
+        self.make_key(completed, pending, value);
+        if self.count * 2 >= self.table.len() {
+            self.grow();
+        }
+        let mask = self.table.len() - 1;
+        let mut slot = hash(&self.key) as usize & mask;
+        loop {
+            match self.table[slot] {
+                0 => break,
+                start if self.key_at(start) == self.key => return false,
+                _ => slot = (slot + 1) & mask,
+            }
+        }
+        self.table[slot] = self.words.len() as u32 + 1;
+        self.words.extend_from_slice(&self.key);
+        self.count += 1;
+        true
+    }
+
+    /// Encodes a state into `self.key`: two header words with the value and lengths, then both
+    /// trimmed bit sets.
+    fn make_key(&mut self, completed: &[u64], pending: &[u64], value: RegisterValue) {
+        let full = completed
+            .iter()
+            .take_while(|&&word| word == u64::MAX)
+            .count();
+        let completed = trimmed(&completed[full..]);
+        let pending = trimmed(pending);
+        self.key.clear();
+        self.key.push(u64::from(value) | (full as u64) << 32);
+        self.key
+            .push(completed.len() as u64 | (pending.len() as u64) << 32);
+        self.key.extend_from_slice(completed);
+        self.key.extend_from_slice(pending);
+    }
+
+    fn key_at(&self, start: u32) -> &[u64] {
+        let start = start as usize - 1;
+        let lengths = self.words[start + 1];
+        let length = 2 + (lengths & 0xFFFF_FFFF) as usize + (lengths >> 32) as usize;
+        &self.words[start..start + length]
+    }
+
+    fn grow(&mut self) {
+        let old = std::mem::take(&mut self.table);
+        self.table = vec![0; old.len() * 2];
+        let mask = self.table.len() - 1;
+        for start in old.into_iter().filter(|&start| start != 0) {
+            let mut slot = hash(self.key_at(start)) as usize & mask;
+            while self.table[slot] != 0 {
+                slot = (slot + 1) & mask;
+            }
+            self.table[slot] = start;
+        }
+    }
+}
+
+/// Strips trailing zero words.
+fn trimmed(words: &[u64]) -> &[u64] {
+    let used = words.iter().rposition(|&word| word != 0);
+    &words[..used.map_or(0, |last| last + 1)]
+}
+
+fn hash(key: &[u64]) -> u64 {
+    avalanche(key.iter().fold(0x9E37_79B9, |hash, &word| mix(hash, word)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn state_is_new_only_on_first_insert() {
+        let mut visited = VisitedStates::new();
+        let full = u64::MAX;
+        let sets: [(&[u64], &[u64], RegisterValue); 8] = [
+            (&[], &[], 0),
+            (&[], &[], 1),
+            (&[1], &[], 0),
+            (&[], &[1], 0),
+            (&[full, 1], &[], 0),
+            (&[full, full], &[], 0),
+            (&[0, 1], &[], 0),
+            (&[full, 0, 1], &[5], 0),
+        ];
+        for (completed, pending, value) in sets {
+            assert!(
+                visited.insert(completed, pending, value),
+                "{completed:?} {pending:?}"
+            );
+            assert!(!visited.insert(completed, pending, value));
+        }
+        assert!(
+            !visited.insert(&[1, 0, 0], &[0], 0),
+            "empty words do not matter"
+        );
+        for n in 2..5_000_u64 {
+            assert!(visited.insert(&[full, n << 1], &[], 3));
+        }
+        for n in 2..5_000_u64 {
+            assert!(!visited.insert(&[full, n << 1], &[], 3));
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! Computes how long the liveness check waits for a cluster to recover after faults are repaired.
+//! The limits are derived from the cluster's settings.
+//!
+//! Suppose that election timeouts are uniform between T and T', that an election takes w, and that
+//! n servers are healed. A rival times out during an election with probability at most
+//! (n-1)·w/(T'-T). The limit allows enough rounds of length T' that all of them fail with a
+//! probability of at most one in a billion.
+//!
+//! This treats rounds as independent, which holds when the candidates request votes from each
+//! other. After a membership change, one candidate may not know another as a voter. It can then
+//! stay a term ahead in every round, and the other wins only when its own timeout is the shorter
+//! one.
+
+use raftworks_core::{Backoff, Config, ServerId};
+use raftworks_sim::{
+    ApplyLatency, ClusterSettings, DelayDistribution, HealedQuorum, ResourceLimit,
+};
+
+/// Accepted probability that a correct cluster misses the limit, in parts per 10^18.
+const FALSE_ALARM_PROBABILITY: u128 = 1_000_000_000;
+const PROBABILITY_SCALE: u128 = 1_000_000_000_000_000_000;
+const MILLION: u64 = raftworks_sim::rng::MILLION as u64;
+
+/// Maximum factor by which exponential backoff multiplies a timeout.
+const MAX_BACKOFF_FACTOR: u64 = 64;
+
+/// Time limits for the liveness requirements, in microseconds.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LivenessBounds {
+    /// Maximum time from healing until the whole healed quorum acknowledges a leader.
+    pub leader_us: u64,
+    /// Time after which an acknowledged leader is established: every election that began earlier has
+    /// ended, so it must not be disrupted any more.
+    pub established_us: u64,
+    /// Minimum time for which that leader must remain leader.
+    pub stable_leader_us: u64,
+    /// Maximum time from a client's request to its response.
+    pub response_us: u64,
+    /// Maximum time from acknowledging the leader until all healed servers have applied the entries
+    /// it had then.
+    pub convergence_us: u64,
+}
+
+impl LivenessBounds {
+    /// Computes the limits for a healed quorum. Returns `None` if the settings do not guarantee
+    /// recovery.
+    pub fn compute(
+        settings: &ClusterSettings,
+        healed: &HealedQuorum,
+        lag: &ReplicationLag,
+    ) -> Option<LivenessBounds> {
+        if lag.asymmetric_candidates && !settings.options.overrides.is_empty() {
+            return None;
+        }
+        if !log_has_room(settings) {
+            return None;
+        }
+        let settings = &worst_case(settings, &healed.servers)?;
+        let timeout = settings.election_timeout;
+        let hop_us = 2 * healed.max_latency_us;
+        let rivals = healed.servers.len() as u64 - 1;
+        let (spread_us, longest_us) = timeout_spread_and_max(settings);
+        let window_us = 2 * hop_us * (1 + u64::from(settings.options.pre_vote));
+        if rivals > 0 && spread_us <= rivals * window_us {
+            return None;
+        }
+        let failing_ppm = (rivals * window_us * MILLION)
+            .checked_div(spread_us)
+            .unwrap_or(0);
+        let failing_ppm = if lag.asymmetric_candidates {
+            failing_ppm.max(MILLION - follower_first_ppm(settings))
+        } else {
+            failing_ppm
+        };
+        if failing_ppm >= MILLION {
+            return None;
+        }
+        let rounds = rounds_for(failing_ppm);
+        let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
+        // An old leader may first have to notice that it has lost its quorum, and a restarted
+        // server must wait out its lease.
+        let start_us = 2 * timeout.max_us;
+        let steps = lag.entries + lag.snapshot_chunks + 16;
+        let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
+        // A server may load three snapshots: its own, one that was in flight, and the leader's
+        // latest.
+        let load_us = 3 * load_us;
+        let step_us = 2 * hop_us + settings.heartbeat_us + apply_us;
+        let max_attempts: u64 = settings.servers * 2;
+        let client_timeouts = settings.clients.iter().map(|client| client.timeout_us);
+        let max_latency_us = settings.link.latency.max_us;
+        Some(LivenessBounds {
+            leader_us: start_us + rounds * round_us,
+            // One heartbeat may come too late to stop a follower's timer, and the next one reveals
+            // the follower's higher term.
+            established_us: 2 * settings.heartbeat_us + 8 * hop_us,
+            stable_leader_us: 2 * timeout.max_us,
+            response_us: max_attempts * client_timeouts.max().unwrap_or(0)
+                + 16 * max_latency_us
+                + timeout.max_us
+                // The client's entry may have to wait until the slowest follower has caught up.
+                + steps * step_us
+                + load_us,
+            convergence_us: timeout.max_us + steps * step_us + load_us,
+        })
+    }
+}
+
+/// Returns whether a snapshot always compacts the log before it reaches its limit.
+fn log_has_room(settings: &ClusterSettings) -> bool {
+    let Some(limit) = settings.limit_override(ResourceLimit::LogEntries) else {
+        return true;
+    };
+    let options = &settings.options;
+    let longest = |every: u64| every.saturating_add(options.trailing);
+    options.snapshot_every.is_some_and(|it| longest(it) < limit)
+}
+
+/// Merges the per-server settings of the healed quorum into a worst case, with the longest election
+/// timeout and the narrowest range.
+///
+/// Returns `None` if one server's heartbeat interval is not below another's minimum election
+/// timeout.
+fn worst_case(settings: &ClusterSettings, quorum: &[ServerId]) -> Option<ClusterSettings> {
+    let configs: Vec<Config> = quorum
+        .iter()
+        .map(|&id| settings.server_config(id))
+        .collect();
+    let all = || configs.iter();
+    let longest = all().map(|config| config.election_timeout_max_us).max()?;
+    let spread = |config: &Config| config.election_timeout_max_us - config.election_timeout_min_us;
+    let narrowest = all().map(spread).min()?;
+    let heartbeat_us = all().map(|config| config.heartbeat_interval_us).max()?;
+    let min_timeout_us = all().map(|config| config.election_timeout_min_us).min()?;
+    let mut worst_case = settings.clone();
+    worst_case.election_timeout = DelayDistribution::between(longest - narrowest, longest);
+    worst_case.heartbeat_us = heartbeat_us;
+    worst_case.options.pre_vote = all().any(|config| config.pre_vote);
+    let latencies = || quorum.iter().map(|&id| settings.server_apply_latency(id));
+    worst_case.options.apply_latency = ApplyLatency {
+        apply_us: latencies().map(|latency| latency.apply_us).max()?,
+        load_us: latencies().map(|latency| latency.load_us).max()?,
+    };
+    (heartbeat_us < min_timeout_us).then_some(worst_case)
+}
+
+/// Replication lag of the slowest server in the healed quorum.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ReplicationLag {
+    /// Number of entries to catch up on, assuming one entry per message.
+    pub entries: u64,
+    /// Number of chunks in a snapshot of the state machine.
+    pub snapshot_chunks: u64,
+    /// Whether one healed server can start elections without requesting a vote from another that
+    /// can also campaign.
+    pub asymmetric_candidates: bool,
+}
+
+/// Returns the narrowest range and the maximum of the follower and candidate timeouts, in
+/// microseconds.
+fn timeout_spread_and_max(settings: &ClusterSettings) -> (u64, u64) {
+    let timeout = settings.election_timeout;
+    let (low, high, backoff_factor) = match settings.options.backoff {
+        Backoff::Redraw => (timeout.min_us, timeout.max_us, 1),
+        Backoff::Exponential => (timeout.min_us, timeout.max_us, MAX_BACKOFF_FACTOR),
+        Backoff::CandidateRange { min_us, max_us } => (min_us, max_us, 1),
+        Backoff::Both { min_us, max_us } => (min_us, max_us, MAX_BACKOFF_FACTOR),
+    };
+    let spread = (high - low).min(timeout.max_us - timeout.min_us);
+    (spread, high * backoff_factor)
+}
+
+/// Returns the probability that a follower's timeout is shorter than a candidate's, in parts per
+/// million.
+fn follower_first_ppm(settings: &ClusterSettings) -> u64 {
+    const SAMPLES: u64 = 64;
+    let timeout = settings.election_timeout;
+    let (low, high) = match settings.options.backoff {
+        Backoff::CandidateRange { min_us, max_us } | Backoff::Both { min_us, max_us } => {
+            (min_us, max_us)
+        }
+        Backoff::Redraw | Backoff::Exponential => (timeout.min_us, timeout.max_us),
+    };
+    let width = (high - low).max(1);
+    let sum: u64 = (0..SAMPLES)
+        .map(|sample| {
+            let spread = timeout.max_us - timeout.min_us;
+            let follower_us = timeout.min_us + spread * (2 * sample + 1) / (2 * SAMPLES);
+            high.saturating_sub(follower_us).min(width) * MILLION / width
+        })
+        .sum();
+    sum / SAMPLES
+}
+
+/// Returns the number of rounds needed for the probability that all of them fail to drop to one in
+/// a billion.
+fn rounds_for(failing_ppm: u64) -> u64 {
+    let mut all_fail = PROBABILITY_SCALE;
+    let mut rounds = 0;
+    while all_fail > FALSE_ALARM_PROBABILITY {
+        all_fail = all_fail * u128::from(failing_ppm) / u128::from(MILLION);
+        rounds += 1;
+    }
+    rounds
+}

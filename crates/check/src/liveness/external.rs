@@ -1,0 +1,276 @@
+//! Checks that an external implementation recovers once its faults have ended.
+//!
+//! Another library may lack PreVote, CheckQuorum or a no-op entry, and may ignore a request without
+//! a reply. The check therefore asks only for what any Raft can do. By one generous deadline, there
+//! must be a leader, the pending writes must have completed, and the members must have caught up.
+//!
+//! Nothing is required in three cases in which Raft itself promises nothing:
+//!
+//! - The healthy servers are not fully connected, or a faulty one can still send to them.
+//! - Some servers are faulty, and the healthy ones are not a quorum of one agreed configuration.
+//! - A removed server keeps disrupting the others (dissertation §4.2.3).
+
+use raftworks_core::{Index, Role, ServerId, Term, Time};
+use raftworks_sim::{Client, DiskState, Host, Invocation, PendingOperation, World};
+
+use super::{LivenessFailure, LivenessRequirement, LivenessVerdict, RequirementResult};
+
+/// The number of maximum election timeouts that a cluster gets to elect a leader.
+const ELECTION_ROUNDS: u64 = 30;
+
+/// The liveness check for one stretch of a recovery phase without further actions.
+#[derive(Clone, Debug)]
+pub(super) struct ExternalLiveness {
+    since: Time,
+    limit_us: u64,
+    healthy: Vec<ServerId>,
+    /// The sequence number of each client's latest operation at the start.
+    sequences: Vec<u64>,
+    /// The last time at which a quorum followed a leader.
+    led_at: Option<Time>,
+    /// The time by which the writes had completed, and the leader's applied index then.
+    written: Option<(Time, Index)>,
+    highest_term: Term,
+    /// The last time at which a removed server started an election.
+    disrupted_at: Option<Time>,
+    verdict: Option<LivenessVerdict>,
+}
+
+impl ExternalLiveness {
+    /// Starts the check, or returns `None` if the recovery phase has not begun.
+    pub(super) fn new(world: &World) -> Option<ExternalLiveness> {
+        let healthy = healthy_group(world, &world.healed_quorum()?.servers);
+        let mut check = ExternalLiveness {
+            since: world.now(),
+            limit_us: limit_us(world),
+            healthy,
+            sequences: world.clients().iter().map(|it| it.sequence).collect(),
+            led_at: None,
+            written: None,
+            highest_term: Term(0),
+            disrupted_at: None,
+            verdict: None,
+        };
+        if !check.is_guaranteed(world) {
+            check.decide(Vec::new());
+        }
+        Some(check)
+    }
+
+    pub(super) fn verdict(&self) -> Option<&LivenessVerdict> {
+        self.verdict.as_ref()
+    }
+
+    /// Inspects the cluster after an event.
+    pub(super) fn observe(&mut self, world: &World) {
+        if self.verdict.is_some() {
+            return;
+        }
+        let now = world.now();
+        self.watch_for_disruption(world);
+        if let Some(leader) = self.leader(world) {
+            self.led_at = Some(now);
+            if self.written.is_none() && !self.has_pending_write(world) {
+                self.written = Some((now, leader.node().last_applied()));
+            }
+            if let Some((written_at, index)) = self.written
+                && self.laggards(world, leader, index).next().is_none()
+            {
+                return self.decide(vec![
+                    met(LivenessRequirement::Leader, written_at),
+                    met(LivenessRequirement::Responses, written_at),
+                    met(LivenessRequirement::Convergence, now),
+                ]);
+            }
+        }
+        if now > self.since.after_us(self.limit_us) {
+            let is_excused = self.is_recent(self.disrupted_at) || !self.is_guaranteed(world);
+            let missed = (!is_excused).then(|| self.missed_requirement(world));
+            self.decide(missed.into_iter().collect());
+        }
+    }
+
+    fn hosts<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Host> {
+        self.healthy.iter().filter_map(|&id| world.host(id))
+    }
+
+    fn is_guaranteed(&self, world: &World) -> bool {
+        let reports_status = world.capabilities().is_some_and(|it| it.reports_status);
+        let is_randomized = self.hosts(world).all(|host| {
+            let config = host.node().config();
+            2 * config.election_timeout_max_us >= 3 * config.election_timeout_min_us
+        });
+        let is_whole = self.healthy.len() == world.hosts().len();
+        reports_status && is_randomized && (is_whole || self.is_agreed_quorum(world))
+    }
+
+    fn is_agreed_quorum(&self, world: &World) -> bool {
+        let configurations = self.hosts(world).map(|host| host.node().configuration());
+        let mut joined = configurations.filter(|it| it.members().is_some());
+        joined.next().is_some_and(|first| {
+            first.missing(|id| self.healthy.contains(&id)).is_empty()
+                && joined.all(|other| other == first)
+        })
+    }
+
+    /// Returns the healthy leader whose term a quorum of healthy servers shares.
+    fn leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
+        let hosts = self.healthy.iter().filter_map(|&id| world.host(id));
+        let leaders = hosts.filter(|host| host.is_leader());
+        let leader = leaders.max_by_key(|host| host.node().term())?;
+        let follows = |id| {
+            self.hosts(world)
+                .any(|host| host.id() == id && host.node().term() == leader.node().term())
+        };
+        let missing = leader.node().configuration().missing(follows);
+        missing.is_empty().then_some(leader)
+    }
+
+    /// Returns whether a write from before the start is pending. Reads do not count, because a
+    /// leader without a no-op entry cannot serve them until the next write.
+    fn has_pending_write(&self, world: &World) -> bool {
+        let is_waiting = |(client, &latest): (&Client, &u64)| {
+            let is_old_write = |operation: &PendingOperation| {
+                matches!(operation.invocation, Invocation::Command(_))
+                    && operation.invocation.sequence() <= latest
+            };
+            client.settings().colocated_with.is_none()
+                && client.in_flight().iter().any(is_old_write)
+        };
+        world.clients().iter().zip(&self.sequences).any(is_waiting)
+    }
+
+    /// Returns the healthy members of the leader's configuration that have not applied `index`.
+    fn laggards<'a>(
+        &'a self,
+        world: &'a World,
+        leader: &'a Host,
+        index: Index,
+    ) -> impl Iterator<Item = &'a Host> {
+        self.hosts(world).filter(move |host| {
+            leader.node().configuration().contains(host.id()) && host.node().last_applied() < index
+        })
+    }
+
+    /// Notes an election by a server that others, who adopt its terms, do not count as a voter.
+    fn watch_for_disruption(&mut self, world: &World) {
+        let is_new_candidate = |host: &&Host| {
+            host.node().role() == Role::Candidate && host.node().term() > self.highest_term
+        };
+        let Some(candidate) = self.hosts(world).find(is_new_candidate) else {
+            return;
+        };
+        let (id, term) = (candidate.id(), candidate.node().term());
+        let is_disrupted = self.hosts(world).map(Host::node).any(|other| {
+            let configuration = other.configuration();
+            other.term().0 + 1 >= term.0
+                && configuration.members().is_some()
+                && !configuration.is_voter(id)
+        });
+        self.highest_term = term;
+        if is_disrupted {
+            self.disrupted_at = Some(world.now());
+        }
+    }
+
+    /// Returns whether `time` is in the second half of the time limit.
+    fn is_recent(&self, time: Option<Time>) -> bool {
+        time > Some(self.since.after_us(self.limit_us / 2))
+    }
+
+    fn missed_requirement(&self, world: &World) -> RequirementResult {
+        let (requirement, failure) = match self.written {
+            _ if !self.is_recent(self.led_at) => {
+                let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
+                let failure = LivenessFailure::Leader {
+                    within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
+                    returns: None,
+                    roles: self.hosts(world).map(role).collect(),
+                };
+                (LivenessRequirement::Leader, failure)
+            }
+            None => {
+                let (since, within_us) = (self.since, self.limit_us);
+                let failure = LivenessFailure::Responses { since, within_us };
+                (LivenessRequirement::Responses, failure)
+            }
+            Some((_, last)) => {
+                let applied = |host: &Host| (host.id(), host.node().last_applied());
+                let applied = self.hosts(world).map(applied).collect();
+                let failure = LivenessFailure::Convergence { last, applied };
+                (LivenessRequirement::Convergence, failure)
+            }
+        };
+        RequirementResult {
+            requirement,
+            met_at: None,
+            failure: Some(failure),
+        }
+    }
+
+    /// Ends the check. Without any results, nothing was required.
+    fn decide(&mut self, results: Vec<RequirementResult>) {
+        self.verdict = Some(LivenessVerdict {
+            since: self.since,
+            quorum: self.healthy.clone(),
+            guaranteed: !results.is_empty(),
+            results,
+        });
+    }
+}
+
+fn met(requirement: LivenessRequirement, time: Time) -> RequirementResult {
+    RequirementResult {
+        requirement,
+        met_at: Some(time),
+        failure: None,
+    }
+}
+
+/// Returns the largest group of `healed` servers that run with healthy disks, are fully connected
+/// and receive from no other server. It is empty if there is no such group.
+fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
+    let running = || world.hosts().iter().filter(|host| host.is_running());
+    let senders_to = |to: ServerId| -> Vec<ServerId> {
+        let can_send = |&from: &ServerId| world.link(from, to).is_none_or(|link| !link.cut);
+        running().map(Host::id).filter(can_send).collect()
+    };
+    let is_healthy = |id: ServerId| {
+        let disk = world.host(id).map(Host::disk);
+        healed.contains(&id)
+            && disk.is_some_and(|it| it.state() == DiskState::Healthy && it.latency().is_none())
+    };
+    let groups = running().map(|host| senders_to(host.id()));
+    groups
+        .filter(|group| {
+            group
+                .iter()
+                .all(|&id| is_healthy(id) && senders_to(id) == *group)
+        })
+        .max_by_key(Vec::len)
+        .unwrap_or_default()
+}
+
+/// Returns the time limit. It allows for many split votes, a client that tries every server twice,
+/// and a leader that probes and then sends only one entry per heartbeat.
+fn limit_us(world: &World) -> u64 {
+    let nodes = || world.hosts().iter().map(Host::node);
+    let timeout_us = nodes().map(|it| it.config().election_timeout_max_us).max();
+    let heartbeat_us = nodes().map(|it| it.config().heartbeat_interval_us).max();
+    let reported = nodes().filter_map(|node| node.external());
+    let entries = reported
+        .map(|it| it.status.last_index.max(it.commit.0))
+        .max();
+    let clients = world.clients().iter();
+    let retry_us = clients.map(|it| it.settings().timeout_us).max();
+    let allowances = [
+        (Some(ELECTION_ROUNDS), timeout_us),
+        (Some(2 * world.hosts().len() as u64), retry_us),
+        // The number of entries is the node's own claim, so it must not make the check endless.
+        (entries.map(|count| 2 * count.min(10_000)), heartbeat_us),
+    ];
+    let allowances = allowances.into_iter();
+    allowances
+        .filter_map(|(count, us)| Some(count? * us?))
+        .sum()
+}

@@ -1,0 +1,170 @@
+//! Decides whether a cluster's options guarantee progress under the faults that currently exist.
+//!
+//! After `settle all`, every link is either fast or cut, and every server is either fast, stopped or
+//! has a faulty disk. Progress is guaranteed in two cases:
+//!
+//! - **Clean partition.** A group of running servers is fully connected, no other server can send to
+//!   it, and its members with healthy disks form a quorum. Any other member must be a follower
+//!   with a stuck disk, which can never become leader because it cannot persist its vote.
+//! - **Partial connectivity.** Some quorum is fully connected, and every running server has a healthy
+//!   disk, PreVote and CheckQuorum. The other links are arbitrary (dissertation §6.2 and §9.6).
+//!
+//! For example, if only the link between servers 1 and 3 of three is cut, servers 1 and 2 are a
+//! fully connected quorum. Server 3 can still send to server 2, so the second case applies.
+
+use raftworks_core::{Members, Role, ServerId};
+use raftworks_sim::{DiskState, HealedQuorum, Host, ResourceLimit, World};
+
+/// Number of servers whose subsets are searched for a fully connected quorum. Further servers are
+/// always included.
+const MAX_SEARCHED_SERVERS: usize = 10;
+
+/// The servers that must make progress, and the faults that they must tolerate.
+#[derive(Clone, Debug)]
+pub(super) struct Guarantee {
+    /// The servers without a fault of their own. Some links between them may be cut.
+    pub(super) healthy: HealedQuorum,
+    /// The followers that are connected to the healthy servers but have a stuck disk.
+    pub(super) stuck_disks: Vec<ServerId>,
+    /// Whether no fault can legitimately depose an established leader.
+    pub(super) keeps_leader: bool,
+}
+
+impl Guarantee {
+    /// Returns the guarantee in the recovery phase that `healed` started, or `None` if there is none.
+    pub(super) fn of(world: &World, healed: &HealedQuorum) -> Option<Guarantee> {
+        let running = world.hosts().iter().filter(|host| host.is_running());
+        let running: Vec<ServerId> = running.map(Host::id).collect();
+        let (servers, stuck_disks) = if healed.whole_cluster {
+            let active = world.active_configurations();
+            clean_partition(world, &running, &active).or_else(|| {
+                tolerates_partial_connectivity(world, &running, &active)
+                    .then(|| (running.clone(), Vec::new()))
+            })?
+        } else {
+            (healed.servers.clone(), Vec::new())
+        };
+        // A server that was not healed may send a higher term arbitrarily late, and a rate limit may
+        // drop heartbeats.
+        let rate_limit = world
+            .settings()
+            .limit_override(ResourceLimit::MessagesPerSecond);
+        let is_shielded = healed.whole_cluster || is_closed(world, &servers, &running);
+        Some(Guarantee {
+            keeps_leader: is_shielded && rate_limit.is_none(),
+            healthy: HealedQuorum {
+                since: world.now(),
+                servers,
+                ..*healed
+            },
+            stuck_disks,
+        })
+    }
+
+    /// Returns the healthy members of `leader`'s configuration that are connected to it, including
+    /// the leader itself.
+    pub(super) fn followers<'a>(
+        &'a self,
+        world: &'a World,
+        leader: &'a Host,
+    ) -> impl Iterator<Item = &'a Host> + Clone {
+        let ids = self.healthy.servers.iter().copied();
+        ids.filter(|&id| leader.node().configuration().contains(id))
+            .filter(|&id| are_connected(world, leader.id(), id))
+            .filter_map(|id| world.host(id))
+    }
+
+    /// Returns whether `leader` is healthy, and all of its [followers](Guarantee::followers), which
+    /// must form a quorum, follow it.
+    pub(super) fn acknowledges(&self, world: &World, leader: &Host) -> bool {
+        if !leader.is_leader() || !self.healthy.servers.contains(&leader.id()) {
+            return false;
+        }
+        let configuration = leader.node().configuration();
+        let follows = |host: &Host| is_following(host, leader);
+        let mut followers = self.followers(world, leader);
+        let reaches = |id| followers.clone().any(|host| host.id() == id);
+        let commits = configuration.quorum_index(|id| raftworks_core::Index(reaches(id).into()));
+        commits.0 > 0 && followers.all(follows)
+    }
+}
+
+/// Returns whether `host` is in the term of `leader` and recognizes it.
+pub(super) fn is_following(host: &Host, leader: &Host) -> bool {
+    host.node().term() == leader.node().term() && host.node().leader() == Some(leader.id())
+}
+
+pub(super) fn can_send(world: &World, from: ServerId, to: ServerId) -> bool {
+    world
+        .link(from, to)
+        .is_none_or(|link| !link.is_cut(world.now()))
+}
+
+fn are_connected(world: &World, a: ServerId, b: ServerId) -> bool {
+    can_send(world, a, b) && can_send(world, b, a)
+}
+
+pub(super) fn is_fully_connected(world: &World, group: &[ServerId]) -> bool {
+    let reaches_all = |&from: &ServerId| group.iter().all(|&to| can_send(world, from, to));
+    group.iter().all(reaches_all)
+}
+
+/// Returns whether no running server outside `group` can send to it.
+fn is_closed(world: &World, group: &[ServerId], running: &[ServerId]) -> bool {
+    let mut outside = running.iter().filter(|id| !group.contains(id));
+    outside.all(|&from| group.iter().all(|&to| !can_send(world, from, to)))
+}
+
+/// Finds a group that is cleanly partitioned from the rest and can make progress. Returns its
+/// members with healthy disks and those with stuck ones.
+fn clean_partition(
+    world: &World,
+    running: &[ServerId],
+    active: &[Members],
+) -> Option<(Vec<ServerId>, Vec<ServerId>)> {
+    running.iter().find_map(|&member| {
+        let mut group = running.to_vec();
+        group.retain(|&id| can_send(world, id, member));
+        if !is_fully_connected(world, &group) || !is_closed(world, &group, running) {
+            return None;
+        }
+        let (healthy, faulty): (Vec<ServerId>, Vec<ServerId>) = group
+            .iter()
+            .partition(|&&id| world.host(id).is_some_and(has_healthy_disk));
+        let mut hosts = faulty.iter().filter_map(|&id| world.host(id));
+        let is_tolerated = hosts.all(is_stuck_follower);
+        (is_tolerated && world.can_make_progress(&healthy, active)).then_some((healthy, faulty))
+    })
+}
+
+fn has_healthy_disk(host: &Host) -> bool {
+    host.disk().state() == DiskState::Healthy && host.disk().latency().is_none()
+}
+
+/// Returns whether `host` has a faulty disk that also keeps it from becoming leader. With any other
+/// faulty disk, a server can lead without completing a client's write.
+fn is_stuck_follower(host: &Host) -> bool {
+    host.disk().state() == DiskState::Stuck && host.node().role() == Role::Follower
+}
+
+fn tolerates_partial_connectivity(world: &World, running: &[ServerId], active: &[Members]) -> bool {
+    let mut hosts = running.iter().filter_map(|&id| world.host(id));
+    let is_protected = hosts.all(|host| {
+        let config = host.node().config();
+        config.pre_vote && config.check_quorum && has_healthy_disk(host)
+    });
+    // Otherwise a server could keep winning elections without ever reaching a commit quorum.
+    let winners_commit = active.iter().all(|members| {
+        let quorums = members.quorums();
+        quorums.commit <= quorums.election
+    });
+    let mut exclusions = 0..1_u32 << running.len().min(MAX_SEARCHED_SERVERS);
+    is_protected
+        && winners_commit
+        && exclusions.any(|excluded| {
+            let is_included = |bit| excluded.checked_shr(bit).is_none_or(|bits| bits & 1 == 0);
+            let group = running.iter().zip(0..).filter(|(_, bit)| is_included(*bit));
+            let group: Vec<ServerId> = group.map(|(&id, _)| id).collect();
+            is_fully_connected(world, &group) && world.can_make_progress(&group, active)
+        })
+}

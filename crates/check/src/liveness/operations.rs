@@ -1,0 +1,380 @@
+//! Checks that a recovered cluster is fully usable, by operating a copy of it.
+//!
+//! Busy clients hide many faults: their next request repairs a lost message, and their retries route
+//! around a server that is stuck. The copy therefore stops its clients. It must then keep its leader,
+//! bring every follower up to date, and complete each [`Operation`] at the first attempt.
+//!
+//! The resource limits of the copy are lowered to one. An idle cluster uses none of its budgets, so
+//! this is harmless unless a budget has leaked.
+
+use raftworks_core::{Index, Quorums, ServerId, Term};
+use raftworks_sim::host::host_index;
+use raftworks_sim::rng::MILLION;
+use raftworks_sim::{
+    Action, Author, ClientId, Effect, EventKind, Host, MemberChange, MemberSettings, ReadMode,
+    ResourceLimit, Selector, Setting, World,
+};
+
+use super::guarantee::{Guarantee, can_send, is_following, is_fully_connected};
+use super::{LivenessFailure, Operation};
+
+/// Limits on resources that an idle cluster does not use.
+const BUDGETS: [ResourceLimit; 3] = [
+    ResourceLimit::UncommittedEntries,
+    ResourceLimit::UncommittedBytes,
+    ResourceLimit::InFlightBytes,
+];
+
+/// Limits that can legitimately refuse a write in an idle cluster.
+const CAPACITIES: [ResourceLimit; 2] = [ResourceLimit::CommandBytes, ResourceLimit::LogEntries];
+
+/// Maximum time to wait for reads that started under an earlier read timeout.
+const MAX_READ_WAIT_US: u64 = 60_000_000;
+
+const KEY: &str = "probe";
+
+type Outcome = Result<(), LivenessFailure>;
+
+/// Operates a copy of `world`, in which `leader` is established. Allows `limit_us` for each operation.
+pub(super) fn check(world: &World, guarantee: &Guarantee, leader: &Host, limit_us: u64) -> Outcome {
+    let mut operator = Operator {
+        world: world.clone(),
+        guarantee,
+        leader: leader.id(),
+        term: leader.node().term(),
+        limit_us,
+    };
+    operator.quiesce()?;
+    operator.write()?;
+    operator.read()?;
+    operator.time_out_follower()?;
+    operator.change_members()?;
+    operator.abort_transfer()?;
+    operator.transfer()
+}
+
+struct Operator<'a> {
+    world: World,
+    guarantee: &'a Guarantee,
+    leader: ServerId,
+    term: Term,
+    limit_us: u64,
+}
+
+impl Operator<'_> {
+    /// Stops the clients, waits for the cluster to become idle, and lowers its limits.
+    fn quiesce(&mut self) -> Outcome {
+        self.act(Action::TakeOver);
+        // Never retry within the time limit, even after a refusal.
+        self.world.stop_clients(8 * self.limit_us);
+        let config = self.leader().node().config();
+        // Reads whose messages were lost stay pending until they time out.
+        let idle_us = config.election_timeout_max_us + config.read_timeout_us;
+        let end = self.world.now().after_us(idle_us);
+        while self.world.next_event_by(end, &mut ()).is_some() {
+            self.check_leader()?;
+        }
+        // A read keeps the deadline that it started with, even if the timeout was lowered since.
+        let end = end.after_us(MAX_READ_WAIT_US);
+        while self.has_pending_reads() && self.world.next_event_by(end, &mut ()).is_some() {
+            self.check_leader()?;
+        }
+        self.catch_up()?;
+        let budgets = BUDGETS.map(|limit| Setting::Limit(limit, 1));
+        let capacities = CAPACITIES.map(|limit| Setting::Limit(limit, u64::MAX));
+        let timeout = Setting::ReadTimeout(self.limit_us);
+        // The wait above does not cover the reads that a follower with a stuck disk forwards.
+        if self.guarantee.stuck_disks.is_empty() {
+            self.act(Action::Switch(Setting::Limit(ResourceLimit::Reads, 1)));
+        }
+        for setting in budgets.into_iter().chain(capacities).chain([timeout]) {
+            self.act(Action::Switch(setting));
+        }
+        Ok(())
+    }
+
+    fn has_pending_reads(&self) -> bool {
+        let mut followers = self.followers().into_iter();
+        followers.any(|id| self.host(id).node().pending_reads() > 0)
+    }
+
+    /// Waits until every follower has applied the leader's whole log, and the leader knows it.
+    fn catch_up(&mut self) -> Outcome {
+        for id in self.followers() {
+            self.wait_for(Operation::CatchUp(id), |operator| {
+                let leader = operator.leader().node();
+                let last = leader.log().last().index;
+                let progress = leader.follower(id);
+                operator.host(id).node().last_applied() == last
+                    && progress.is_none_or(|it| it.match_index == last)
+            })?;
+        }
+        Ok(())
+    }
+
+    fn write(&mut self) -> Outcome {
+        let write = Action::Write {
+            key: KEY.to_owned(),
+            value: self.world.events().to_string(),
+            to: Some(self.leader.into()),
+        };
+        self.request(Operation::Write(self.leader), write, |_| true)?;
+        self.catch_up()
+    }
+
+    /// Reads from every follower, and with the leader's lease.
+    fn read(&mut self) -> Outcome {
+        let config = self.leader().node().config();
+        let million = u64::from(MILLION);
+        let lease_us =
+            config.election_timeout_min_us * million / (million + config.max_clock_drift_ppm);
+        let renewal_us = config.heartbeat_interval_us + 4 * self.guarantee.healthy.max_latency_us;
+        let lease =
+            (config.lease_reads && renewal_us < lease_us).then_some((self.leader, ReadMode::Lease));
+        let readers = self.followers();
+        for (id, mode) in readers
+            .into_iter()
+            .map(|id| (id, ReadMode::Index))
+            .chain(lease)
+        {
+            let (key, to) = (KEY.to_owned(), Some(id.into()));
+            // A redirect does not count: the server must serve the read itself.
+            let is_served =
+                |effect: &Effect| matches!(effect, Effect::ReadAnswered { by, .. } if *by == id);
+            self.request(
+                Operation::Read(id),
+                Action::Read { key, mode, to },
+                is_served,
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Expires the election timer of a follower with PreVote, which must not depose the leader even
+    /// though its log is up to date.
+    fn time_out_follower(&mut self) -> Outcome {
+        let (followers, configuration) = (self.followers(), self.leader().node().configuration());
+        let is_outvoted = |&id: &ServerId| {
+            let supports = |other| Index((other != id && followers.contains(&other)).into());
+            // A server that has timed out no longer ignores the higher term of a removed server.
+            let has_higher_term = |host: &Host| {
+                host.is_running()
+                    && host.node().term() > self.term
+                    && can_send(&self.world, host.id(), id)
+            };
+            id != self.leader
+                && !self.world.hosts().iter().any(has_higher_term)
+                && self.host(id).node().config().pre_vote
+                && configuration.quorum_index(supports) > Index::ZERO
+        };
+        let Some(id) = self.choose(followers.iter().copied().filter(is_outvoted)) else {
+            return Ok(());
+        };
+        self.act(Action::TimeOut(id.into()));
+        let end = self.world.now().after_us(self.limit_us);
+        // A heartbeat could end the pre-vote early, which only makes this test weaker.
+        while self.check_leader().is_err() && self.world.next_event_by(end, &mut ()).is_some() {}
+        self.check_leader()
+    }
+
+    /// Promotes a learner or demotes a voter, and then reverts that by joint consensus.
+    fn change_members(&mut self) -> Outcome {
+        let configuration = self.leader().node().configuration();
+        let Some(members) = configuration.members().cloned() else {
+            return Ok(());
+        };
+        let followers = self.followers();
+        if configuration.is_joint() {
+            // Leaving would depose a leader that is not among the new voters.
+            let stays = members.voters().contains(&self.leader);
+            return if stays {
+                self.change(MemberChange::Leave)
+            } else {
+                Ok(())
+            };
+        }
+        let voters = members.voters();
+        let available = voters.iter().filter(|id| followers.contains(id)).count();
+        let can_toggle = |&id: &ServerId| {
+            let is_follower = followers.contains(&id);
+            let keeps_quorum = if voters.contains(&id) {
+                2 * (available - usize::from(is_follower)) >= voters.len()
+            } else {
+                is_follower
+            };
+            id != self.leader && keeps_quorum
+        };
+        // A single-server change resets flexible quorums, which the leader may have to refuse.
+        let has_majorities = members.quorums() == Quorums::majority(voters.len());
+        let candidates = configuration.all().into_iter().filter(can_toggle);
+        let Some(id) = self.choose(candidates).filter(|_| has_majorities) else {
+            return Ok(());
+        };
+        self.change(if voters.contains(&id) {
+            MemberChange::AddLearner(id.into())
+        } else {
+            MemberChange::AddVoter(id.into())
+        })?;
+        if !followers.contains(&id) {
+            return Ok(());
+        }
+        let members = MemberSettings {
+            voters: voters.to_vec(),
+            learners: members.learners().to_vec(),
+            quorums: None,
+        };
+        self.change(MemberChange::Replace {
+            members,
+            stay: false,
+        })
+    }
+
+    fn change(&mut self, change: MemberChange) -> Outcome {
+        let by = Some(self.leader.into());
+        let accepted = self.act(Action::Change { change, by });
+        // A transfer postpones the end of a joint configuration, but must not prevent it.
+        if let Some(target) = self.unreachable_voter() {
+            self.start_transfer(target);
+        }
+        self.wait_for(Operation::ChangeMembers(self.leader), |operator| {
+            let leader = operator.leader().node();
+            let is_committed = leader.configuration_index() <= leader.commit_index();
+            accepted
+                && is_committed
+                && leader.transfer_target().is_none()
+                && !leader.configuration().is_joint()
+        })?;
+        self.write()
+    }
+
+    /// Picks a voter that cannot receive the leader's messages.
+    fn unreachable_voter(&self) -> Option<ServerId> {
+        let voters = self
+            .leader()
+            .node()
+            .configuration()
+            .voters()
+            .iter()
+            .copied();
+        self.choose(
+            voters.filter(|&id| !self.host(id).is_up() || !can_send(&self.world, self.leader, id)),
+        )
+    }
+
+    /// Starts a transfer to an unreachable voter, and waits for the leader to give up.
+    fn abort_transfer(&mut self) -> Outcome {
+        let Some(target) = self.unreachable_voter() else {
+            return Ok(());
+        };
+        self.start_transfer(target);
+        self.wait_for(Operation::AbortTransfer(target), |operator| {
+            operator.leader().node().transfer_target().is_none()
+        })?;
+        self.write()?;
+        self.read()
+    }
+
+    /// Transfers leadership to a follower, if nothing can interfere with its election.
+    fn transfer(&mut self) -> Outcome {
+        let (followers, leader) = (self.followers(), self.leader());
+        let configuration = leader.node().configuration();
+        let may_interfere = |host: &Host| {
+            let reaches = |&to: &ServerId| can_send(&self.world, host.id(), to);
+            host.is_running() && !is_following(host, leader) && followers.iter().any(reaches)
+        };
+        let is_undisturbed = !self.world.hosts().iter().any(may_interfere)
+            && is_fully_connected(&self.world, &followers)
+            && configuration.is_quorum(|id| followers.contains(&id))
+            && !configuration.is_joint();
+        let can_lead = |&id: &ServerId| {
+            id != self.leader && configuration.is_voter(id) && self.host(id).node().may_campaign()
+        };
+        let targets = followers.iter().copied().filter(can_lead);
+        let Some(target) = self.choose(targets).filter(|_| is_undisturbed) else {
+            return Ok(());
+        };
+        self.start_transfer(target);
+        let end = self.world.now().after_us(self.limit_us);
+        while !self.guarantee.acknowledges(&self.world, self.host(target)) {
+            if self.world.next_event_by(end, &mut ()).is_none() {
+                return Err(LivenessFailure::Operation(Operation::Transfer(target)));
+            }
+        }
+        (self.leader, self.term) = (target, self.host(target).node().term());
+        self.catch_up()?;
+        self.write()?;
+        self.read()
+    }
+
+    fn start_transfer(&mut self, target: ServerId) {
+        let (to, by) = (target.into(), Some(Selector::Server(self.leader)));
+        self.act(Action::Transfer { to, by });
+    }
+
+    /// Submits a request from the user's client, and waits until it has had an effect for which
+    /// `is_served` holds and has completed.
+    fn request(
+        &mut self,
+        operation: Operation,
+        request: Action,
+        is_served: impl Fn(&Effect) -> bool,
+    ) -> Outcome {
+        let completed = |world: &World| world.clients()[ClientId::USER.0 as usize].completed();
+        let (before, mut served) = (completed(&self.world), false);
+        self.act(request);
+        self.wait_for(operation, |operator| {
+            served |= operator.world.event().effects.iter().any(&is_served);
+            served && completed(&operator.world) > before
+        })
+    }
+
+    /// Runs the copy until `is_done` holds. Fails if that takes too long or the leader is disrupted.
+    fn wait_for(
+        &mut self,
+        operation: Operation,
+        mut is_done: impl FnMut(&Self) -> bool,
+    ) -> Outcome {
+        let end = self.world.now().after_us(self.limit_us);
+        while !is_done(self) {
+            if self.world.next_event_by(end, &mut ()).is_none() {
+                return Err(LivenessFailure::Operation(operation));
+            }
+            self.check_leader()?;
+        }
+        Ok(())
+    }
+
+    fn check_leader(&self) -> Outcome {
+        let leader = self.leader();
+        if leader.node().term() == self.term && self.guarantee.acknowledges(&self.world, leader) {
+            return Ok(());
+        }
+        Err(LivenessFailure::Disrupted(self.leader))
+    }
+
+    /// Performs an action, and returns whether it took effect.
+    fn act(&mut self, action: Action) -> bool {
+        let event = self.world.act(action, Author::User, &mut ());
+        matches!(event.kind, EventKind::Acted { skipped: None, .. })
+    }
+
+    /// Picks one of `servers`, depending on the seed.
+    fn choose(&self, servers: impl Iterator<Item = ServerId>) -> Option<ServerId> {
+        let servers: Vec<ServerId> = servers.collect();
+        let index = self.world.seed().checked_rem(servers.len() as u64)?;
+        Some(servers[index as usize])
+    }
+
+    fn followers(&self) -> Vec<ServerId> {
+        let followers = self.guarantee.followers(&self.world, self.leader());
+        followers.map(Host::id).collect()
+    }
+
+    fn leader(&self) -> &Host {
+        self.host(self.leader)
+    }
+
+    fn host(&self, id: ServerId) -> &Host {
+        &self.world.hosts()[host_index(id)]
+    }
+}

@@ -1,0 +1,229 @@
+//! Defines what the liveness check requires of a cluster, and the results that it can report. For
+//! example, once a quorum of servers is free of faults, those servers must agree on a leader and
+//! answer clients within a time limit.
+
+use std::fmt;
+
+use raftworks_core::{Index, Role, ServerId, Term, Time};
+use raftworks_sim::notation::DisplayMicros;
+
+/// Display name of the liveness property.
+pub const NAME: &str = "Liveness";
+
+/// A condition that the healed quorum must reach in bounded time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LivenessRequirement {
+    /// All healed servers acknowledge one leader.
+    Leader,
+    /// The leader stays in office for a minimum time, and no follower starts a needless election.
+    StableLeader,
+    /// Requests sent after the leader was acknowledged receive responses.
+    Responses,
+    /// The healed servers catch up and their state machines agree.
+    Convergence,
+    /// The leader leaves any joint configuration, unless that waits for a request.
+    LeavesJoint,
+    /// Every [`Operation`] succeeds in an idle copy of the recovered cluster.
+    Operations,
+}
+
+/// All requirements, in the order in which they are reported.
+pub const REQUIREMENTS: [LivenessRequirement; 6] = [
+    LivenessRequirement::Leader,
+    LivenessRequirement::StableLeader,
+    LivenessRequirement::Responses,
+    LivenessRequirement::Convergence,
+    LivenessRequirement::LeavesJoint,
+    LivenessRequirement::Operations,
+];
+
+impl fmt::Display for LivenessRequirement {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            LivenessRequirement::Leader => "a leader acknowledged by the healed quorum",
+            LivenessRequirement::StableLeader => "a stable leader",
+            LivenessRequirement::Responses => "responses to clients",
+            LivenessRequirement::Convergence => "the same state on all healed servers",
+            LivenessRequirement::LeavesJoint => "completion of joint consensus",
+            LivenessRequirement::Operations => "successful operations after the clients stop",
+        })
+    }
+}
+
+/// Details of a requirement that was not met in time.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum LivenessFailure {
+    /// No leader was acknowledged.
+    Leader {
+        /// Time limit, in microseconds.
+        within_us: u64,
+        /// Number of times the cluster returned to the same state, if it is livelocked.
+        returns: Option<u32>,
+        /// Role and term of each healed server.
+        roles: Vec<(ServerId, Role, Term)>,
+    },
+    /// A client received no response.
+    Responses {
+        /// Time from which requests counted.
+        since: Time,
+        /// Time limit, in microseconds.
+        within_us: u64,
+    },
+    /// The state machines did not converge.
+    Convergence {
+        /// Index that every healed server should have applied.
+        last: Index,
+        /// Last index that each healed server had applied.
+        applied: Vec<(ServerId, Index)>,
+    },
+    /// This leader is still in a joint configuration.
+    LeavesJoint(ServerId),
+    /// This established leader stepped down or lost a follower, although no fault explains it.
+    Disrupted(ServerId),
+    /// An operation was refused or did not complete.
+    Operation(Operation),
+}
+
+/// An operation that a recovered cluster must complete.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Operation {
+    /// This server applies the leader's whole log, and the leader learns that it has it.
+    CatchUp(ServerId),
+    /// This leader completes a write.
+    Write(ServerId),
+    /// This server serves a linearizable read.
+    Read(ServerId),
+    /// This leader completes a membership change.
+    ChangeMembers(ServerId),
+    /// The leader gives up a transfer to this unreachable server.
+    AbortTransfer(ServerId),
+    /// This server takes over after a leadership transfer.
+    Transfer(ServerId),
+}
+
+impl fmt::Display for Operation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Operation::CatchUp(id) => write!(f, "replication to server {id}"),
+            Operation::Write(id) => write!(f, "a write on server {id}"),
+            Operation::Read(id) => write!(f, "a read on server {id}"),
+            Operation::ChangeMembers(id) => write!(f, "a membership change on server {id}"),
+            Operation::AbortTransfer(id) => {
+                write!(f, "aborting a leadership transfer to server {id}")
+            }
+            Operation::Transfer(id) => write!(f, "a leadership transfer to server {id}"),
+        }
+    }
+}
+
+impl fmt::Display for LivenessFailure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            LivenessFailure::Leader {
+                within_us,
+                returns,
+                roles,
+            } => {
+                write!(f, "no leader within {}", DisplayMicros(*within_us))?;
+                if let Some(times) = returns {
+                    write!(
+                        f,
+                        " (livelock: the cluster returned to the same state {times} times)"
+                    )?;
+                }
+                let mut separator = "; ";
+                roles.iter().try_for_each(|(id, role, term)| {
+                    write!(f, "{separator}server {id} is {role} in term {term}")?;
+                    separator = ", ";
+                    Ok(())
+                })
+            }
+            LivenessFailure::Responses { since, within_us } => {
+                write!(
+                    f,
+                    "a client received no response to requests sent after {} (limit: {})",
+                    DisplayMicros(since.0),
+                    DisplayMicros(*within_us)
+                )
+            }
+            LivenessFailure::Convergence { last, applied } => {
+                write!(f, "not every server has applied entry {last}")?;
+                if applied.iter().all(|(_, index)| index >= last) {
+                    write!(f, ", or the state machines differ")?;
+                }
+                let mut separator = ": ";
+                applied.iter().try_for_each(|(id, index)| {
+                    write!(f, "{separator}server {id} applied {index}")?;
+                    separator = ", ";
+                    Ok(())
+                })
+            }
+            LivenessFailure::LeavesJoint(leader) => {
+                write!(f, "server {leader} is still in joint consensus")
+            }
+            LivenessFailure::Disrupted(leader) => write!(
+                f,
+                "leader {leader} stepped down or lost a follower even though no new fault occurred"
+            ),
+            LivenessFailure::Operation(operation) => write!(f, "{operation} did not complete"),
+        }
+    }
+}
+
+/// Result of checking one requirement.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RequirementResult {
+    /// Requirement that was checked.
+    pub requirement: LivenessRequirement,
+    /// Time at which it was met, if it was.
+    pub met_at: Option<Time>,
+    /// Details of the failure, if it was not met.
+    pub failure: Option<LivenessFailure>,
+}
+
+/// Result of the liveness check.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LivenessVerdict {
+    /// Time at which the quorum was healed, or of the last lasting fault.
+    pub since: Time,
+    /// Servers in the healed quorum.
+    pub quorum: Vec<ServerId>,
+    /// Results of the requirements that were met or missed, in order. The check stops at the first
+    /// miss.
+    pub results: Vec<RequirementResult>,
+    /// Whether the settings guarantee recovery. If not, nothing was required.
+    pub guaranteed: bool,
+}
+
+impl LivenessVerdict {
+    /// Returns whether no requirement was missed.
+    pub fn holds(&self) -> bool {
+        self.missed().is_none()
+    }
+
+    /// Returns the result of the requirement that was missed, if any.
+    pub fn missed(&self) -> Option<&RequirementResult> {
+        let mut results = self.results.iter();
+        results.find(|result| result.met_at.is_none())
+    }
+}
+
+impl fmt::Display for LivenessVerdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let quorum: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
+        write!(
+            f,
+            "servers {} have been healthy since {}; ",
+            quorum.join(" "),
+            DisplayMicros(self.since.0)
+        )?;
+        match self.missed() {
+            None if !self.guaranteed => f.write_str("these settings do not guarantee recovery"),
+            None => f.write_str("they recovered"),
+            Some(failed) => {
+                write!(f, "expected {}: ", failed.requirement)?;
+                failed.failure.iter().try_for_each(|failure| failure.fmt(f))
+            }
+        }
+    }
+}

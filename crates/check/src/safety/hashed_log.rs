@@ -1,0 +1,186 @@
+//! The invariant checker's copy of each server's log. It stores terms and hashes instead of
+//! commands.
+//!
+//! Each entry stores a hash of the log up to and including itself, so two log prefixes can be
+//! compared in constant time.
+
+use std::collections::BTreeMap;
+
+use raftworks_core::{Entry, Index, Position, ServerId, Term};
+use raftworks_sim::Command;
+use raftworks_sim::chunked_vec::ChunkedVec;
+use raftworks_sim::digest::mix;
+use raftworks_sim::hash::payload_hash;
+
+use super::quorum::{ServerSet, server_bit};
+
+/// A log entry, reduced to its term and prefix hash.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct HashedEntry {
+    pub(super) term: Term,
+    /// Hash of the log up to and including this entry.
+    pub(super) prefix_hash: u64,
+}
+
+/// Returns the hash of a single entry, given the hash of its payload.
+pub(super) fn entry_hash(term: Term, payload: u64) -> u64 {
+    mix(term.0, payload)
+}
+
+/// The checker's copy of a log.
+#[derive(Clone, Debug, Default)]
+pub(super) struct HashedLog {
+    records: ChunkedVec<HashedEntry>,
+    /// Copy of the last entry, or the default if the log is empty.
+    last_entry: HashedEntry,
+}
+
+impl HashedLog {
+    pub(super) fn len(&self) -> u64 {
+        self.records.len() as u64
+    }
+
+    pub(super) fn get(&self, index: Index) -> Option<HashedEntry> {
+        let offset = (index.0 as usize).checked_sub(1)?;
+        self.records.get(offset).copied()
+    }
+
+    /// Returns the index and term of the last entry.
+    pub(super) fn last(&self) -> Position {
+        Position {
+            term: self.last_entry.term,
+            index: Index(self.len()),
+        }
+    }
+
+    /// Returns the hash of the log up to `index`, or `None` if the log is shorter than that.
+    pub(super) fn prefix_hash(&self, index: Index) -> Option<u64> {
+        match index {
+            Index::ZERO => Some(0),
+            _ => self.get(index).map(|record| record.prefix_hash),
+        }
+    }
+
+    /// Returns whether both logs reach `index` and are identical up to it.
+    pub(super) fn agrees_with(&self, other: &HashedLog, index: Index) -> bool {
+        match (self.prefix_hash(index), other.prefix_hash(index)) {
+            (Some(ours), Some(theirs)) => ours == theirs,
+            _ => false,
+        }
+    }
+
+    /// Returns whether the log contains exactly this entry.
+    pub(super) fn contains(&self, entry: &Entry<Command>) -> bool {
+        let Some(record) = self.get(entry.index) else {
+            return false;
+        };
+        if record.term != entry.term {
+            return false;
+        }
+        let before = self.prefix_hash(entry.index.previous()).unwrap_or(0);
+        record.prefix_hash == mix(before, entry_hash(entry.term, payload_hash(&entry.payload)))
+    }
+
+    pub(super) fn append(&mut self, entry: &Entry<Command>) -> HashedEntry {
+        self.append_hashed(entry.term, payload_hash(&entry.payload))
+    }
+
+    /// Appends an entry whose payload has the hash `payload`.
+    pub(super) fn append_hashed(&mut self, term: Term, payload: u64) -> HashedEntry {
+        let prefix = mix(self.last_entry.prefix_hash, entry_hash(term, payload));
+        self.push(HashedEntry {
+            term,
+            prefix_hash: prefix,
+        })
+    }
+
+    pub(super) fn push(&mut self, record: HashedEntry) -> HashedEntry {
+        self.last_entry = record;
+        self.records.push(record);
+        record
+    }
+
+    pub(super) fn truncate_from(&mut self, first: Index) {
+        if first.0 <= self.len() {
+            self.records.truncate(first.previous().0 as usize);
+            self.last_entry = self.records.last().copied().unwrap_or_default();
+        }
+    }
+}
+
+/// Every entry that has ever appeared in any log, keyed by index and term.
+///
+/// For each entry, this stores its prefix hash and the servers that persisted it while in the
+/// entry's term.
+#[derive(Clone, Debug, Default)]
+pub(super) struct GhostEntries {
+    /// First entry seen at each index.
+    first: ChunkedVec<GhostEntry>,
+    /// Entries of other terms seen at those indexes.
+    others: BTreeMap<(Index, Term), GhostEntry>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct GhostEntry {
+    record: HashedEntry,
+    /// Servers that persisted the entry while in its term.
+    holders: ServerSet,
+}
+
+impl GhostEntries {
+    /// Registers an entry that appeared in a log. Returns whether its prefix hash matches earlier
+    /// sightings of the same index and term (Log Matching).
+    pub(super) fn register(&mut self, index: Index, record: HashedEntry) -> bool {
+        let offset = index.0 as usize - 1;
+        if offset == self.first.len() {
+            self.first.push(GhostEntry { record, holders: 0 });
+            return true;
+        }
+        match self.first.get(offset) {
+            Some(ghost) if ghost.record.term == record.term => ghost.record == record,
+            _ => {
+                let fresh = GhostEntry { record, holders: 0 };
+                let ghost = self.others.entry((index, record.term)).or_insert(fresh);
+                ghost.record == record
+            }
+        }
+    }
+
+    /// Forgets an entry, so that another one may take its index and term.
+    pub(super) fn forget(&mut self, index: Index, record: HashedEntry) {
+        match self.first.get_mut(index.0 as usize - 1) {
+            // `first` cannot have gaps, so give the entry a term that never occurs.
+            Some(ghost) if ghost.record == record => ghost.record.term = Term(u64::MAX),
+            _ => {
+                self.others.remove(&(index, record.term));
+            }
+        }
+    }
+
+    /// Returns the servers that persisted the entry while in its term.
+    pub(super) fn holders(&self, index: Index, record: HashedEntry) -> ServerSet {
+        let first = self.first.get(index.0 as usize - 1);
+        let others = || self.others.get(&(index, record.term));
+        let ghost = first.filter(|g| g.record == record).or_else(others);
+        ghost.map_or(0, |ghost| ghost.holders)
+    }
+
+    /// Records that `server` persisted the entry, and returns the updated set of holders.
+    pub(super) fn add_holder(
+        &mut self,
+        index: Index,
+        record: HashedEntry,
+        server: ServerId,
+    ) -> ServerSet {
+        let offset = index.0 as usize - 1;
+        let ghost = match self.first.get_mut(offset) {
+            Some(ghost) if ghost.record == record => Some(ghost),
+            _ => self.others.get_mut(&(index, record.term)),
+        };
+        let Some(ghost) = ghost.filter(|ghost| ghost.record == record) else {
+            return 0;
+        };
+        ghost.holders |= server_bit(server);
+        ghost.holders
+    }
+}

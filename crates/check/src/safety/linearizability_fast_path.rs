@@ -1,0 +1,382 @@
+//! Fast path of the linearizability check: compares each client response with the committed log.
+//!
+//! The committed log orders all operations, so it is a candidate linearization. A response passes
+//! if it matches the state at its log index, and if that index respects every response that any
+//! client received before the operation began. If all responses pass, the history is linearizable
+//! and no search is needed. A response that fails is only a suspected violation, because a
+//! different order may still explain it.
+//!
+//! The checker computes the expected values itself. It never consults a server's state machine.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use raftworks_core::{Index, ServerId};
+use raftworks_sim::chunked_vec::ChunkedVec;
+use raftworks_sim::{ClientId, Command, CommandKind, CommandResult, Invocation, ResponseBody};
+
+use super::ViolationDetail;
+use super::exactly_once::FirstPending;
+use crate::history::{CommandEffect, History, Moment, OperationStatus};
+
+/// Client history, plus a reference key-value store to compare responses with.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ResponseChecker {
+    pub(super) history: History,
+    keys: BTreeMap<Arc<str>, KeyVersions>,
+    /// Lowest sequence number that each client still awaits a response to, according to the
+    /// commands applied so far.
+    first_pending: Vec<FirstPending>,
+    /// Highest log index of any command whose client has received a response.
+    answered: Index,
+    /// Commands that were applied before their clients sent them, which indicates a serious bug.
+    premature: Vec<(ClientId, u64, CommandEffect)>,
+}
+
+/// Maximum number of prematurely applied commands to retain.
+const MAX_PREMATURE: usize = 64;
+
+/// Version history of one key.
+#[derive(Clone, Debug, Default)]
+struct KeyVersions {
+    /// Index and resulting value of each entry that wrote the key, in log order.
+    versions: ChunkedVec<(Index, Arc<str>)>,
+    /// Index of the latest version that any client has observed.
+    last_observed: Index,
+}
+
+impl KeyVersions {
+    fn current(&self) -> Option<&Arc<str>> {
+        self.versions.last().map(|(_, value)| value)
+    }
+
+    /// Returns the latest version at or before `index`.
+    fn version_at(&self, index: Index) -> Option<&(Index, Arc<str>)> {
+        let (mut low, mut high) = (0, self.versions.len());
+        // Binary search, starting at the last version because that is the usual result.
+        let mut middle = high.saturating_sub(1);
+        while low < high {
+            if self
+                .versions
+                .get(middle)
+                .is_some_and(|(at, _)| *at <= index)
+            {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+            middle = low + (high - low) / 2;
+        }
+        self.versions.get(low.checked_sub(1)?)
+    }
+
+    fn version_index(&self, index: Index) -> Index {
+        self.version_at(index).map_or(Index::ZERO, |(at, _)| *at)
+    }
+}
+
+/// Guarantee that a response must satisfy.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) enum Guarantee {
+    /// No guarantee, as for a stale read.
+    #[default]
+    None,
+    /// The read returns an up-to-date value.
+    Read,
+    /// The command took effect exactly once and in real-time order, and the response reports its
+    /// result.
+    Command,
+}
+
+/// Errors found in one response.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct ResponseErrors {
+    pub(super) guarantee: Guarantee,
+    /// The command never took effect, or had a different result (I21).
+    pub(super) effect: Option<ViolationDetail>,
+    /// The command took effect before another that completed before it began (I22).
+    pub(super) order: Option<ViolationDetail>,
+    /// The response contradicts the log order, which is a suspected violation of I23.
+    pub(super) state: Option<ViolationDetail>,
+}
+
+/// A response received by a client, with the real-time constraints on its operation.
+struct ReceivedResponse<'a> {
+    client: ClientId,
+    sequence: u64,
+    index: Index,
+    outcome: &'a CommandResult,
+    min_version: Index,
+    must_follow: Index,
+}
+
+impl ResponseChecker {
+    /// Records the invocation of an operation and returns its number in the history.
+    pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
+        let seen = self.keys.get(invocation.key()).map(|key| key.last_observed);
+        let min_version = seen.unwrap_or(Index::ZERO);
+        let number = self
+            .history
+            .begin(client, invocation, now, min_version, self.answered);
+        if let (Some(effect), Invocation::Command(command)) =
+            (self.premature(client, invocation.sequence()), invocation)
+        {
+            self.history.record_effect(command, effect);
+        }
+        number
+    }
+
+    fn premature(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
+        let mut early = self.premature.iter();
+        let found = early.find(|(sender, n, _)| (*sender, *n) == (client, sequence))?;
+        Some(found.2.clone())
+    }
+
+    /// Applies a command to the reference store. Called the first time any server applies the
+    /// entry.
+    pub(super) fn apply(&mut self, index: Index, command: &Command, at: Moment) {
+        if self.is_duplicate(index, command) {
+            return;
+        }
+        let key = match self.keys.get_mut(command.key()) {
+            Some(key) => key,
+            None => self
+                .keys
+                .entry(Arc::clone(command.shared_key()))
+                .or_default(),
+        };
+        let outcome = match command.kind() {
+            CommandKind::Set { value } => {
+                key.versions.push((index, Arc::clone(value)));
+                CommandResult::Done
+            }
+            CommandKind::CompareAndSet { expected, value }
+                if key.current() == expected.as_ref() =>
+            {
+                key.versions.push((index, Arc::clone(value)));
+                CommandResult::Done
+            }
+            CommandKind::CompareAndSet { .. } => CommandResult::Mismatch {
+                current: key.current().cloned(),
+            },
+            CommandKind::Get => CommandResult::Value {
+                value: key.current().cloned(),
+            },
+        };
+        let effect = CommandEffect { index, outcome, at };
+        if self.history.record_effect(command, effect.clone()) {
+            return;
+        }
+        let (client, sequence) = (command.client(), command.sequence());
+        if sequence > 0 && self.premature.len() < MAX_PREMATURE {
+            self.premature.push((client, sequence, effect));
+        }
+    }
+
+    /// Undoes the effects of all entries after `kept`. Responses that clients have already received
+    /// stay in the history.
+    pub(super) fn discard_after(&mut self, kept: Index) {
+        for key in self.keys.values_mut() {
+            let retained = key.versions.partition_point(|(at, _)| *at <= kept);
+            key.versions.truncate(retained);
+        }
+        for first_pending in &mut self.first_pending {
+            first_pending.discard_after(kept);
+        }
+        self.answered = self.answered.min(kept);
+        self.premature.retain(|(_, _, effect)| effect.index <= kept);
+        self.history.discard_after(kept);
+    }
+
+    /// Returns whether the command has already taken effect, or its client no longer awaits a
+    /// response to it.
+    fn is_duplicate(&mut self, index: Index, command: &Command) -> bool {
+        let (client, sequence) = (command.client(), command.sequence());
+        if sequence == 0 {
+            return false;
+        }
+        let slot = client.0 as usize;
+        if self.first_pending.len() <= slot {
+            self.first_pending
+                .resize_with(slot + 1, FirstPending::default);
+        }
+        let first_pending = &mut self.first_pending[slot];
+        first_pending.raise(index, command);
+        if sequence < first_pending.get() {
+            return true;
+        }
+        match self.history.get_by_sequence(client, sequence) {
+            Some(record) => record.effect.is_some(),
+            None => self.premature(client, sequence).is_some(),
+        }
+    }
+
+    /// Records a response and checks it against the log.
+    pub(super) fn on_response(
+        &mut self,
+        number: u64,
+        by: ServerId,
+        response: &ResponseBody,
+        at: Moment,
+    ) -> ResponseErrors {
+        let (index, outcome) = match response {
+            ResponseBody::Done { index, outcome } => (*index, outcome.clone()),
+            ResponseBody::Value { value, applied } => {
+                let value = value.clone();
+                (*applied, CommandResult::Value { value })
+            }
+            _ => return ResponseErrors::default(),
+        };
+        let status = OperationStatus::Completed {
+            at,
+            by,
+            outcome: outcome.clone(),
+            index,
+        };
+        self.history.set_status(number, status);
+        let Some(record) = self.history.get(number) else {
+            return ResponseErrors::default();
+        };
+        if record.is_stale_read() {
+            return ResponseErrors::default();
+        }
+        let key = match self.keys.get_mut(record.invocation.key()) {
+            Some(key) => key,
+            None => self.keys.entry(record.invocation.key().into()).or_default(),
+        };
+        let received = ReceivedResponse {
+            client: record.client,
+            sequence: record.invocation.sequence(),
+            index,
+            outcome: &outcome,
+            min_version: record.min_version,
+            must_follow: record.must_follow,
+        };
+        let (seen, errors) = match (&record.invocation, &record.effect) {
+            (Invocation::Read { .. }, _) => (index, received.check_read(key)),
+            (Invocation::Command(_), None) => (Index::ZERO, received.without_effect()),
+            (Invocation::Command(_), Some(effect)) => {
+                self.answered = self.answered.max(effect.index);
+                (effect.index, received.check_command(key, effect))
+            }
+        };
+        key.last_observed = key.last_observed.max(key.version_index(seen));
+        errors
+    }
+
+    /// Records a failure response. Returns a violation if the operation has in fact taken effect.
+    pub(super) fn on_failure(
+        &mut self,
+        number: u64,
+        by: ServerId,
+        at: Moment,
+    ) -> Option<ViolationDetail> {
+        self.history
+            .set_status(number, OperationStatus::Failed { at, by });
+        let record = self.history.get(number)?;
+        let effect = record.effect.as_ref()?;
+        Some(ViolationDetail::WrongResponse {
+            client: record.client,
+            sequence: record.invocation.sequence(),
+            index: effect.index,
+        })
+    }
+
+    /// Records that the client abandoned the operation.
+    pub(super) fn on_abandon(&mut self, number: u64, at: Moment) {
+        self.history
+            .set_status(number, OperationStatus::Abandoned { at });
+    }
+}
+
+impl ReceivedResponse<'_> {
+    fn stale_read(&self, applied: Index) -> ViolationDetail {
+        ViolationDetail::StaleRead {
+            client: self.client,
+            missed: self.min_version,
+            applied,
+        }
+    }
+
+    fn wrong_response(&self, index: Index) -> ViolationDetail {
+        ViolationDetail::WrongResponse {
+            client: self.client,
+            sequence: self.sequence,
+            index,
+        }
+    }
+
+    /// Checks that a read that bypassed the log returned the value at a sufficiently recent index.
+    fn check_read(&self, key: &KeyVersions) -> ResponseErrors {
+        let version = key.version_at(self.index);
+        let value = version.map(|(_, value)| value);
+        let recent_enough = version.map_or(Index::ZERO, |(at, _)| *at) >= self.min_version;
+        let same = matches!(self.outcome, CommandResult::Value { value: returned } if returned.as_ref() == value);
+        let state = match (recent_enough, same) {
+            (true, true) => None,
+            (true, false) => Some(self.wrong_response(self.index)),
+            (false, _) => Some(self.stale_read(self.index)),
+        };
+        ResponseErrors {
+            guarantee: Guarantee::Read,
+            state,
+            ..ResponseErrors::default()
+        }
+    }
+
+    fn without_effect(&self) -> ResponseErrors {
+        let detail = ViolationDetail::AcknowledgedButNotApplied {
+            client: self.client,
+            sequence: self.sequence,
+        };
+        ResponseErrors {
+            guarantee: Guarantee::Command,
+            effect: Some(detail),
+            state: Some(detail),
+            order: None,
+        }
+    }
+
+    /// Checks that the response carries the result of the command's first application, and that the
+    /// command follows every operation that completed before it began.
+    fn check_command(&self, key: &KeyVersions, effect: &CommandEffect) -> ResponseErrors {
+        let (index, same) = (effect.index, effect.outcome == *self.outcome);
+        let version = key.version_index(index);
+        let changed = version == index;
+        let recent_enough = version > self.min_version || (version == self.min_version && !changed);
+        let in_order = index > self.must_follow;
+        let out_of_order = ViolationDetail::WriteOutOfOrder {
+            client: self.client,
+            sequence: self.sequence,
+            index,
+            after: self.must_follow.max(self.min_version),
+        };
+        let wrong = (!same).then(|| self.wrong_response(index));
+        ResponseErrors {
+            guarantee: Guarantee::Command,
+            effect: wrong,
+            order: (!in_order).then_some(out_of_order),
+            state: wrong.or_else(|| (!recent_enough).then_some(out_of_order)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lost_command_takes_effect_again_when_its_duplicate_is_committed() {
+        let write = |sequence, value| Command::new(ClientId(1), sequence, "x", value);
+        let at = Moment {
+            event: 0,
+            time: raftworks_core::Time(0),
+        };
+        let mut checker = ResponseChecker::default();
+        checker.apply(Index(2), &write(1, "a"), at);
+        checker.apply(Index(3), &write(2, "b"), at);
+        checker.discard_after(Index(1));
+        checker.apply(Index(4), &write(1, "a"), at);
+        assert_eq!(checker.keys["x"].current(), Some(&Arc::from("a")));
+    }
+}

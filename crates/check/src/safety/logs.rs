@@ -1,0 +1,502 @@
+//! Checks the invariants that a log change, disk write or election can break, such as Election
+//! Safety, Log Matching and Leader Completeness.
+//!
+//! These are properties I1, I5, I7, I8, I10, I11 and I12.
+
+use std::sync::Arc;
+
+use raftworks_core::{Configuration, Entry, HardState, Index, Payload, ServerId, Snapshot, Term};
+use raftworks_sim::{Command, PendingWrite};
+
+use super::election_history::WonElection;
+use super::hashed_log::{self, HashedLog};
+use super::property::Property;
+use super::quorum::{QuorumConfig, server_bit};
+use super::violation::ViolationDetail;
+use super::{Checker, ObservedState, server_slot};
+
+/// Server startup.
+impl Checker {
+    /// Records the contents of a server's disk at its first start.
+    pub(crate) fn on_first_start<'a>(
+        &mut self,
+        server: ServerId,
+        hard_state: HardState,
+        entries: impl Iterator<Item = &'a Entry<Command>>,
+    ) {
+        for entry in entries {
+            self.append(server, entry);
+        }
+        let record = self.record_mut(server);
+        record.hard_state = hard_state;
+        record.durable = record.memory.clone();
+        record.durable_configurations = record.configurations.clone();
+    }
+
+    /// Records a restart from disk, and checks the recovered term and configuration.
+    pub(crate) fn on_restart(
+        &mut self,
+        server: ServerId,
+        observed: ObservedState,
+        configuration: &Configuration,
+    ) {
+        let record = self.record_mut(server);
+        record.start();
+        let durable = record.hard_state.term;
+        record.observed = observed;
+        self.results
+            .check(Property::TermMonotonicity, observed.term == durable, || {
+                ViolationDetail::TermWrong {
+                    server,
+                    term: observed.term,
+                    before: durable,
+                }
+            });
+        self.check_configuration(server, configuration);
+    }
+
+    /// Records that a server's disk was rolled back to the given contents. The server is about to
+    /// start from it.
+    pub(crate) fn on_disk_replaced(
+        &mut self,
+        server: ServerId,
+        hard_state: HardState,
+        snapshot: Option<&Snapshot>,
+        entries: &[Entry<Command>],
+    ) {
+        self.faults.data_lost = true;
+        self.wipe_disk(server);
+        if let Some(snapshot) = snapshot {
+            self.on_snapshot_persisted(server, snapshot);
+        }
+        if let Some(first) = entries.first() {
+            // Pass term 0: these entries already counted toward commitment when they were first
+            // written.
+            self.on_log_persisted(server, Term(0), first.index, entries);
+        }
+        self.record_mut(server).hard_state = hard_state;
+    }
+
+    /// Records that a starting server discards its log from `first` onwards.
+    pub(crate) fn on_startup_truncation(&mut self, server: ServerId, first: Index) {
+        self.faults.data_lost = true;
+        let term = self.record(server).hard_state.term;
+        self.truncate_log(server, term, first);
+    }
+
+    /// Records that a server's disk was erased.
+    fn wipe_disk(&mut self, server: ServerId) {
+        self.record_mut(server).wipe();
+    }
+}
+
+/// In-memory logs.
+impl Checker {
+    /// Records that a server replaced its in-memory log from `first` onwards with `entries`.
+    ///
+    /// `is_leader` is true if the server was the leader of `term` both before and after the change.
+    pub(crate) fn on_log_changed(
+        &mut self,
+        server: ServerId,
+        term: Term,
+        is_leader: bool,
+        first: Index,
+        entries: &[Entry<Command>],
+    ) {
+        // Rewriting identical entries is not a change.
+        let log = &self.record(server).memory;
+        let same = entries
+            .iter()
+            .take_while(|entry| log.contains(entry))
+            .count();
+        let first = Index(first.0 + same as u64);
+        let removes = first.0 <= log.len();
+        if is_leader {
+            self.results
+                .check(Property::LeaderAppendOnly, !removes, || {
+                    ViolationDetail::LeaderRemoved {
+                        leader: server,
+                        term,
+                        index: first,
+                    }
+                });
+        }
+        if removes {
+            self.truncate_log(server, term, first);
+        }
+        for entry in &entries[same..] {
+            self.append(server, entry);
+            if let Payload::Configuration(configuration) = &entry.payload
+                && entry.term == term
+                && self.elections.leader(term) == Some(server)
+            {
+                self.on_configuration_appended(server, term, entry.index, configuration);
+            }
+        }
+    }
+
+    /// Returns the last recorded position of a server's in-memory log.
+    pub(crate) fn last_log_position(&self, server: ServerId) -> raftworks_core::Position {
+        self.record(server).memory.last()
+    }
+
+    /// Resynchronizes the record of a server's in-memory log with the entries it now holds.
+    ///
+    /// This is needed when the server has changed its log without issuing a write, because it has
+    /// not been polled yet or its disk is backlogged.
+    pub(crate) fn resync_log<'a>(
+        &mut self,
+        server: ServerId,
+        term: Term,
+        is_leader: bool,
+        entries: impl DoubleEndedIterator<Item = &'a Entry<Command>>,
+    ) {
+        let log = &self.record(server).memory;
+        let mut changed: Vec<Entry<Command>> = Vec::new();
+        let mut first = Index(1);
+        for entry in entries.rev() {
+            if log.contains(entry) {
+                first = entry.index.next();
+                break;
+            }
+            first = entry.index;
+            changed.push(entry.clone());
+        }
+        changed.reverse();
+        self.on_log_changed(server, term, is_leader, first, &changed);
+    }
+
+    /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is the
+    /// server's term.
+    pub(super) fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
+        let record = &mut self.servers[server_slot(server)];
+        let commit = record.observed.commit;
+        let committed = self.committed.log();
+        // Checking the first entry is enough: if it is not committed, no later one is. An entry
+        // committed in a term after the server's own may be removed, because a message from an
+        // earlier leader can be delayed arbitrarily. Entries that a forced reconfiguration
+        // overwrites are reported when it commits.
+        let is_committed = committed.agrees_with(&record.memory, first)
+            && !self.forced.precede(term)
+            && self
+                .committed
+                .commit_term_at(first)
+                .is_some_and(|commit_term| commit_term <= term);
+        self.results.check(
+            Property::NoCommittedTruncation,
+            first > commit && !is_committed,
+            || ViolationDetail::CommittedRemoved {
+                server,
+                index: first,
+                commit,
+                committed: Index(committed.len()),
+            },
+        );
+        record.memory.truncate_from(first);
+        record.configuration_dirty |= record.configurations.truncate_from(first);
+    }
+
+    pub(super) fn append(&mut self, server: ServerId, entry: &Entry<Command>) {
+        let record = &mut self.servers[server_slot(server)];
+        let appended = record.memory.append(entry);
+        if let Payload::Configuration(configuration) = &entry.payload {
+            let quorum_config = QuorumConfig::new(entry.index, configuration);
+            record.configurations.push(quorum_config);
+            record.configuration_dirty = true;
+        }
+        let agrees = self.ghost_entries.register(entry.index, appended);
+        self.results.check(Property::LogMatching, agrees, || {
+            ViolationDetail::LogsDiffer {
+                server,
+                index: entry.index,
+                term: entry.term,
+            }
+        });
+    }
+
+    /// Replaces a server's in-memory log with the prefix that `snapshot` covers, truncating any
+    /// conflicting entries.
+    pub(super) fn replace_log_with_snapshot(&mut self, server: ServerId, snapshot: &Snapshot) {
+        let Some(log) = self.snapshot_prefix(server, snapshot, false) else {
+            return;
+        };
+        let memory = &self.record(server).memory;
+        let common = memory.len().min(log.len());
+        let agree = (0..=common).rev().map(Index);
+        let mut agree = agree.skip_while(|&index| !memory.agrees_with(&log, index));
+        let first = agree.next().unwrap_or(Index::ZERO).next();
+        if first.0 <= memory.len() {
+            self.truncate_log(server, snapshot.last.term, first);
+        }
+        let record = self.record_mut(server);
+        record.memory = log;
+        let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
+        record.configurations.reset(quorum_config);
+        record.configuration_dirty = true;
+    }
+
+    /// Returns the log prefix that `snapshot` covers, or `None` if the server keeps its own log
+    /// because it contains the snapshot's last entry.
+    fn snapshot_prefix(
+        &self,
+        server: ServerId,
+        snapshot: &Snapshot,
+        durable: bool,
+    ) -> Option<HashedLog> {
+        let has_last = |log: &&HashedLog| {
+            let record = log.get(snapshot.last.index);
+            record.is_some_and(|record| record.term == snapshot.last.term)
+        };
+        let record = self.record(server);
+        let own = if durable {
+            &record.durable
+        } else {
+            &record.memory
+        };
+        if has_last(&own) {
+            return None;
+        }
+        // The prefix is usually committed. If not, the server that took the snapshot had the
+        // entries.
+        let taker = self.servers.get(server_slot(snapshot.taken_by));
+        let others = taker.into_iter().chain(&self.servers);
+        let others = others.flat_map(|record| [&record.memory, &record.durable]);
+        let mut all = std::iter::once(self.committed.log()).chain(others);
+        let mut log = all.find(has_last).cloned().unwrap_or_default();
+        log.truncate_from(snapshot.last.index.next());
+        Some(log)
+    }
+}
+
+/// Disk writes.
+impl Checker {
+    /// Records a completed disk write.
+    pub(crate) fn on_write_completed(&mut self, server: ServerId, write: &PendingWrite) {
+        if let Some(hard_state) = write.hard_state {
+            self.on_hard_state_persisted(server, hard_state);
+        }
+        if let Some(snapshot) = write.installed() {
+            self.on_snapshot_persisted(server, snapshot);
+        }
+        if let Some(log) = write.log.filter(|_| !write.removes_stale_log) {
+            self.on_log_persisted(server, write.term, log.first, &write.entries);
+        }
+    }
+
+    /// Records that a server persisted its term and vote.
+    pub(crate) fn on_hard_state_persisted(&mut self, server: ServerId, hard_state: HardState) {
+        let record = self.record_mut(server);
+        let before = record.hard_state.term;
+        record.hard_state = hard_state;
+        let term = hard_state.term;
+        self.results
+            .check(Property::TermMonotonicity, term >= before, || {
+                ViolationDetail::TermWrong {
+                    server,
+                    term,
+                    before,
+                }
+            });
+    }
+
+    /// Records that a snapshot replaced the log on a server's disk.
+    pub(crate) fn on_snapshot_persisted(&mut self, server: ServerId, snapshot: &Snapshot) {
+        if let Some(log) = self.snapshot_prefix(server, snapshot, true) {
+            let record = self.record_mut(server);
+            record.durable = log;
+            let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
+            record.durable_configurations.reset(quorum_config);
+        }
+    }
+
+    /// Records persisted log entries and advances the ghost log. `term` is the server's term at the
+    /// time it issued the write.
+    pub(crate) fn on_log_persisted(
+        &mut self,
+        server: ServerId,
+        term: Term,
+        first: Index,
+        entries: &[Entry<Command>],
+    ) {
+        let record = &mut self.servers[server_slot(server)];
+        record.durable.truncate_from(first);
+        record.durable_configurations.truncate_from(first);
+        for entry in entries {
+            record.durable.append(entry);
+            if let Payload::Configuration(configuration) = &entry.payload {
+                let quorum_config = QuorumConfig::new(entry.index, configuration);
+                record.durable_configurations.push(quorum_config);
+            }
+        }
+        // Only entries from the server's own term at that time count toward commitment (§5.4.2).
+        // Committing one also commits all earlier entries.
+        let own = entries.iter().rev().take_while(|entry| entry.term == term);
+        for entry in own {
+            let index = entry.index;
+            let record = self.servers[server_slot(server)].durable.get(index);
+            let Some(record) = record else { continue };
+            let holders = self.ghost_entries.add_holder(index, record, server);
+            let quorum_config = self.servers[server_slot(server)]
+                .durable_configurations
+                .at(index);
+            if quorum_config.is_commit_quorum(holders)
+                || self.commits_under_leader_configuration(index, record, holders)
+            {
+                self.commit(server, index, term);
+            }
+        }
+    }
+
+    /// Returns whether `holders` commit an entry of the leader's term under the leader's latest
+    /// configuration, when that configuration comes after the entry.
+    fn commits_under_leader_configuration(
+        &self,
+        index: Index,
+        record: hashed_log::HashedEntry,
+        holders: u128,
+    ) -> bool {
+        let leader = self.elections.leader(record.term);
+        let Some(leader) = leader.map(|leader| self.record(leader)) else {
+            return false;
+        };
+        let is_leader = leader.observed.role == raftworks_core::Role::Leader
+            && leader.observed.term == record.term;
+        let latest = leader.configurations.latest();
+        is_leader
+            && latest.index > index
+            && leader.memory.get(index) == Some(record)
+            && latest.is_commit_quorum(holders)
+    }
+
+    /// Marks the log of `server` as committed up to `index`, now that a quorum has persisted that
+    /// entry in its term.
+    pub(super) fn commit(&mut self, server: ServerId, index: Index, term: Term) {
+        let durable = &self.record(server).durable;
+        if let Some(origin) = self.forced.origin_in(durable, index) {
+            self.discard_lost_entries(origin, &durable.clone());
+        }
+        self.forced.on_commit(term);
+        let is_durable = self.record(server).durable.len() >= index.0;
+        self.commit_log(server, index, term, is_durable);
+    }
+
+    /// Adds a server's log up to `index` to the ghost log: the one on its disk if `is_durable`, and
+    /// otherwise the one in its memory.
+    #[inline]
+    pub(super) fn commit_log(
+        &mut self,
+        server: ServerId,
+        index: Index,
+        term: Term,
+        is_durable: bool,
+    ) {
+        let record = &self.servers[server_slot(server)];
+        let (log, configurations) = if is_durable {
+            (&record.durable, &record.durable_configurations)
+        } else {
+            (&record.memory, &record.configurations)
+        };
+        let previous = self.committed.last();
+        let result = self.committed.extend(log, index, term);
+        let conflict = result.conflict;
+        self.results
+            .check(Property::CommitConsistent, conflict.is_none(), || {
+                ViolationDetail::CommittedTwice {
+                    index: conflict.unwrap_or_default(),
+                    term,
+                }
+            });
+        if !result.changed {
+            return;
+        }
+        for quorum_config in configurations.between(previous, index) {
+            self.committed.push_configuration(*quorum_config);
+        }
+        // The leader of an old term can commit late. Leaders already elected in later terms must
+        // have the entry as well.
+        let later: Vec<WonElection> = self.elections.after(term).to_vec();
+        for election in &later {
+            self.check_completeness(election);
+        }
+    }
+}
+
+/// Elections.
+impl Checker {
+    /// Records that `leader` won the election for `term`. Its recorded log must still be the one it
+    /// won with.
+    pub(crate) fn on_elected(&mut self, leader: ServerId, term: Term) {
+        let record = &mut self.servers[server_slot(leader)];
+        let self_vote = HardState {
+            term,
+            voted_for: Some(leader),
+        };
+        if record.hard_state == self_vote {
+            record.received_votes.add(term, leader);
+            self.record_vote(leader, term, leader);
+        }
+        self.check_election_quorum(leader, term);
+        self.record_election(leader, term);
+    }
+
+    /// Checks that `leader` is the only one of `term`, and has all committed entries.
+    pub(super) fn record_election(&mut self, leader: ServerId, term: Term) {
+        self.record_mut(leader).leadership.begin(term);
+        let election = WonElection {
+            term,
+            leader,
+            log: Arc::new(self.record(leader).memory.clone()),
+        };
+        self.check_completeness(&election);
+        let oldest = self.oldest_term().min(self.committed.latest_term());
+        let first = self.elections.add(election, oldest);
+        self.results
+            .check(Property::ElectionSafety, first == leader, || {
+                ViolationDetail::TwoLeaders {
+                    term,
+                    first,
+                    second: leader,
+                }
+            });
+    }
+
+    /// Checks that a quorum voted for `leader` in `term`, counting only votes that were delivered
+    /// to it.
+    fn check_election_quorum(&mut self, leader: ServerId, term: Term) {
+        let record = self.record(leader);
+        let arrived = record.received_votes.in_term(term);
+        let servers = (1..=self.servers.len() as u64).map(ServerId);
+        let voted = servers.filter(|&voter| {
+            let vote = self.record(voter).votes.get(term);
+            arrived & server_bit(voter) != 0 && vote == Some(leader)
+        });
+        let votes = voted.fold(0, |votes, voter| votes | server_bit(voter));
+        let elected = record.configurations.latest().is_election_quorum(votes);
+        self.results.check(Property::LeadershipQuorum, elected, || {
+            ViolationDetail::LeadsWithoutQuorum {
+                leader,
+                term,
+                votes,
+            }
+        });
+    }
+
+    fn check_completeness(&mut self, election: &WonElection) {
+        let last = election.log.last().index;
+        if self.forced.origin_in(&election.log, last).is_some() {
+            // Any entries that this leader lacks are reported when its forced entry commits.
+            return;
+        }
+        let missing = self.committed.first_missing(&election.log, election.term);
+        self.results
+            .check(Property::LeaderCompleteness, missing.is_none(), || {
+                let (index, committed_in) = missing.unwrap_or_default();
+                ViolationDetail::LeaderLacks {
+                    leader: election.leader,
+                    term: election.term,
+                    index,
+                    committed_in,
+                }
+            });
+    }
+}

@@ -1,0 +1,164 @@
+//! Checks invariants when a message is sent or delivered, for example that a server votes once per
+//! term and acknowledges only entries that it has persisted.
+//!
+//! These are properties I2, I3, I6, I15 and I17.
+
+use raftworks_core::{Body, Entry, HardState, Index, Message, Position, ServerId, Term};
+use raftworks_sim::Command;
+
+use super::property::Property;
+use super::violation::ViolationDetail;
+use super::{Checker, server_slot};
+
+impl Checker {
+    /// Checks a message that a server has just sent.
+    #[inline]
+    pub(crate) fn on_sent(&mut self, message: &Message<Command>) {
+        let (from, to, term) = (message.from, message.to, message.term);
+        let durable = self.record(from).hard_state.term;
+        self.results
+            .check(Property::TermMonotonicity, term <= durable, || {
+                ViolationDetail::TermNotDurable {
+                    server: from,
+                    term,
+                    durable,
+                }
+            });
+        match &message.body {
+            Body::AppendEntries {
+                previous, entries, ..
+            } => self.check_append_sent(from, term, *previous, entries),
+            Body::AppendEntriesAccepted { match_index, .. } => {
+                self.check_acknowledgement(from, to, term, *match_index);
+            }
+            Body::InstallSnapshotReply {
+                last,
+                installed: true,
+                ..
+            } => self.check_acknowledgement(from, to, term, last.index),
+            Body::RequestVote { .. } => self.check_vote_sent(from, term, from),
+            Body::RequestVoteReply { granted: true } => self.check_vote_sent(from, term, to),
+            _ => {}
+        }
+    }
+
+    /// Records the delivery of a message to a running server.
+    #[inline]
+    pub(crate) fn on_delivered(&mut self, message: &Message<Command>) {
+        match &message.body {
+            Body::RequestVote { last, .. } => {
+                let request = (message.from, message.term, *last);
+                self.record_mut(message.to).vote_request = Some(request);
+            }
+            Body::RequestVoteReply { granted: true } => {
+                let votes = &mut self.record_mut(message.to).received_votes;
+                votes.add(message.term, message.from);
+            }
+            _ => {}
+        }
+    }
+
+    /// Checks a granted vote, or the self-vote implied by a `RequestVote` request.
+    fn check_vote_sent(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+        let vote = HardState {
+            term,
+            voted_for: Some(candidate),
+        };
+        let durable = self.record(voter).hard_state == vote;
+        self.results.check(Property::VoteDurable, durable, || {
+            ViolationDetail::VoteNotDurable {
+                voter,
+                candidate,
+                term,
+            }
+        });
+        self.record_vote(voter, term, candidate);
+    }
+
+    /// Records a vote that was sent or counted, and checks that it is the voter's only one in
+    /// `term`.
+    pub(super) fn record_vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+        let first = self.record_mut(voter).votes.get_or_insert(term, candidate);
+        self.results
+            .check(Property::OneVotePerTerm, first == candidate, || {
+                ViolationDetail::TwoVotes {
+                    voter,
+                    term,
+                    first,
+                    second: candidate,
+                }
+            });
+    }
+
+    /// Checks a follower's claim that it has persisted the leader's log up to `claimed`.
+    #[inline]
+    pub(super) fn check_acknowledgement(
+        &mut self,
+        server: ServerId,
+        leader: ServerId,
+        term: Term,
+        claimed: Index,
+    ) {
+        if claimed == Index::ZERO {
+            return;
+        }
+        let Some(election) = self.elections.won_by(term, leader) else {
+            // The term had no leader, or is so old that no server can still be in it.
+            return;
+        };
+        let record = self.record(server).durable.get(claimed);
+        let holds = record.is_some_and(|record| election.leader_had(claimed, record));
+        let truthful = holds && election.leader == leader;
+        self.results.check(Property::AckTruthful, truthful, || {
+            ViolationDetail::FalseAck {
+                server,
+                leader,
+                term,
+                claimed,
+            }
+        });
+        let leadership = &mut self.servers[server_slot(leader)].leadership;
+        if truthful && leadership.term == term {
+            leadership.acknowledge(server_slot(server), claimed);
+        }
+    }
+
+    /// Checks that an `AppendEntries` request comes from the term's leader and matches its log.
+    #[inline]
+    pub(super) fn check_append_sent(
+        &mut self,
+        server: ServerId,
+        term: Term,
+        previous: Position,
+        entries: &[Entry<Command>],
+    ) {
+        let is_leader = self.elections.leader(term) == Some(server);
+        let log = &self.servers[server_slot(server)].memory;
+        let previous_matches = match previous.index {
+            Index::ZERO => previous.term == Term(0),
+            index => log
+                .get(index)
+                .is_some_and(|entry| entry.term == previous.term),
+        };
+        let absent = if previous_matches {
+            let mut absent = entries.iter().filter(|entry| !log.contains(entry));
+            absent.next().map(|entry| entry.index)
+        } else {
+            Some(previous.index)
+        };
+        // With batched inputs, a later leader can overwrite the log while a request awaits the poll.
+        let absent = absent.filter(|_| self.record(server).observed.term <= term);
+        self.results.check(
+            Property::AppendsFromLeaders,
+            is_leader && absent.is_none(),
+            || match absent {
+                Some(index) if is_leader => ViolationDetail::AppendNotInLog {
+                    server,
+                    term,
+                    index,
+                },
+                _ => ViolationDetail::AppendFromNonLeader { server, term },
+            },
+        );
+    }
+}

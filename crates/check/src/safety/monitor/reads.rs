@@ -1,0 +1,191 @@
+//! Follows each read from its arrival to its outcome, and checks that it is served only after the
+//! leader has proved its leadership (dissertation 6.4).
+
+use std::ops::RangeInclusive;
+
+use raftworks_core::{Index, ReadId, ReadKind, ReadRefusal, Round, ServerId, Term, Time};
+use raftworks_sim::host::{CoreNode, NodeReply};
+
+use super::elections::wakes_by;
+use super::input::{Input, Received, Rpc};
+use super::{Monitor, Promise, Step};
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Stage {
+    /// The read needs an index from the leader.
+    Forwarded,
+    /// The read needs a quorum to answer requests of this term from after this round.
+    Confirming(Term, Round),
+    Confirmed,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Read {
+    /// The follower that forwarded the read, or `None` if it started on this server.
+    follower: Option<ServerId>,
+    id: ReadId,
+    stage: Stage,
+    /// The lowest index at which the read may be served.
+    index: Index,
+    deadline: Time,
+    /// Whether the server has been woken after the deadline.
+    expired: bool,
+}
+
+/// The reads that have no outcome yet, and the IDs that must not be used again.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Reads {
+    /// Oldest first. A duplicated request from a follower appears twice.
+    pending: Vec<Read>,
+    /// The IDs sent to a leader since the server started, and before its last restart.
+    forwarded: Option<RangeInclusive<u64>>,
+    forwarded_earlier: Option<RangeInclusive<u64>>,
+}
+
+impl Reads {
+    /// Returns the record for a server that restarts in `term`.
+    pub(super) fn after_restart(self, term: Term) -> Reads {
+        // A server whose disk was erased cannot know that it ran before.
+        let earlier = self.forwarded.or(self.forwarded_earlier);
+        Reads {
+            forwarded_earlier: earlier.filter(|_| term > Term(0)),
+            ..Reads::default()
+        }
+    }
+
+    fn take(&mut self, follower: Option<ServerId>, id: ReadId) -> Option<Read> {
+        let position = self
+            .pending
+            .iter()
+            .position(|read| (read.follower, read.id) == (follower, id))?;
+        Some(self.pending.remove(position))
+    }
+}
+
+impl Monitor {
+    pub(super) fn check_reads(&mut self, step: &Step<'_>) {
+        let pending = &mut self.reads.pending;
+        match (step.input, step.reply) {
+            (Input::Read(kind), NodeReply::ReadStarted(id)) => {
+                let leased = kind == ReadKind::Lease && step.before.lease > Some(self.now);
+                let is_new = pending
+                    .iter()
+                    .all(|read| (read.follower, read.id) != (None, *id));
+                self.check(Promise::ReadOutcome, is_new);
+                self.add_read(None, *id, leased);
+            }
+            (Input::Message(Received { from, rpc, .. }), _) => match rpc {
+                Rpc::ReadIndex(id) if step.after.leads() => self.add_read(Some(from), id, false),
+                Rpc::ReadIndexReply(id, Some(index)) => {
+                    let mut forwarded =
+                        pending.iter_mut().filter(|it| it.stage == Stage::Forwarded);
+                    if let Some(read) = forwarded.find(|read| read.id == id) {
+                        (read.stage, read.index) = (Stage::Confirmed, index);
+                    }
+                }
+                _ => {}
+            },
+            (Input::Timer, _) => {
+                // Reads expire in order of arrival, even if the timeout has been shortened.
+                for read in pending.iter_mut().take_while(|it| it.deadline <= self.now) {
+                    read.expired = true;
+                }
+            }
+            _ => {}
+        }
+        if step.after.reads > step.before.reads {
+            self.check(
+                Promise::Admission,
+                step.after.reads as u64 <= self.config.max_pending_reads,
+            );
+        }
+        if step.led_this_term() {
+            self.confirm_reads(step);
+        }
+    }
+
+    fn add_read(&mut self, follower: Option<ServerId>, id: ReadId, leased: bool) {
+        let stage = if leased {
+            Stage::Confirmed
+        } else if self.state.leads() {
+            Stage::Confirming(self.state.term, self.leadership.last_round())
+        } else {
+            Stage::Forwarded
+        };
+        self.reads.pending.push(Read {
+            follower,
+            id,
+            stage,
+            index: self.state.commit.max(self.leadership.first_index),
+            deadline: self.now.after_us(self.config.read_timeout_us),
+            expired: false,
+        });
+    }
+
+    fn confirm_reads(&mut self, step: &Step<'_>) {
+        for position in 0..self.reads.pending.len() {
+            if let Stage::Confirming(term, round) = self.reads.pending[position].stage
+                && term == step.after.term
+            {
+                if !self.has_quorum(step, true, |follower| follower.round > round) {
+                    // Later reads need at least the same round.
+                    return;
+                }
+                self.reads.pending[position].stage = Stage::Confirmed;
+            }
+        }
+    }
+
+    fn check_read_allowed(&mut self, read: Option<Read>, index: Index) {
+        self.check(Promise::ReadOutcome, read.is_some());
+        if let Some(read) = read {
+            self.check(Promise::ReadQuorum, read.stage == Stage::Confirmed);
+            self.check(Promise::ReadIndex, index >= read.index);
+        }
+    }
+
+    pub(super) fn check_read_served(&mut self, node: &CoreNode, id: ReadId, index: Index) {
+        let read = self.reads.take(None, id);
+        self.check_read_allowed(read, index);
+        self.check(Promise::ReadIndex, index <= node.last_applied());
+    }
+
+    pub(super) fn check_read_index(&mut self, to: ServerId, id: ReadId, index: Option<Index>) {
+        if let Some(index) = index {
+            let read = self.reads.take(Some(to), id);
+            self.check_read_allowed(read, index);
+        }
+    }
+
+    pub(super) fn check_read_refused(&mut self, id: ReadId, reason: ReadRefusal) {
+        let read = self.reads.take(None, id);
+        self.check(Promise::ReadOutcome, read.is_some());
+        if reason == ReadRefusal::TimedOut {
+            self.check(
+                Promise::Timeout,
+                read.is_none_or(|read| read.deadline <= self.now),
+            );
+        }
+    }
+
+    /// Checks that a delayed response from before a restart cannot be taken for this read's.
+    pub(super) fn check_read_forwarded(&mut self, ReadId(id): ReadId) {
+        let reads = &mut self.reads;
+        reads.forwarded = Some(reads.forwarded.as_ref().map_or(id, |ids| *ids.start())..=id);
+        let reused = reads
+            .forwarded_earlier
+            .as_ref()
+            .is_some_and(|ids| ids.contains(&id));
+        self.check(Promise::ReadOutcome, !reused);
+    }
+
+    /// Checks that an idle server has refused its expired reads and will wake up for the next one.
+    pub(super) fn check_read_timeouts(&mut self, node: &CoreNode) {
+        let (pending, leads) = (&mut self.reads.pending, self.state.leads());
+        pending.retain(|read| read.follower.is_none() || (leads && !read.expired));
+        if let Some(read) = pending.first().filter(|read| read.follower.is_none()) {
+            let on_time = !read.expired && wakes_by(node, read.deadline);
+            self.check(Promise::Timeout, on_time);
+        }
+    }
+}

@@ -1,0 +1,266 @@
+//! Follows snapshot transfers: what a follower must make of each chunk, which snapshot changes are
+//! durable, and how much a leader may send to whom.
+
+use std::collections::VecDeque;
+
+use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotWrite};
+use raftworks_sim::host::CoreNode;
+
+use super::input::Chunk;
+use super::{Monitor, Promise};
+
+/// Number of snapshot changes without a write at which a server accepts no more.
+const MAX_QUEUED_CHANGES: usize = 64;
+
+/// The fields that tell one snapshot from another.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct SnapshotId {
+    pub(super) last: Position,
+    taken_by: ServerId,
+    pub(super) size_bytes: u64,
+}
+
+impl SnapshotId {
+    pub(super) fn of(snapshot: &Snapshot) -> SnapshotId {
+        SnapshotId {
+            last: snapshot.last,
+            taken_by: snapshot.taken_by,
+            size_bytes: snapshot.size_bytes,
+        }
+    }
+}
+
+/// A change that needs a write of its own.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Change {
+    Taken(Index),
+    /// The bytes of a received snapshot from the first offset up to the second.
+    Chunk(SnapshotId, u64, u64),
+}
+
+/// A server's snapshot changes, and the snapshot that it is receiving.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Snapshots {
+    /// The changes that are not durable, oldest first. The first `issued` of them have a write.
+    changes: VecDeque<Change>,
+    issued: usize,
+    /// Number of changes that have become durable.
+    pub(super) durable: usize,
+    /// The snapshot being received, and the number of contiguous bytes.
+    incoming: Option<(SnapshotId, u64)>,
+    /// Start and end of each chunk that has arrived but is not queued, ordered by start.
+    buffered: Vec<(u64, u64)>,
+    /// Whether outgoing chunks may have been waiting for their snapshot to become durable.
+    chunks_were_held: bool,
+}
+
+impl Snapshots {
+    pub(super) fn new(node: &CoreNode) -> Snapshots {
+        Snapshots {
+            incoming: incoming(node),
+            ..Snapshots::default()
+        }
+    }
+
+    /// Returns the number of changes so far, durable or not.
+    pub(super) fn count(&self) -> usize {
+        self.durable + self.changes.len()
+    }
+
+    pub(super) fn on_taken(&mut self, last: Index) {
+        self.changes.push_back(Change::Taken(last));
+        self.chunks_were_held = true;
+    }
+
+    /// Records that the oldest change is durable.
+    pub(super) fn on_durable(&mut self) {
+        self.changes.pop_front();
+        self.issued = self.issued.saturating_sub(1);
+        self.durable += 1;
+    }
+
+    pub(super) fn on_idle(&mut self) {
+        self.chunks_were_held = self.changes.iter().any(|it| matches!(it, Change::Taken(_)));
+    }
+
+    pub(super) fn all_issued(&self) -> bool {
+        self.issued >= self.changes.len()
+    }
+
+    /// Adds a chunk to the incoming snapshot. Returns the number of contiguous bytes and whether
+    /// that installs the snapshot, or `None` if the queue of changes is full.
+    fn reassemble(&mut self, chunk: &Chunk, max_buffered: usize) -> Option<(u64, bool)> {
+        let id = chunk.snapshot;
+        if self.incoming.is_none_or(|(other, _)| other != id) {
+            self.incoming = None;
+            self.buffered.clear();
+        }
+        let (_, received) = self.incoming.get_or_insert((id, 0));
+        if chunk.offset <= *received || self.buffered.len() < max_buffered {
+            self.buffered.retain(|it| it.0 != chunk.offset);
+            let position = self.buffered.partition_point(|it| it.0 < chunk.offset);
+            self.buffered.insert(position, (chunk.offset, chunk.end));
+        }
+        while self.buffered.first().is_some_and(|it| it.0 <= *received) {
+            let (_, end) = self.buffered.remove(0);
+            if end > *received || end == id.size_bytes {
+                if self.changes.len() >= self.issued + MAX_QUEUED_CHANGES {
+                    return None;
+                }
+                let start = std::mem::replace(received, end);
+                self.changes.push_back(Change::Chunk(id, start, end));
+            }
+            if end == id.size_bytes {
+                self.incoming = None;
+                return Some((end, true));
+            }
+        }
+        Some((*received, false))
+    }
+}
+
+fn incoming(node: &CoreNode) -> Option<(SnapshotId, u64)> {
+    let (snapshot, received) = node.partial_snapshot()?;
+    Some((SnapshotId::of(snapshot), received))
+}
+
+/// A leader's record of the snapshot transfers to one follower.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Transfer {
+    /// Whether a transfer was in progress at the latest input.
+    pub(super) is_running: bool,
+    /// The latest round that had been sent when the acknowledged bytes last increased.
+    advanced_in: Round,
+    /// The first round sent since the follower last confirmed the acknowledged bytes.
+    round_after_ack: Option<Round>,
+}
+
+/// Receiving and storing.
+impl Monitor {
+    /// Checks what a follower has made of a chunk from the current leader. Returns the number of
+    /// bytes that it must acknowledge and whether it has the whole snapshot, or `None` if its disk
+    /// is too busy.
+    pub(super) fn check_chunk(
+        &mut self,
+        node: &CoreNode,
+        chunk: &Chunk,
+        commit: Index,
+    ) -> Option<(u64, bool)> {
+        let received = if chunk.snapshot.last.index <= commit {
+            self.snapshots.incoming = None;
+            Some((chunk.snapshot.size_bytes, true))
+        } else {
+            let max_buffered = self.config.max_snapshot_parts_in_flight as usize;
+            self.snapshots.reassemble(chunk, max_buffered)
+        };
+        self.check(Promise::Chunk, incoming(node) == self.snapshots.incoming);
+        received
+    }
+
+    /// Checks that `write` stores the oldest change that has no write yet.
+    pub(super) fn check_snapshot_write(&mut self, write: &SnapshotWrite) {
+        let change = match write {
+            SnapshotWrite::Taken(snapshot) => Change::Taken(snapshot.last.index),
+            SnapshotWrite::Part {
+                snapshot,
+                offset,
+                data,
+                ..
+            } => {
+                let end = offset.saturating_add(data.len() as u64);
+                Change::Chunk(SnapshotId::of(snapshot), *offset, end)
+            }
+        };
+        let is_next = self.snapshots.changes.get(self.snapshots.issued) == Some(&change);
+        self.snapshots.issued += 1;
+        self.check(Promise::Chunk, is_next);
+    }
+}
+
+/// Sending.
+impl Monitor {
+    /// Checks a leader's count of acknowledged bytes, which was `before` when a follower reported
+    /// `received` bytes in `round`.
+    pub(super) fn check_chunk_ack(
+        &mut self,
+        node: &CoreNode,
+        from: ServerId,
+        round: Round,
+        before: u64,
+        received: u64,
+    ) {
+        let last_round = self.leadership.last_round();
+        let Some(follower) = self.leadership.follower(from) else {
+            return;
+        };
+        let transfer = &mut follower.transfer;
+        let after = node.outgoing_snapshot(from).map(|(_, bytes)| bytes);
+        // A lower count means that the follower discarded chunks, unless the reply was overtaken.
+        let is_current =
+            received >= before || transfer.round_after_ack.is_some_and(|it| round > it);
+        let holds = if is_current {
+            after == Some(received)
+        } else {
+            after == Some(before) || (after == Some(received) && round > transfer.advanced_in)
+        };
+        if after == Some(received) {
+            transfer.round_after_ack = None;
+        }
+        if received > before {
+            transfer.advanced_in = last_round;
+        }
+        self.check(Promise::SnapshotProgress, holds);
+    }
+
+    /// Checks that a chunk belongs to a durable snapshot, fits in the window, and has a slot.
+    pub(super) fn check_chunk_sent(
+        &mut self,
+        node: &CoreNode,
+        to: ServerId,
+        snapshot: &Snapshot,
+        offset: u64,
+        round: Round,
+    ) {
+        let taken = Change::Taken(snapshot.last.index);
+        self.check(
+            Promise::SnapshotDurable,
+            !self.snapshots.changes.contains(&taken),
+        );
+        if self.snapshots.chunks_were_held || self.leadership.outbox_is_stale {
+            return;
+        }
+        let has_slot = self.slots_in_use(node, to) < self.config.max_snapshots_in_flight as usize;
+        let Some(follower) = self.leadership.follower(to) else {
+            return;
+        };
+        follower.transfer.round_after_ack.get_or_insert(round);
+        let starts = !follower.transfer.is_running;
+        let chunks = u64::from(self.config.max_snapshot_parts_in_flight);
+        let window = self.config.snapshot_chunk_bytes.saturating_mul(chunks);
+        let in_window = node.outgoing_snapshot(to).is_some_and(|(sent, received)| {
+            **sent == *snapshot && (received..received.saturating_add(window)).contains(&offset)
+        });
+        self.check(Promise::FlowControl, (has_slot || !starts) && in_window);
+    }
+
+    /// Checks that `follower` waits for a snapshot only while responsive followers hold every slot.
+    /// One slot may be reserved for a follower that has waited longer.
+    pub(super) fn check_snapshot_wait(&mut self, node: &CoreNode, follower: ServerId) {
+        let mut others = node.followers().filter(|it| it.id != follower);
+        let is_reserved = others.any(|it| it.mode == Mode::Probe && self.is_responsive(it.id));
+        let taken = self.slots_in_use(node, follower) + usize::from(is_reserved);
+        self.check(
+            Promise::SnapshotSlot,
+            taken >= self.config.max_snapshots_in_flight as usize,
+        );
+    }
+
+    /// Counts the transfers that have just started or whose follower is responsive.
+    fn slots_in_use(&self, node: &CoreNode, except: ServerId) -> usize {
+        let followers = self.leadership.followers.iter();
+        followers
+            .filter(|it| it.id != except && node.outgoing_snapshot(it.id).is_some())
+            .filter(|it| !it.transfer.is_running || self.is_responsive(it.id))
+            .count()
+    }
+}

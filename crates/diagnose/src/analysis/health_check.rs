@@ -1,0 +1,453 @@
+//! Checks the cluster's health before an action, by counting voters and log entries.
+//!
+//! The check simulates nothing. It takes the servers and links that work now, subtracts those that
+//! the action would disable, and compares the rest with the quorum sizes.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_diagnose::analysis::health_check::{HealthNote, QuorumKind, health_check};
+//! use raftworks_scenario::parse_action;
+//! use raftworks_scenario::{Run, Scenario};
+//! use raftworks_sim::Time;
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 1);
+//! run.seek_time(Time(2_000_000));
+//!
+//! let note = health_check(run.world(), &[parse_action("crash 2").unwrap()]);
+//! assert_eq!(note, Some(HealthNote::LeavesNo(QuorumKind::Majority)));
+//! ```
+
+use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::rng::MILLION;
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
+
+use super::replicas::{first_conflict, known_committed};
+
+/// The smallest lag that is worth a note. Under load, healthy followers lack a few entries too.
+const MIN_LAG_ENTRIES: u64 = 10;
+
+/// A fact that an operator should know before performing an action.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum HealthNote {
+    /// Such a quorum of working, connected voters exists now, and none is left after the action.
+    LeavesNo(QuorumKind),
+    /// The action relies on a server that lacks committed entries.
+    Behind {
+        /// The new voter, the new leader, or a voter that the remaining quorum needs.
+        server: ServerId,
+        /// Number of committed entries that it lacks.
+        entries: u64,
+    },
+    /// The servers that a forced reconfiguration leaves out are a quorum of their own.
+    OthersKeepQuorum,
+}
+
+/// The kind of quorum that an action leaves the cluster without.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum QuorumKind {
+    /// A majority of the voters.
+    Majority,
+    /// Majorities of both the old and the new voters (§6).
+    JointMajority,
+    /// A commit quorum that is not known to be a majority, because the quorum sizes are flexible.
+    Commit,
+    /// An election quorum of a flexible size. A commit quorum may remain.
+    Election,
+}
+
+/// Returns the most important note about performing `actions` now.
+///
+/// Returns `None` if there is nothing to note, or if the effect of an action is not a matter of
+/// counting, such as that of a slow link. The absence of a note therefore promises nothing.
+pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthNote> {
+    // Other implementations need not report their configurations and logs.
+    if world.capabilities().is_some() {
+        return None;
+    }
+    if let [action @ Action::ForceMembers { members, .. }] = actions {
+        let server = target_of(world, action)?;
+        return check_forced(
+            world,
+            server,
+            &[&members.voters[..], &members.learners].concat(),
+        );
+    }
+    let before = Voters::new(world);
+    let mut after = before.clone();
+    for action in actions {
+        after.subtract(action)?;
+    }
+    for contribution in [Contribution::Store, Contribution::Vote] {
+        if before.has_quorum(contribution) && !after.has_quorum(contribution) {
+            return Some(HealthNote::LeavesNo(after.quorum_kind(contribution)));
+        }
+    }
+    let server = match actions {
+        [
+            action @ (Action::Transfer { .. }
+            | Action::Change {
+                change: MemberChange::AddVoter(_),
+                ..
+            }),
+        ] => target_of(world, action)?,
+        // The quorum depends on a lagging voter already, so the action is not the reason.
+        _ if before.lag_of_quorum()?.0 >= MIN_LAG_ENTRIES => return None,
+        _ => after.lag_of_quorum()?.1,
+    };
+    let entries = entries_behind(world, server);
+    if entries < MIN_LAG_ENTRIES {
+        return None;
+    }
+    Some(HealthNote::Behind { server, entries })
+}
+
+/// Checks a forced reconfiguration to `members`, which continues from the log of `server`.
+fn check_forced(
+    world: &ScenarioWorld,
+    server: ServerId,
+    members: &[ServerId],
+) -> Option<HealthNote> {
+    // No leader will send these entries, so even one matters.
+    let entries = entries_behind(world, server);
+    if entries > 0 {
+        return Some(HealthNote::Behind { server, entries });
+    }
+    let mut others = Voters::new(world);
+    others.stopped.extend(members);
+    if others.has_quorum(Contribution::Store) {
+        return Some(HealthNote::OthersKeepQuorum);
+    }
+    None
+}
+
+/// Returns the server that `action` acts on, if there is exactly one.
+fn target_of(world: &ScenarioWorld, action: &Action) -> Option<ServerId> {
+    match world.resolve_action(action).ok()?.first()?[..] {
+        [server] => Some(server),
+        _ => None,
+    }
+}
+
+/// Returns the number of committed entries that the log of server `id` lacks.
+fn entries_behind(world: &ScenarioWorld, id: ServerId) -> u64 {
+    let Some(host) = world.host(id) else {
+        return 0;
+    };
+    let Some(reference) = world
+        .hosts()
+        .iter()
+        .max_by_key(|host| known_committed(host))
+    else {
+        return 0;
+    };
+    // An entry of another term at the same index is a different entry (§5.3).
+    let matching = match first_conflict(reference, host) {
+        Some(conflict) => conflict.0.saturating_sub(1),
+        None => host.node().log().last().index.0,
+    };
+    known_committed(reference).0.saturating_sub(matching)
+}
+
+/// The configurations in use, and the servers and links that some actions take away from them.
+#[derive(Clone)]
+struct Voters<'a> {
+    world: &'a ScenarioWorld,
+    /// There are several while a membership change is uncommitted, because any of them can prevail.
+    configurations: Vec<Configuration>,
+    stopped: Vec<ServerId>,
+    full_disks: Vec<ServerId>,
+    /// Directed links, and whether they deliver messages. The last entry for a link counts.
+    links: Vec<(ServerId, ServerId, bool)>,
+}
+
+impl<'a> Voters<'a> {
+    fn new(world: &'a ScenarioWorld) -> Voters<'a> {
+        let mut last_committed = Index::ZERO;
+        for host in world.hosts() {
+            if host.node().configuration_index() <= known_committed(host) {
+                last_committed = last_committed.max(host.node().configuration_index());
+            }
+        }
+        let mut configurations = Vec::new();
+        for host in world.hosts() {
+            let configuration = host.node().configuration();
+            let is_current =
+                host.is_leader() || host.node().configuration_index() >= last_committed;
+            let has_members = configuration.members().is_some();
+            if is_current && has_members && !configurations.contains(configuration) {
+                configurations.push(configuration.clone());
+            }
+        }
+        Voters {
+            world,
+            configurations,
+            stopped: Vec::new(),
+            full_disks: Vec::new(),
+            links: Vec::new(),
+        }
+    }
+
+    /// Subtracts what `action` takes away. Returns `None` if that cannot be counted.
+    fn subtract(&mut self, action: &Action) -> Option<()> {
+        let groups = self.world.resolve_action(action).ok()?;
+        let first = groups.first()?;
+        match action {
+            Action::Crash(_)
+            | Action::Pause(_)
+            | Action::Wipe(_)
+            | Action::Fault(
+                Fault::Crash { .. }
+                | Fault::Disk {
+                    fault: DiskFault::Stuck,
+                    ..
+                },
+            ) => self.stopped.extend(first),
+            Action::Fault(Fault::Disk {
+                fault: DiskFault::Full,
+                ..
+            }) => self.full_disks.extend(first),
+            Action::Cut { .. } | Action::Fault(Fault::Clog { .. }) => {
+                self.set_links(first, groups.get(1)?, false);
+            }
+            Action::SetLink { change, .. } if change.loss_ppm == Some(MILLION) => {
+                self.set_links(first, groups.get(1)?, false);
+            }
+            Action::Partition(_) => self.partition(&groups),
+            Action::Change { change, .. } => {
+                let leader = self.world.host(*groups.get(1)?.first()?)?;
+                let target = first.first().copied();
+                let next = next_configuration(leader.node().configuration(), change, target)?;
+                self.configurations = vec![next];
+            }
+            Action::Transfer { .. } => {}
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn set_links(&mut self, senders: &[ServerId], receivers: &[ServerId], delivers: bool) {
+        for &from in senders {
+            let links = receivers.iter().map(|&to| (from, to, delivers));
+            self.links.extend(links);
+        }
+    }
+
+    fn partition(&mut self, groups: &[Vec<ServerId>]) {
+        if let [isolated] = groups {
+            let mut others: Vec<ServerId> = self.world.hosts().iter().map(Host::id).collect();
+            others.retain(|id| !isolated.contains(id));
+            // A quorum needs both directions of a link, so it is enough to subtract one.
+            return self.set_links(isolated, &others, false);
+        }
+        // A server that is listed twice belongs to its first group.
+        let group_of = |id: &ServerId| groups.iter().position(|group| group.contains(id));
+        let servers = groups.concat();
+        for from in &servers {
+            for to in &servers {
+                self.links
+                    .push((*from, *to, group_of(from) == group_of(to)));
+            }
+        }
+    }
+
+    fn works(&self, id: ServerId, contribution: Contribution) -> bool {
+        if self.stopped.contains(&id) {
+            return false;
+        }
+        // A server with a full disk can still vote.
+        if contribution == Contribution::Store && self.full_disks.contains(&id) {
+            return false;
+        }
+        let analysis = QuorumAnalysis::new(self.world);
+        analysis.can_contribute(id, id, contribution)
+    }
+
+    fn delivers(&self, from: ServerId, to: ServerId) -> bool {
+        if from == to {
+            return true;
+        }
+        match self
+            .links
+            .iter()
+            .rfind(|link| (link.0, link.1) == (from, to))
+        {
+            Some(&(_, _, delivers)) => delivers,
+            None => QuorumAnalysis::new(self.world).can_reach(from, to),
+        }
+    }
+
+    /// Returns whether a voter or leader works, and is connected to a quorum of working voters.
+    fn has_quorum(&self, contribution: Contribution) -> bool {
+        let has_quorum_around = |center: &Host, configuration: &Configuration| {
+            // A leader that is being removed still commits entries (dissertation §4.2.2).
+            let may_lead = configuration.is_voter(center.id()) || center.is_leader();
+            if !may_lead || !self.works(center.id(), contribution) {
+                return false;
+            }
+            let counts = |voter| {
+                self.works(voter, contribution)
+                    && self.delivers(center.id(), voter)
+                    && self.delivers(voter, center.id())
+            };
+            match contribution {
+                Contribution::Store => configuration.missing(counts).is_empty(),
+                Contribution::Vote => configuration.is_quorum(counts),
+            }
+        };
+        self.configurations.iter().any(|configuration| {
+            let mut hosts = self.world.hosts().iter();
+            hosts.any(|center| has_quorum_around(center, configuration))
+        })
+    }
+
+    /// Returns the lag in entries and the ID of the last voter in the most up-to-date commit quorum.
+    fn lag_of_quorum(&self) -> Option<(u64, ServerId)> {
+        let ids = self.world.hosts().iter().map(Host::id);
+        let mut lags: Vec<_> = ids.map(|id| (entries_behind(self.world, id), id)).collect();
+        // Subtract the servers that are furthest behind, until one is needed.
+        let mut remaining = self.clone();
+        while remaining.has_quorum(Contribution::Store) {
+            let furthest = lags.iter().copied().max()?;
+            lags.retain(|lag| *lag != furthest);
+            remaining.stopped.push(furthest.1);
+            if !remaining.has_quorum(Contribution::Store) {
+                return Some(furthest);
+            }
+        }
+        None
+    }
+
+    fn quorum_kind(&self, contribution: Contribution) -> QuorumKind {
+        let mut kind = QuorumKind::Majority;
+        for configuration in &self.configurations {
+            let is_flexible =
+                |members: &Members| members.quorums() != Quorums::majority(members.voters().len());
+            let mut sets = configuration
+                .members()
+                .into_iter()
+                .chain(configuration.outgoing());
+            if sets.any(is_flexible) {
+                return match contribution {
+                    Contribution::Store => QuorumKind::Commit,
+                    Contribution::Vote => QuorumKind::Election,
+                };
+            }
+            if configuration.is_joint() {
+                kind = QuorumKind::JointMajority;
+            }
+        }
+        kind
+    }
+}
+
+/// Returns the voters and quorum sizes that `change` of server `target` would put into effect.
+fn next_configuration(
+    current: &Configuration,
+    change: &MemberChange,
+    target: Option<ServerId>,
+) -> Option<Configuration> {
+    let members = current.members()?.clone();
+    // The leader refuses other changes until it has left the joint configuration.
+    if current.is_joint() && *change != MemberChange::Leave {
+        return None;
+    }
+    let mut voters = members.voters().to_vec();
+    voters.retain(|id| Some(*id) != target);
+    match change {
+        MemberChange::Replace { members: next, .. } => {
+            let next = next.build().ok()?;
+            Some(Configuration::joint(members, next, Leave::Automatic))
+        }
+        MemberChange::Quorums(quorums) => Some(members.with_quorums(*quorums).ok()?.into()),
+        // A single-server change resets flexible quorums to majorities.
+        MemberChange::AddVoter(_) => {
+            voters.push(target?);
+            Configuration::new(voters).ok()
+        }
+        MemberChange::AddLearner(_) | MemberChange::Remove(_) => Configuration::new(voters).ok(),
+        MemberChange::Leave => Some(members.into()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use raftworks_scenario::{Run, Scenario, parse_action};
+    use raftworks_sim::Time;
+
+    use super::*;
+
+    const NO_MAJORITY: Option<HealthNote> = Some(HealthNote::LeavesNo(QuorumKind::Majority));
+
+    /// Checks `action` at 2 s of a scenario in which server 1 leads. `;` separates the lines.
+    fn note(scenario: &str, action: &str) -> Option<HealthNote> {
+        let text = format!("{}\nat 10ms timeout 1\n", scenario.replace("; ", "\n"));
+        let mut run = Run::new(Arc::new(Scenario::parse(&text).unwrap()), 1);
+        run.seek_time(Time(2_000_000));
+        health_check(run.world(), &[parse_action(action).unwrap()])
+    }
+
+    #[test]
+    fn notes_the_action_that_takes_the_last_majority() {
+        assert_eq!(note("servers 5", "crash leader"), None);
+        assert_eq!(note("servers 5; at 1s crash 4 5", "crash 1"), NO_MAJORITY);
+        assert_eq!(note("servers 5; at 1s pause 2 3", "isolate 1"), NO_MAJORITY);
+        assert_eq!(note("servers 3; at 1s isolate 3", "pause 2"), NO_MAJORITY);
+        assert_eq!(note("servers 3; at 1s crash 3", "remove 2"), NO_MAJORITY);
+        assert_eq!(note("servers 3; at 1s crash 3", "remove 3"), None);
+        assert_eq!(note("servers 3; at 1s crash 2 3", "crash 1"), None);
+    }
+
+    #[test]
+    fn partition_is_noted_only_if_no_side_has_a_majority() {
+        assert_eq!(note("servers 5", "partition 1 2 | rest"), None);
+        assert_eq!(note("servers 4", "partition 1 2 | rest"), NO_MAJORITY);
+        // The new partition reconnects server 3.
+        let isolated = "servers 3; at 1s isolate 3";
+        assert_eq!(note(isolated, "partition 1 | rest"), None);
+    }
+
+    #[test]
+    fn learners_do_not_count() {
+        let cluster = "servers 5; members 1 2 3 learners 4 5; at 1s crash 3";
+        assert_eq!(note(cluster, "crash 4 5"), None);
+        assert_eq!(note(cluster, "crash 2"), NO_MAJORITY);
+    }
+
+    #[test]
+    fn names_flexible_and_joint_quorums() {
+        let lost = |kind| Some(HealthNote::LeavesNo(kind));
+        let flexible = "servers 5; members 1 2 3 4 5 quorums 4 2";
+        assert_eq!(note(flexible, "crash 5"), None);
+        assert_eq!(note(flexible, "crash 4 5"), lost(QuorumKind::Election));
+        assert_eq!(note(flexible, "crash 2 3 4 5"), lost(QuorumKind::Commit));
+        let joint = "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 1 4 5 stay";
+        assert_eq!(note(joint, "crash 2 4"), None);
+        assert_eq!(note(joint, "crash 4 5"), lost(QuorumKind::JointMajority));
+    }
+
+    #[test]
+    fn notes_a_lagging_server_that_the_action_relies_on() {
+        let lagging = "servers 3; client pause 20ms; at 500ms disk 3 latency 1min; \
+                       at 500ms set 1 -> 3 latency 1min; option pre-vote on";
+        for action in ["crash 2", "transfer 3", "force members 3 on 3"] {
+            let Some(HealthNote::Behind { server, entries }) = note(lagging, action) else {
+                panic!("no note for {action}");
+            };
+            assert!(server == ServerId(3) && entries >= MIN_LAG_ENTRIES);
+        }
+        assert_eq!(note(lagging, "crash 3"), None);
+    }
+
+    #[test]
+    fn notes_a_forced_reconfiguration_that_leaves_a_second_quorum() {
+        let force = "force members 1 on 1";
+        assert_eq!(note("servers 5", force), Some(HealthNote::OthersKeepQuorum));
+        assert_eq!(note("servers 5; at 1s crash 2 3 4 5", force), None);
+    }
+}

@@ -1,0 +1,100 @@
+//! Compares the logs and state machines of a cluster's members at one moment.
+
+use raftworks_core::{Index, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::Host;
+use raftworks_sim::world::availability::QuorumAnalysis;
+
+/// The members that differ from a reference server. Each is in at most one list.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReplicaComparison {
+    /// The [authoritative](QuorumAnalysis::authority) server.
+    pub reference: ServerId,
+    /// Members that have a different entry than the reference at some index.
+    pub conflicting: Vec<ServerId>,
+    /// The lowest index at which any of `conflicting` differs, or 0 if there are none.
+    pub first_conflict: Index,
+    /// Members whose values differ from another member's, although both have applied the
+    /// same number of entries.
+    pub diverged: Vec<ServerId>,
+    /// Members that lack committed entries.
+    pub behind: Vec<ServerId>,
+    /// Members that have all committed entries, but have not applied them all. Their values can
+    /// therefore be out of date.
+    pub unapplied: Vec<ServerId>,
+    /// Members that are down or paused, and were not compared.
+    pub stopped: Vec<ServerId>,
+}
+
+impl ReplicaComparison {
+    /// Compares the members of the reference server's configuration.
+    pub fn new(world: &ScenarioWorld) -> ReplicaComparison {
+        let reference = QuorumAnalysis::new(world).authority();
+        let members = reference.node().configuration().all();
+        let members = || members.iter().filter_map(|&id| world.host(id));
+        let committed = members().map(known_committed).max().unwrap_or_default();
+        let mut result = ReplicaComparison {
+            reference: reference.id(),
+            conflicting: Vec::new(),
+            first_conflict: Index::ZERO,
+            diverged: Vec::new(),
+            behind: Vec::new(),
+            unapplied: Vec::new(),
+            stopped: Vec::new(),
+        };
+        for host in members() {
+            if !host.is_running() {
+                result.stopped.push(host.id());
+            } else if let Some(index) = first_conflict(reference, host) {
+                if result.conflicting.is_empty() || index < result.first_conflict {
+                    result.first_conflict = index;
+                }
+                result.conflicting.push(host.id());
+            } else if members().any(|other| have_diverged(host, other)) {
+                result.diverged.push(host.id());
+            } else if host.node().log().last().index < committed {
+                result.behind.push(host.id());
+            } else if host.node().last_applied() < committed {
+                result.unapplied.push(host.id());
+            }
+        }
+        result
+    }
+
+    /// Returns whether all running members have applied the same committed entries, and none has a
+    /// conflicting entry.
+    pub fn all_agree(&self) -> bool {
+        let lists = [
+            &self.conflicting,
+            &self.diverged,
+            &self.behind,
+            &self.unapplied,
+        ];
+        lists.iter().all(|list| list.is_empty())
+    }
+}
+
+/// Returns the highest index that `host` has known to be committed.
+pub(super) fn known_committed(host: &Host) -> Index {
+    // A server forgets its commit index in a crash, but compacts only committed entries.
+    host.committed().max(host.node().log().base().index)
+}
+
+/// Returns the first index at which both logs have an entry, but of different terms.
+pub(super) fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
+    let (one, other) = (one.node().log(), other.node().log());
+    let first = one.base().index.max(other.base().index);
+    let last = one.last().index.min(other.last().index);
+    // By Log Matching (§5.3), logs that differ at one index differ at all later ones.
+    let indexes = (first.0..=last.0).rev().map(Index);
+    let differing = indexes.take_while(|&index| one.term_at(index) != other.term_at(index));
+    differing.last()
+}
+
+fn have_diverged(one: &Host, other: &Host) -> bool {
+    one.is_running()
+        && other.is_running()
+        && one.node().last_applied() == other.node().last_applied()
+        && one.store().digest() != other.store().digest()
+        && !one.store().values().eq(other.store().values())
+}

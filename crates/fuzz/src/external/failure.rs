@@ -1,0 +1,201 @@
+//! The failures of an external implementation, and the filter that excludes known ones.
+
+use std::fmt;
+
+use raftworks_check::{Property, liveness};
+use raftworks_core::Time;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::external::NodeErrorKind;
+
+use crate::shrink::ShrinkTarget;
+
+/// A failure in one run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Failure {
+    /// The category. Two failures count as the same if their kinds are equal.
+    pub kind: FailureKind,
+    /// The index of the event.
+    pub event: u64,
+    /// The time of the event.
+    pub time: Time,
+    /// A description.
+    pub detail: String,
+    /// The reason for a violation, if the checker knows more than `detail` says.
+    pub cause: Option<String>,
+}
+
+/// The category of a [`Failure`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FailureKind {
+    /// A safety property is violated.
+    Violation(Property),
+    /// A node panicked. The text is the panic's location or, if the message names none, its first
+    /// line without any numbers.
+    Panic(String),
+    /// The cluster did not recover after its faults had ended.
+    Liveness,
+    /// A node did not return from a step. Only a caller with a real clock can detect this.
+    Hang,
+    /// An `expect` line of the scenario is not met.
+    Expectation,
+    /// The scenario has a setting that the implementation does not declare.
+    Unsupported,
+    /// The adapter or its process failed, so the run says nothing about the library.
+    Error(NodeErrorKind),
+}
+
+/// Selects the failures to report.
+///
+/// A *pattern* is the key, name or number of a property, the word `liveness`, or else any part of a
+/// failure's description, such as a panic message. Adapter errors are always reported.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Filter {
+    /// Patterns of the failures that a run continues past, if it can.
+    pub ignored: Vec<String>,
+    /// Patterns of the failures that end a run without failing it, which also hides their
+    /// consequences.
+    pub set_aside: Vec<String>,
+    /// The only failure to report, or `None` for any. The others are ignored.
+    pub only: Option<ShrinkTarget>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Treatment {
+    Report,
+    Ignore,
+    SetAside,
+}
+
+impl Failure {
+    /// Creates a failure at the world's last event.
+    pub(super) fn now(world: &ScenarioWorld, kind: FailureKind, detail: String) -> Failure {
+        Failure {
+            kind,
+            event: world.events().saturating_sub(1),
+            time: world.now(),
+            detail,
+            cause: None,
+        }
+    }
+
+    /// Creates the failure for the violation at `position` among those of `world`.
+    pub(super) fn from_violation(world: &ScenarioWorld, position: usize) -> Failure {
+        let violation = &world.violations()[position];
+        let mut failure = Failure {
+            kind: FailureKind::Violation(violation.property),
+            event: violation.event,
+            time: violation.time,
+            detail: violation.detail.to_string(),
+            cause: world.violation_cause(position).map(str::to_owned),
+        };
+        // All panics violate the same property, but different panics are different bugs.
+        if violation.property == Property::RunsOn
+            && let Some(panic) = world.node_error()
+        {
+            failure.kind = FailureKind::Panic(origin(&panic.message));
+            failure.detail.clone_from(&panic.message);
+        }
+        failure
+    }
+
+    fn matches(&self, pattern: &str) -> bool {
+        match Property::from_name(pattern) {
+            Some(property) => self.kind.property() == Some(property),
+            None if pattern.eq_ignore_ascii_case(liveness::NAME) => {
+                self.kind == FailureKind::Liveness
+            }
+            None => !pattern.is_empty() && self.detail.contains(pattern),
+        }
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.kind.name(), self.detail)
+    }
+}
+
+impl FailureKind {
+    /// Returns the display name, such as `Election Safety` or `Adapter Error`.
+    pub fn name(&self) -> &'static str {
+        match self {
+            FailureKind::Violation(property) => property.name(),
+            FailureKind::Panic(_) | FailureKind::Error(NodeErrorKind::Panic) => "Panic",
+            FailureKind::Liveness => liveness::NAME,
+            FailureKind::Hang => "Hang",
+            FailureKind::Expectation => "Expectation",
+            FailureKind::Unsupported => "Unsupported Setting",
+            FailureKind::Error(NodeErrorKind::Nondeterminism) => "Nondeterminism",
+            FailureKind::Error(NodeErrorKind::Process) => "Process Error",
+            FailureKind::Error(_) => "Adapter Error",
+        }
+    }
+
+    /// Returns the safety property that is violated, if any.
+    pub fn property(&self) -> Option<Property> {
+        match self {
+            FailureKind::Violation(property) => Some(*property),
+            FailureKind::Panic(_) | FailureKind::Hang => Some(Property::RunsOn),
+            _ => None,
+        }
+    }
+
+    /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
+    pub fn shrink_target(&self) -> Option<ShrinkTarget> {
+        match self {
+            FailureKind::Liveness => Some(ShrinkTarget::DoesNotRecover),
+            FailureKind::Hang => None,
+            _ => self.property().map(ShrinkTarget::Violates),
+        }
+    }
+}
+
+impl Filter {
+    pub(super) fn treatment(&self, failure: &Failure) -> Treatment {
+        // Only a bug in the library can be a known failure, and each such bug has a target.
+        let Some(target) = failure.kind.shrink_target() else {
+            return Treatment::Report;
+        };
+        let is_in = |patterns: &[String]| patterns.iter().any(|pattern| failure.matches(pattern));
+        if is_in(&self.set_aside) {
+            return Treatment::SetAside;
+        }
+        if self.only.is_some_and(|only| only != target) || is_in(&self.ignored) {
+            return Treatment::Ignore;
+        }
+        Treatment::Report
+    }
+}
+
+/// Returns the part of a panic message that is the same whenever the same code panics.
+fn origin(message: &str) -> String {
+    // Adapters and client libraries end the message with `(file:line)`.
+    if let Some(rest) = message.strip_suffix(')')
+        && let Some((_, location)) = rest.rsplit_once('(')
+        && let Some((_, line)) = location.rsplit_once(':')
+        && line.parse::<u32>().is_ok()
+    {
+        return location.to_owned();
+    }
+    // Numbers such as IDs, terms and indexes differ from run to run.
+    let first_line = message.lines().next().unwrap_or_default();
+    first_line.replace(|c: char| c.is_ascii_digit(), "")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_panic_is_identified_by_its_location_or_else_its_words() {
+        assert_eq!(
+            origin("server 2: f(3) (raft/src/log.rs:71)"),
+            "raft/src/log.rs:71"
+        );
+        assert_eq!(
+            origin("server 2: bad (7)\ntrace"),
+            origin("server 1: bad (12)")
+        );
+        assert_ne!(origin("server 2: bad index"), origin("server 2: bad term"));
+    }
+}

@@ -1,0 +1,199 @@
+//! Runs scenarios against an [external](raftworks_sim::external) Raft implementation, and finds the first
+//! failure of each run.
+//!
+//! [`generate`] runs the random scenario of a seed, and [`run`] runs a given one. A [`Filter`]
+//! excludes known failures. To minimize a failure, pass the scenario and the filter to
+//! [`Shrinker::with_filter`](super::shrink::Shrinker::with_filter). The `raftworks-harness` crate
+//! adds threads, files and reports.
+
+mod failure;
+
+use std::sync::Arc;
+
+pub use failure::{Failure, FailureKind, Filter};
+use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
+use raftworks_core::Time;
+use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
+use raftworks_sim::external::NodeErrorKind;
+
+use self::failure::Treatment;
+pub use super::swarm::external::generate;
+use super::{InconclusiveReason, Verdict};
+
+/// Event limit for a given scenario. It bounds the memory that the nodes' tapes take.
+const MAX_EVENTS: u64 = 3_000_000;
+
+/// The result of one run.
+#[derive(Debug)]
+pub struct Outcome {
+    /// The cluster at the end of the run.
+    pub world: ScenarioWorld,
+    /// The failure that ended the run, if any.
+    pub failure: Option<Failure>,
+    /// The first failure of each kind that the filter ignored or set aside.
+    pub ignored: Vec<Failure>,
+    /// The result of the liveness check, if there was one.
+    pub liveness: Option<LivenessVerdict>,
+    /// The result of each of the scenario's expectations.
+    pub expectations: Vec<ExpectationResult>,
+    /// Reason why the run is inconclusive, unless a failure or a known failure ended it.
+    pub inconclusive: Option<InconclusiveReason>,
+    /// Whether the run ended at a failure that was set aside, or at a panic that was ignored. Its
+    /// expectations then cannot fail it.
+    pub ended_at_known_failure: bool,
+}
+
+/// Runs `scenario` with its own seed and implementation, up to the first failure that `filter`
+/// reports. The run continues past the scenario's end while the liveness check is undecided.
+pub fn run(scenario: &Arc<Scenario>, filter: &Filter) -> Outcome {
+    run_until(scenario, filter, |_, _| false)
+}
+
+/// Like [`run`], but also ends the run as soon as `stop` returns `true`.
+pub(super) fn run_until(
+    scenario: &Arc<Scenario>,
+    filter: &Filter,
+    stop: impl Fn(&ScenarioWorld, &RecoveryMonitor) -> bool,
+) -> Outcome {
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
+    world.omit_packets();
+    let mut monitor = Monitor::new(filter, MAX_EVENTS);
+    if let Some(capabilities) = world.capabilities()
+        && let Some(setting) = capabilities.unsupported_setting(&scenario.cluster)
+    {
+        let detail =
+            format!("the scenario uses `{setting}`, which this implementation cannot honor");
+        monitor.report(Failure::now(&world, FailureKind::Unsupported, detail));
+        return monitor.finish(world, Vec::new());
+    }
+    let mut expectations = ExpectationChecker::new(Arc::clone(scenario));
+    monitor.observe(&world);
+    expectations.observe(&world);
+    while !stop(&world, &monitor.recovery) && monitor.step(&mut world, scenario.until) {
+        expectations.observe(&world);
+    }
+    let expectations = expectations.finish(&world);
+    monitor.finish(world, expectations)
+}
+
+/// Watches a run for failures. [`run`] uses one, and so can a caller that steps the world itself.
+#[derive(Debug)]
+pub struct Monitor<'a> {
+    filter: &'a Filter,
+    max_events: u64,
+    recovery: RecoveryMonitor,
+    /// The number of the world's violations that have been handled.
+    violations: usize,
+    failure: Option<Failure>,
+    ignored: Vec<Failure>,
+    is_over: bool,
+}
+
+impl<'a> Monitor<'a> {
+    /// Creates a monitor for a run that ends after `max_events` at the latest.
+    pub fn new(filter: &'a Filter, max_events: u64) -> Monitor<'a> {
+        Monitor {
+            filter,
+            max_events,
+            recovery: RecoveryMonitor::default(),
+            violations: 0,
+            failure: None,
+            ignored: Vec::new(),
+            is_over: false,
+        }
+    }
+
+    /// Returns whether a failure or the event limit has ended the run.
+    pub fn is_over(&self) -> bool {
+        self.is_over
+    }
+
+    /// Simulates and inspects the next event. Returns `false` if the run has ended instead.
+    pub(super) fn step(&mut self, world: &mut ScenarioWorld, until: Time) -> bool {
+        let Some(next_time) = world.next_time() else {
+            return false;
+        };
+        // An undecided liveness check extends the run.
+        let is_due = next_time <= until || self.recovery.is_pending();
+        if self.is_over || !is_due || world.step().is_none() {
+            return false;
+        }
+        self.observe(world);
+        true
+    }
+
+    /// Inspects the cluster at its start or after an event.
+    pub fn observe(&mut self, world: &ScenarioWorld) {
+        // After an adapter error, the violations of the same event mean nothing.
+        if let Some(error) = world.node_error()
+            && error.kind != NodeErrorKind::Panic
+        {
+            let kind = FailureKind::Error(error.kind);
+            self.report(Failure::now(world, kind, error.message.clone()));
+        }
+        for (position, violation) in world.violations().iter().enumerate().skip(self.violations) {
+            if !world.scenario().expects_violation(violation.property) {
+                self.report(Failure::from_violation(world, position));
+            }
+        }
+        self.violations = world.violations().len();
+        // The liveness check keeps its result, which must be reported only once.
+        let was_decided = self.recovery.verdict().is_some();
+        self.recovery.observe(world);
+        if !was_decided
+            && let Some(liveness) = self.recovery.verdict()
+            && !liveness.holds()
+        {
+            let detail = liveness.to_string();
+            self.report(Failure::now(world, FailureKind::Liveness, detail));
+        }
+        self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
+    }
+
+    fn report(&mut self, failure: Failure) {
+        if self.is_over {
+            return;
+        }
+        let treatment = self.filter.treatment(&failure);
+        self.is_over = treatment != Treatment::Ignore;
+        if treatment == Treatment::Report {
+            self.failure = Some(failure);
+        } else if self.ignored.iter().all(|known| known.kind != failure.kind) {
+            self.ignored.push(failure);
+        }
+    }
+
+    /// Returns the result of the run, in which an unmet expectation is a failure too.
+    pub fn finish(mut self, world: ScenarioWorld, expectations: Vec<ExpectationResult>) -> Outcome {
+        let hit_event_limit = world.events() >= self.max_events;
+        let ended_at_known_failure =
+            self.is_over && self.failure.is_none() && !self.ignored.is_empty() && !hit_event_limit;
+        // A search for one target disregards expectations, and a known failure excuses them.
+        let checks_expectations = self.filter.only.is_none() && !ended_at_known_failure;
+        let is_unmet =
+            |result: &&ExpectationResult| Verdict::of_expectation(result) == Verdict::Failed;
+        if self.failure.is_none()
+            && checks_expectations
+            && let Some(unmet) = expectations.iter().find(is_unmet)
+        {
+            let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
+            self.failure = Some(Failure::now(&world, FailureKind::Expectation, detail));
+        }
+        let inconclusive = if self.failure.is_some() || ended_at_known_failure {
+            None
+        } else if hit_event_limit {
+            Some(InconclusiveReason::EventLimit)
+        } else {
+            InconclusiveReason::of_run(&world, &self.recovery, &expectations)
+        };
+        Outcome {
+            inconclusive: inconclusive.filter(|reason| reason.matters_to(self.filter.only)),
+            ended_at_known_failure,
+            world,
+            failure: self.failure,
+            ignored: self.ignored,
+            liveness: self.recovery.verdict().cloned(),
+            expectations,
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The reasons why a run without a failure does not count as a pass.
+
+use std::fmt;
+
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_scenario::{Directive, ExpectationResult, ScenarioWorld};
+use raftworks_sim::Action;
+
+use super::Verdict;
+use super::shrink::ShrinkTarget;
+
+/// The part of its test that a run left undone.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum InconclusiveReason {
+    /// The run was stopped because it had too many events.
+    EventLimit,
+    /// The simulator could not continue the run.
+    Aborted,
+    /// The scenario has a recovery phase, but the liveness check never began or never ended.
+    UncheckedRecovery,
+    /// The run ended before the result of an expectation was known.
+    UndecidedExpectation,
+}
+
+impl InconclusiveReason {
+    /// Returns what the finished run of a scenario has left undone, if anything.
+    pub fn of_run(
+        world: &ScenarioWorld,
+        recovery: &RecoveryMonitor,
+        expectations: &[ExpectationResult],
+    ) -> Option<InconclusiveReason> {
+        let scenario = world.scenario();
+        // A scenario that demonstrates a violation promises nothing about what follows it.
+        let mut violations = world.violations().iter();
+        if !violations.any(|violation| scenario.expects_violation(violation.property)) {
+            if world.abort_reason().is_some() {
+                return Some(InconclusiveReason::Aborted);
+            }
+            let settles = scenario.steps.iter().any(|step| {
+                matches!(
+                    step.directive,
+                    Directive::Act(Action::Settle | Action::SettleAll)
+                )
+            });
+            if recovery.is_pending() || (settles && recovery.verdict().is_none()) {
+                return Some(InconclusiveReason::UncheckedRecovery);
+            }
+        }
+        let mut verdicts = expectations.iter().map(Verdict::of_expectation);
+        if verdicts.any(|verdict| verdict == Verdict::Inconclusive) {
+            return Some(InconclusiveReason::UndecidedExpectation);
+        }
+        None
+    }
+
+    /// Returns whether this matters to a search that looks only for `target`, or for any failure if
+    /// it is `None`.
+    pub fn matters_to(self, target: Option<ShrinkTarget>) -> bool {
+        match self {
+            InconclusiveReason::EventLimit | InconclusiveReason::Aborted => true,
+            InconclusiveReason::UncheckedRecovery => {
+                matches!(target, None | Some(ShrinkTarget::DoesNotRecover))
+            }
+            InconclusiveReason::UndecidedExpectation => target.is_none(),
+        }
+    }
+}
+
+impl fmt::Display for InconclusiveReason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            InconclusiveReason::EventLimit => "the run reached the limit on the number of events",
+            InconclusiveReason::Aborted => "the run was aborted",
+            InconclusiveReason::UncheckedRecovery => {
+                "the run ended without a result of the liveness check"
+            }
+            InconclusiveReason::UndecidedExpectation => {
+                "the run ended before every expectation was decided"
+            }
+        })
+    }
+}

@@ -1,0 +1,17 @@
+//! The fuzzer, which simulates random scenarios to find runs that fail a correctness check.
+//! Threads and files are left to the caller.
+//!
+//! - [`swarm`]: generates a whole scenario from a seed.
+//! - [`external`]: fuzzes another Raft implementation.
+//! - [`shrink`]: minimizes a failing scenario.
+//! - [`Verdict`]: the result of a run or a search.
+
+pub mod external;
+mod inconclusive;
+pub mod shrink;
+pub mod swarm;
+mod verdict;
+
+pub use inconclusive::InconclusiveReason;
+pub use swarm::SwarmProfile;
+pub use verdict::{Verdict, VerdictCounts};

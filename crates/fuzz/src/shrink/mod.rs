@@ -1,0 +1,270 @@
+//! Shrinks a failing scenario to a minimal one that fails in the same way.
+//!
+//! The shrinker greedily removes steps, servers and clients, resets settings to their defaults and
+//! rounds times, until a full round of passes makes no progress. The result is 1-minimal: removing
+//! any single step, client or server loses the failure.
+//!
+//! Every candidate is printed, parsed and run before it is accepted, so the resulting text
+//! reproduces the failure. The search needs only the scenario and runs incrementally through
+//! [`Shrinker::step`], so that the caller can report progress or stop.
+//!
+//! A scenario with an [`implementation`](Scenario::implementation) keeps it. A candidate must then
+//! violate the same property, or panic at the same location, and cause no adapter error before.
+
+mod message_faults;
+mod passes;
+mod servers;
+mod settings;
+mod steps;
+mod target_failure;
+mod times;
+
+use std::sync::Arc;
+
+use raftworks_scenario::{Condition, Expectation, Scenario, TimeConstraint};
+use raftworks_sim::{ClientSettings, ReadMode};
+
+use self::passes::{PASSES, PassResult};
+pub use self::target_failure::{FailurePoint, ShrinkTarget};
+use crate::external::Filter;
+
+/// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
+const EVENT_BUDGET_FACTOR: u64 = 2;
+/// Added to the event budget, so that short runs have some slack.
+const EVENT_BUDGET_SLACK: u64 = 2_000;
+/// The time by which a candidate may delay the failure of an external implementation.
+const DELAY_SLACK_US: u64 = 1_000_000;
+
+/// An incremental search for a smaller scenario with the same failure.
+#[derive(Clone, Debug)]
+pub struct Shrinker {
+    target: ShrinkTarget,
+    /// The failures of an external implementation that do not count.
+    filter: Filter,
+    search: Search,
+}
+
+impl Shrinker {
+    /// Starts shrinking `scenario` with `seed`. Returns `None` if that run does not reproduce
+    /// `target`.
+    pub fn new(scenario: &Scenario, seed: u64, target: ShrinkTarget) -> Option<Shrinker> {
+        let filter = Filter {
+            only: Some(target),
+            ..Filter::default()
+        };
+        Shrinker::with_filter(scenario, seed, target, filter)
+    }
+
+    /// Like [`new`](Self::new), but with an external implementation, `target` must be the first
+    /// failure that `filter` reports.
+    pub fn with_filter(
+        scenario: &Scenario,
+        seed: u64,
+        target: ShrinkTarget,
+        filter: Filter,
+    ) -> Option<Shrinker> {
+        let mut first = scenario.clone();
+        first.seed = seed;
+        let best = Arc::new(print_and_parse(&first)?);
+        let failure = target.reproduce(&best, &filter, u64::MAX)?;
+        let search = Search::new(best, failure);
+        Some(Shrinker {
+            target,
+            filter,
+            search,
+        })
+    }
+
+    /// Tries up to `candidates` candidates, and returns whether shrinking has finished.
+    pub fn step(&mut self, candidates: u32) -> bool {
+        let target = self.target;
+        let filter = &self.filter;
+        for _ in 0..candidates {
+            if self.search.is_done() {
+                break;
+            }
+            self.search
+                .try_next(&mut |candidate, events| target.reproduce(candidate, filter, events));
+        }
+        self.search.is_done()
+    }
+
+    /// Returns whether shrinking has finished.
+    pub fn is_done(&self) -> bool {
+        self.search.done
+    }
+
+    /// Returns the smallest failing scenario so far. It reproduces the failure with its own seed
+    /// and end time.
+    pub fn best(&self) -> &Arc<Scenario> {
+        &self.search.best
+    }
+
+    /// Returns the smallest scenario so far as a regression test. If the target is a property
+    /// violation, the scenario gains an expectation for it.
+    pub fn as_test(&self) -> Scenario {
+        let mut scenario = Scenario::clone(&self.search.best);
+        if let ShrinkTarget::Violates(property) = self.target {
+            let also = self.target.other_violations(&self.search.best);
+            scenario.expectations.push(Expectation {
+                line: 0,
+                condition: Condition::Violated { property, also },
+                timing: TimeConstraint::By(scenario.until),
+            });
+        }
+        scenario
+    }
+
+    /// Returns the point at which the smallest scenario so far fails.
+    pub fn failure(&self) -> &FailurePoint {
+        &self.search.failure
+    }
+
+    /// Returns the failure that is being preserved.
+    pub fn target(&self) -> ShrinkTarget {
+        self.target
+    }
+
+    /// Returns the number of simulation runs so far.
+    pub fn runs(&self) -> u64 {
+        self.search.runs
+    }
+
+    /// Returns the number of candidates accepted so far.
+    pub fn accepted(&self) -> u64 {
+        self.search.accepted
+    }
+}
+
+/// Runs a candidate, given the number of events that it deserves. Returns the point at which it
+/// fails, or `None` if it does not have the wanted failure.
+pub type Oracle<'a> = dyn FnMut(&Arc<Scenario>, u64) -> Option<FailurePoint> + 'a;
+
+/// The passes of a [`Shrinker`], for callers that define failures themselves.
+#[derive(Clone, Debug)]
+pub struct Search {
+    best: Arc<Scenario>,
+    failure: FailurePoint,
+    /// Index of the current pass. `cursor` is the position within that pass.
+    pass: usize,
+    cursor: usize,
+    /// Whether this round has accepted a candidate, in which case another round follows.
+    changed: bool,
+    done: bool,
+    runs: u64,
+    accepted: u64,
+}
+
+impl Search {
+    /// Starts from `scenario`, which fails at `failure`.
+    pub fn new(scenario: Arc<Scenario>, failure: FailurePoint) -> Search {
+        Search {
+            best: scenario,
+            failure,
+            pass: 0,
+            cursor: 0,
+            changed: false,
+            done: false,
+            runs: 1,
+            accepted: 0,
+        }
+    }
+
+    /// Returns whether a whole round of passes has made no progress.
+    pub fn is_done(&self) -> bool {
+        self.done
+    }
+
+    /// Returns the smallest failing scenario so far.
+    pub fn best(&self) -> &Arc<Scenario> {
+        &self.best
+    }
+
+    /// Advances the search, which passes at most one candidate to `oracle`.
+    pub fn try_next(&mut self, oracle: &mut Oracle<'_>) {
+        let Some(pass) = PASSES.get(self.pass) else {
+            self.end_round();
+            return;
+        };
+        match pass(&self.best, &self.failure, self.cursor) {
+            PassResult::Exhausted => {
+                self.pass += 1;
+                self.cursor = 0;
+            }
+            PassResult::Skip => self.cursor += 1,
+            PassResult::Candidate(candidate) => {
+                if !self.try_candidate(&candidate, oracle) {
+                    self.cursor += 1;
+                }
+                // On success the cursor stays, because it now refers to a different candidate.
+            }
+        }
+    }
+
+    /// Starts another round, or finishes if this one accepted no candidate.
+    fn end_round(&mut self) {
+        self.done = !self.changed;
+        self.changed = false;
+        self.pass = 0;
+        self.cursor = 0;
+    }
+
+    /// Accepts `candidate` if it still fails in the same way after being printed and parsed.
+    /// Returns whether it was accepted.
+    fn try_candidate(&mut self, candidate: &Scenario, oracle: &mut Oracle<'_>) -> bool {
+        let Some(mut candidate) = print_and_parse(candidate) else {
+            return false;
+        };
+        let is_external = candidate.implementation.is_some();
+        // Give the candidate time to fail later. Its end is moved back to the failure below.
+        if is_external {
+            candidate.until = candidate.until.after_us(DELAY_SLACK_US);
+        }
+        if self.failure.missed.is_some()
+            && has_lease_reads_without_leases(&candidate)
+            && !has_lease_reads_without_leases(&self.best)
+        {
+            return false;
+        }
+        self.runs += 1;
+        let max_events =
+            self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
+        let mut candidate = Arc::new(candidate);
+        let Some(failure) = oracle(&candidate, max_events) else {
+            return false;
+        };
+        // A smaller scenario that fails for another reason would hide the original bug.
+        if !failure.has_same_cause(&self.failure) {
+            return false;
+        }
+        if is_external {
+            let deadlines = candidate
+                .expectations
+                .iter()
+                .map(|expectation| expectation.timing.end());
+            let until = deadlines.fold(failure.time, Ord::max);
+            Arc::make_mut(&mut candidate).until = until;
+        }
+        self.best = candidate;
+        self.failure = failure;
+        self.changed = true;
+        self.accepted += 1;
+        true
+    }
+}
+
+/// Returns the scenario that the text of `scenario` describes, with the same implementation.
+fn print_and_parse(scenario: &Scenario) -> Option<Scenario> {
+    Some(Scenario {
+        implementation: scenario.implementation.clone(),
+        ..Scenario::parse(&scenario.to_string()).ok()?
+    })
+}
+
+/// Returns whether a client uses lease reads although leases are disabled. Such reads never
+/// succeed, which would mask the original liveness failure.
+fn has_lease_reads_without_leases(scenario: &Scenario) -> bool {
+    let cluster = &scenario.cluster;
+    let by_lease = |client: &ClientSettings| client.read_mode == ReadMode::Lease;
+    cluster.options.lease_drift_ppm.is_none() && cluster.clients.iter().any(by_lease)
+}

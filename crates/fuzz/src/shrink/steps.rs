@@ -1,0 +1,127 @@
+//! Shortens a failing scenario by trying to remove its steps (delta debugging). The passes try ever
+//! smaller chunks of steps, then single steps, then pairs.
+
+use raftworks_scenario::{Directive, Scenario};
+
+use super::passes::PassResult;
+use super::target_failure::FailurePoint;
+
+/// Maximum number of steps for which pairs are tried, because the number of pairs is quadratic.
+const MAX_STEPS_FOR_PAIRS: usize = 40;
+/// Maximum number of steps removed at once.
+const MAX_CHUNK_LEN: usize = 1024;
+/// Number of steps above which a scenario is worth trying with other seeds.
+const SHORT_SCENARIO_STEPS: usize = 8;
+/// Number of such attempts per round.
+const RESEED_ATTEMPTS: usize = 600;
+
+/// Proposes removing the description, expectations and captions, which do not affect the cluster.
+pub(super) fn remove_text(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    match cursor {
+        0 => PassResult::change(best, |scenario| {
+            scenario.description.clear();
+            scenario.expectations.clear();
+        }),
+        1 => PassResult::change(best, |scenario| {
+            // Keep a caption that is followed by a `then` step, which would otherwise wait for a
+            // different step.
+            let is_text: Vec<bool> = scenario
+                .steps
+                .iter()
+                .map(|step| is_text_only(&step.directive))
+                .collect();
+            let follows: Vec<bool> = scenario.steps.iter().map(|step| step.then).collect();
+            let mut index = 0;
+            scenario.steps.retain(|_| {
+                let next_follows = follows.get(index + 1).copied().unwrap_or(false);
+                let remove = is_text[index] && !next_follows;
+                index += 1;
+                !remove
+            });
+        }),
+        _ => PassResult::Exhausted,
+    }
+}
+
+fn is_text_only(directive: &Directive) -> bool {
+    matches!(
+        directive,
+        Directive::Say { .. } | Directive::Ask(_) | Directive::Takeaway(_)
+    )
+}
+
+/// Proposes removing each aligned chunk of 1024, 512, …, 2 steps.
+pub(super) fn remove_chunk(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    let count = best.steps.len();
+    let mut cursor = cursor;
+    let mut chunk_len = MAX_CHUNK_LEN;
+    while chunk_len >= 2 {
+        // Skip chunk sizes of at least twice the step count, which would repeat a smaller size.
+        let chunks = if chunk_len >= 2 * count.max(1) {
+            0
+        } else {
+            count.div_ceil(chunk_len)
+        };
+        if cursor < chunks {
+            let from = cursor * chunk_len;
+            return remove_range(best, from, (from + chunk_len).min(count));
+        }
+        cursor -= chunks;
+        chunk_len /= 2;
+    }
+    PassResult::Exhausted
+}
+
+/// Proposes removing each step.
+pub(super) fn remove_step(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    if cursor >= best.steps.len() {
+        return PassResult::Exhausted;
+    }
+    remove_range(best, cursor, cursor + 1)
+}
+
+/// Proposes removing each pair of steps, if there are few enough.
+pub(super) fn remove_pair(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    let count = best.steps.len();
+    if count > MAX_STEPS_FOR_PAIRS {
+        return PassResult::Exhausted;
+    }
+    let mut cursor = cursor;
+    for first in 0..count {
+        let partners = count - first - 1;
+        if cursor < partners {
+            let second = first + 1 + cursor;
+            return PassResult::change(best, |scenario| {
+                scenario.steps.remove(second);
+                scenario.steps.remove(first);
+            });
+        }
+        cursor -= partners;
+    }
+    PassResult::Exhausted
+}
+
+/// Proposes removing a step and using another seed, if the scenario is still long.
+///
+/// Many steps only nudge the timing, and another seed can have the same effect. The pass is
+/// slow, so it is used only for external implementations.
+pub(super) fn remove_step_and_reseed(
+    best: &Scenario,
+    _: &FailurePoint,
+    cursor: usize,
+) -> PassResult {
+    let count = best.steps.len();
+    if best.implementation.is_none() || count <= SHORT_SCENARIO_STEPS || cursor >= RESEED_ATTEMPTS {
+        return PassResult::Exhausted;
+    }
+    PassResult::change(best, |scenario| {
+        scenario.steps.remove(cursor % count);
+        scenario.seed = cursor as u64 + 1;
+    })
+}
+
+fn remove_range(best: &Scenario, from: usize, to: usize) -> PassResult {
+    PassResult::change(best, |scenario| {
+        scenario.steps.drain(from..to);
+    })
+}

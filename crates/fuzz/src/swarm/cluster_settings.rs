@@ -1,0 +1,333 @@
+//! Generates the cluster settings of a fuzzed scenario: size, network, disks, clients and Raft
+//! options.
+//!
+//! Most clusters are small and fast, with tight limits and a light workload. They pass through
+//! the most elections, snapshots and membership changes per simulated event.
+
+use raftworks_core::{Backoff, ServerId};
+use raftworks_sim::world::InitialLink;
+use raftworks_sim::{
+    ClientSettings, ClusterSettings, DelayDistribution, KeyDistribution, LinkChange, LinkSettings,
+    ReadMode, ResourceLimit, Selector, ServerOverride, Setting,
+};
+
+use super::rng::SwarmRng;
+use super::{SwarmProfile, membership};
+
+/// Cluster sizes to sample from.
+const SIZES: [u64; 20] = [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 5, 5, 6, 7];
+
+/// Number of unacknowledged messages per follower in runs that build up backlogs.
+const BACKLOG_WINDOW: u32 = 1_000;
+
+pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSettings {
+    let (min_servers, max_servers) = profile.servers;
+    let servers = rng.choose(SIZES).clamp(min_servers, max_servers);
+    let max_latency_us = if rng.percent(85) {
+        rng.choose([1_500, 3_000, 10_000, 30_000])
+    } else {
+        rng.choose([60_000, 150_000, 400_000])
+    };
+    let max_write_us = rng.choose([0, 500, 2_000, 2_000, 10_000, 10_000, 30_000, 100_000]);
+    let mut cluster = ClusterSettings {
+        servers,
+        members: (profile.membership && rng.percent(40)).then(|| membership::initial(rng, servers)),
+        heartbeat_us: rng.choose([50_000, 50_000, 20_000, 100_000]),
+        link: LinkSettings {
+            latency: delay(rng, 500, max_latency_us),
+            loss_ppm: rng.choose([0, 0, 0, 20_000, 100_000, 300_000]),
+            duplicate_ppm: rng.choose([0, 0, 0, 0, 100_000, 400_000]),
+            ..LinkSettings::default()
+        },
+        disk: delay(rng, 0, max_write_us),
+        ..ClusterSettings::default()
+    };
+    if rng.percent(90) {
+        set_options(rng, &mut cluster);
+    }
+    let leases = cluster.options.lease_drift_ppm.is_some();
+    let clients = 0..rng.choose([1, 1, 2, 2, 3]);
+    cluster.clients = clients.map(|_| client(rng, leases)).collect();
+    if rng.percent(3) {
+        favor_backlogs(&mut cluster);
+    }
+    cluster
+}
+
+/// Makes writes frequent enough to fill a server's queue of pending writes while its disk is stuck.
+fn favor_backlogs(cluster: &mut ClusterSettings) {
+    cluster.link.latency = DelayDistribution::between(200, 500);
+    cluster.disk = DelayDistribution::between(0, 200);
+    cluster.options.window = BACKLOG_WINDOW;
+    // Each lost or reordered message makes the leader resend its window. If that many messages were
+    // needed to catch a follower up, the retransmissions would flood the link.
+    cluster.options.batch = ClusterSettings::default().options.batch;
+    let limits = &mut cluster.options.limits;
+    limits.retain(|(limit, _)| *limit != ResourceLimit::MessageBytes);
+    cluster.options.poll_delay_us = 0;
+    if let Some(client) = cluster
+        .clients
+        .iter_mut()
+        .find(|client| client.open_loop_limit.is_none())
+    {
+        client.think_time = DelayDistribution::between(100, 1_000);
+        client.reads_ppm = 0;
+    }
+}
+
+pub(super) fn delay(rng: &mut SwarmRng, min_us: u64, max_us: u64) -> DelayDistribution {
+    if rng.percent(25) {
+        DelayDistribution::log_normal(max_us / 8, max_us / 2)
+    } else {
+        DelayDistribution::between(min_us, max_us)
+    }
+}
+
+fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
+    let options = &mut cluster.options;
+    options.lease_drift_ppm = rng
+        .percent(30)
+        .then(|| rng.choose([0, 10_000, 100_000, 500_000]));
+    options.pre_vote = rng.percent(50);
+    options.check_quorum = rng.percent(50);
+    options.stickiness = options.lease_drift_ppm.is_some() || rng.percent(25);
+    options.catch_up = rng.percent(40);
+    options.snapshot_every = rng.percent(60).then(|| rng.log_uniform(1, 40));
+    options.trailing = rng.choose([0, 0, 1, 3, 8]);
+    options.api_fuzzing = rng.percent(50);
+    if rng.percent(40) {
+        options.poll_delay_us = rng.choose([1_000, 5_000, 20_000, 60_000]);
+    }
+    for _ in 0..rng.choose([0, 3, 8, 20]) {
+        let setting = setting(rng, cluster, cluster.options.lease_drift_ppm.is_some());
+        cluster.set(setting);
+    }
+    if rng.percent(20) {
+        favor_snapshot_transfers(rng, cluster);
+    }
+    // A full log accepts commands again only after the next automatic snapshot, which API fuzzing
+    // can postpone.
+    if let Some(every) = cluster.options.snapshot_every
+        && !cluster.options.api_fuzzing
+        && rng.percent(15)
+    {
+        let entries = every + cluster.options.trailing + rng.between(1, 8);
+        cluster.set(Setting::Limit(ResourceLimit::LogEntries, entries));
+    }
+    // Disable campaigning only if the other servers form a majority without this one.
+    if cluster.servers >= 3 && cluster.members.is_none() && rng.percent(5) {
+        let server = ServerId(rng.between(1, cluster.servers));
+        cluster.set(Setting::Override(server, ServerOverride::Campaign(false)));
+    }
+}
+
+/// Makes even a short lag require a snapshot, which takes many chunks. Independent choices rarely
+/// combine to that.
+fn favor_snapshot_transfers(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
+    let options = &mut cluster.options;
+    options.snapshot_every = Some(rng.log_uniform(1, 4));
+    options.trailing = 0;
+    options.chunk_bytes = rng.log_uniform(2, 64);
+    options.poll_delay_us = rng.choose([0, 5_000, 20_000, 60_000]);
+    let chunks = rng.choose([1, 2, 4, 16, 128]);
+    let slots = rng.choose([1, 1, 2]);
+    // One window of such chunks can fill a follower's queue of snapshot writes.
+    if chunks > 64 && rng.percent(50) {
+        options.chunk_bytes = 1;
+    }
+    cluster.set(Setting::Limit(ResourceLimit::SnapshotParts, chunks));
+    cluster.set(Setting::Limit(ResourceLimit::Snapshots, slots));
+}
+
+/// Returns a setting that is safe but may prevent progress, and the one that restores its value in
+/// `cluster`. Limits on the snapshot size are close to `snapshot_bytes`.
+pub(super) fn temporary_setting(
+    rng: &mut SwarmRng,
+    cluster: &ClusterSettings,
+    snapshot_bytes: u64,
+) -> [Setting; 2] {
+    // Never assume less drift than the clocks may have.
+    if let Some(drift_ppm) = cluster.options.lease_drift_ppm
+        && rng.percent(50)
+    {
+        let other = rng.percent(50).then_some(drift_ppm.max(600_000));
+        return [other, Some(drift_ppm)].map(Setting::Lease);
+    }
+    let server = ServerId(rng.between(1, cluster.servers));
+    let config = cluster.server_config(server);
+    let command_bytes = rng.log_uniform(4, 64);
+    let slack = rng.between(0, 1);
+    let limit = |resource: ResourceLimit, max| {
+        [max, resource.value_in(&config)].map(|max| Setting::Limit(resource, max))
+    };
+    let campaign = |on| Setting::Override(server, ServerOverride::Campaign(on));
+    rng.choose([
+        limit(ResourceLimit::CommandBytes, command_bytes),
+        limit(ResourceLimit::SnapshotBytes, snapshot_bytes.max(2) - slack),
+        [false, config.campaigns].map(campaign),
+        // Replies fall behind by more rounds than a leader remembers.
+        [3_000, cluster.heartbeat_us].map(Setting::Heartbeat),
+    ])
+}
+
+/// Returns a random setting that is safe to apply to `cluster` at any time. `leases` is whether the
+/// run uses leases at all.
+pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: bool) -> Setting {
+    loop {
+        let setting = any_setting(rng, cluster.servers);
+        let is_safe = match setting {
+            // Leases need the same minimum election timeout on all servers.
+            Setting::Override(_, ServerOverride::ElectionTimeout(_)) => !leases,
+            Setting::ElectionTimeout(_) => {
+                let mut overrides = cluster.options.overrides.iter();
+                !overrides.any(|entry| matches!(entry.1, ServerOverride::ElectionTimeout(_)))
+            }
+            // A limit on the log must leave room for the entries between two snapshots.
+            Setting::Snapshots(_) | Setting::Trailing(_) => {
+                cluster.limit_override(ResourceLimit::LogEntries).is_none()
+            }
+            // See `favor_backlogs`.
+            Setting::Batch(_) | Setting::Limit(ResourceLimit::MessageBytes, _) => {
+                cluster.options.window < BACKLOG_WINDOW
+            }
+            _ => true,
+        };
+        if is_safe {
+            return setting;
+        }
+    }
+}
+
+fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
+    let server = ServerId(rng.between(1, servers));
+    let on = rng.percent(50);
+    let few = rng.log_uniform(1, 8);
+    let bytes = rng.log_uniform(8, 400);
+    let timeout = DelayDistribution::between(150_000, rng.choose([250_000, 900_000]));
+    let backoff = rng.choose([
+        Backoff::Redraw,
+        Backoff::Exponential,
+        Backoff::CandidateRange {
+            min_us: 80_000,
+            max_us: 200_000,
+        },
+        Backoff::Both {
+            min_us: 40_000,
+            max_us: 120_000,
+        },
+    ]);
+    let custom = rng.choose([
+        ServerOverride::ElectionTimeout(timeout),
+        ServerOverride::Heartbeat(few * 12_000),
+        ServerOverride::PreVote(on),
+        ServerOverride::CheckQuorum(on),
+        ServerOverride::Stickiness(on),
+        ServerOverride::Apply(few * 1_000),
+    ]);
+    let chunk_bytes = rng.log_uniform(1, 64);
+    let load_us = rng.log_uniform(1_000, 500_000);
+    let min_timeout_us = rng.choose([150_000, 150_000, 200_000, 300_000]);
+    rng.choose([
+        Setting::ElectionTimeout(DelayDistribution::between(
+            min_timeout_us,
+            2 * min_timeout_us,
+        )),
+        Setting::Snapshots(Some(few)),
+        Setting::Trailing(few - 1),
+        Setting::PreVote(on),
+        Setting::CheckQuorum(on),
+        Setting::Stickiness(on),
+        Setting::CatchUp(on),
+        Setting::Backoff(backoff),
+        Setting::Backoff(backoff),
+        Setting::Batch(few),
+        Setting::Batch(1),
+        Setting::Window(few as u32),
+        Setting::Chunk(chunk_bytes),
+        Setting::Chunk(chunk_bytes),
+        Setting::ReadTimeout(few * 200_000),
+        Setting::Apply(few * 250),
+        Setting::Load(load_us),
+        Setting::Override(server, custom),
+        Setting::Limit(ResourceLimit::MessageBytes, bytes),
+        Setting::Limit(ResourceLimit::InFlightBytes, bytes),
+        Setting::Limit(ResourceLimit::UncommittedBytes, bytes),
+        Setting::Limit(ResourceLimit::UncommittedEntries, few),
+        Setting::Limit(ResourceLimit::Reads, few),
+        Setting::Limit(ResourceLimit::Snapshots, 1),
+        Setting::Limit(ResourceLimit::SnapshotParts, few.div_ceil(2)),
+    ])
+}
+
+/// For some seeds, degrades all links from the start.
+pub(super) fn links(rng: &mut SwarmRng) -> Vec<InitialLink> {
+    let count = rng.choose([0, 0, 0, 0, 1, 2]);
+    let link = |_| InitialLink {
+        from: Selector::All,
+        to: Selector::All,
+        change: degraded_link(rng),
+    };
+    (0..count).map(link).collect()
+}
+
+/// Returns a change that makes a link worse in one respect.
+pub(super) fn degraded_link(rng: &mut SwarmRng) -> LinkChange {
+    let mut change = LinkChange::default();
+    let ppm = rng.choose([20_000, 100_000, 400_000]);
+    match rng.between(0, 7) {
+        0 => change.loss_ppm = Some(ppm),
+        1 => change.duplicate_ppm = Some(ppm),
+        2 => change.corrupt_ppm = Some(ppm),
+        3 => change.jitter_us = Some(rng.log_uniform(1_000, 100_000)),
+        4 => change.bandwidth = Some(rng.choose([5_000, 20_000, 100_000])),
+        5 => change.capacity = Some(rng.between(2, 20) as u32),
+        _ => {
+            let max_us = rng.choose([100_000, 500_000, 3_000_000]);
+            change.stragglers = Some((ppm, DelayDistribution::between(10_000, max_us)));
+        }
+    }
+    change
+}
+
+pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
+    let pause_us = rng.choose([10_000, 30_000, 30_000, 100_000, 100_000, 400_000]);
+    // Throttle open-loop clients. They could otherwise exceed the cluster's capacity and amplify
+    // the load with retries, which is an overload and not a bug.
+    let open = rng.percent(20);
+    let (min_pause_us, min_timeout_us) = if open { (100_000, 1_000_000) } else { (0, 0) };
+    let pause_us = pause_us.max(min_pause_us);
+    let timeout_us = rng.choose([40_000, 100_000, 100_000, 300_000, 1_000_000]);
+    let cas_ppm = rng.choose([0, 0, 200_000]);
+    ClientSettings {
+        think_time: DelayDistribution::between(pause_us / 10, pause_us),
+        timeout_us: timeout_us.max(min_timeout_us),
+        colocated_with: None,
+        reads_ppm: rng.choose([0, 0, 300_000, 600_000, 1_000_000 - cas_ppm]),
+        read_mode: read_mode(rng, leases),
+        cas_ppm,
+        keys: rng.choose([1, 1, 3, 10]),
+        key_distribution: rng.choose([
+            KeyDistribution::Uniform,
+            KeyDistribution::Zipf,
+            KeyDistribution::Hot,
+        ]),
+        open_loop_limit: open.then_some(8),
+        retry: rng.percent(85),
+        abandon_ppm: rng.choose([0, 0, 50_000]),
+        duplicate_ppm: rng.choose([0, 0, 100_000]),
+    }
+}
+
+pub(super) fn read_mode(rng: &mut SwarmRng, leases: bool) -> ReadMode {
+    // Lease reads are refused if leases are disabled.
+    if leases && rng.percent(75) {
+        ReadMode::Lease
+    } else {
+        rng.choose([
+            ReadMode::Index,
+            ReadMode::Index,
+            ReadMode::Index,
+            ReadMode::Log,
+        ])
+    }
+}

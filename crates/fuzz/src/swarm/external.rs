@@ -1,0 +1,161 @@
+//! Generates the scenario for one seed of an external implementation.
+//!
+//! It uses only the features that the implementation declares, and only faults that Raft
+//! tolerates. Runs are short and dense: a few servers, and a few seconds of faults. Such runs reach
+//! the most distinct states per event, and their failures shrink to a few steps.
+
+use std::sync::Arc;
+
+use raftworks_core::{ServerId, Time};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::external::{Capabilities, External, MembershipModel};
+use raftworks_sim::{Action, ClusterSettings, LinkSettings, MemberSettings, Options, Selector};
+
+use super::faults::{FaultKind, select};
+use super::injector::FaultInjector;
+use super::rng::SwarmRng;
+use super::{cluster_settings, inject_faults};
+use crate::external::{Filter, Monitor, Outcome};
+
+/// Cluster sizes to sample from.
+const SIZES: [u64; 20] = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5];
+
+/// Maximum duration of the fault injection phase, in microseconds.
+const MAX_CHAOS_US: u64 = 4_000_000;
+
+/// Event limit for one run. It bounds the cost of an implementation that amplifies duplicates.
+const MAX_EVENTS: u64 = 300_000;
+
+/// Generates and runs the scenario for `seed`, up to the first failure that `filter` reports.
+///
+/// The [scenario](ScenarioWorld::scenario) of the resulting world replays the run.
+pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcome {
+    let capabilities = implementation.capabilities();
+    let mut rng = SwarmRng::new(seed);
+    let scenario = Scenario {
+        seed,
+        cluster: cluster(&mut rng, capabilities),
+        links: cluster_settings::links(&mut rng),
+        implementation: Some(implementation.clone()),
+        ..Scenario::default()
+    };
+    let leases = scenario.cluster.options.lease_drift_ppm.is_some();
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
+    world.omit_packets();
+    let mut recovery_rng = rng.split();
+    let is_allowed = |kind| is_allowed(kind, capabilities, leases);
+    let mut injector = FaultInjector::new(rng, &world, is_allowed);
+    let settle_at = Time(injector.choose_duration_us().min(MAX_CHAOS_US));
+    let mut monitor = Monitor::new(filter, MAX_EVENTS);
+    let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world| {
+        monitor.observe(world);
+        monitor.is_over()
+    });
+    if !monitor.is_over() {
+        let until = append_recovery(&mut recovery_rng, &mut world, settle_at);
+        while monitor.step(&mut world, until) {}
+    }
+    world.adopt_appended_steps(world.now());
+    monitor.finish(world, Vec::new())
+}
+
+fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool {
+    match kind {
+        FaultKind::Crash | FaultKind::Disk => capabilities.persistence,
+        // A lease relies on election timeouts that do not expire early.
+        FaultKind::Election => capabilities.forced_elections && !leases,
+        FaultKind::Transfer => capabilities.transfers,
+        FaultKind::Snapshot => capabilities.snapshots,
+        FaultKind::MembershipChange => capabilities.membership != MembershipModel::Fixed,
+        FaultKind::Switch => false,
+        _ => true,
+    }
+}
+
+/// Returns the cluster's settings. The election timeout is always 150 to 300 ms, and its minimum is
+/// a multiple of the heartbeat interval, so that a library that counts ticks can honor both.
+fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
+    let servers = rng.choose(SIZES);
+    let max_latency_us = rng.choose([
+        1_500, 3_000, 10_000, 10_000, 30_000, 30_000, 60_000, 150_000,
+    ]);
+    let max_write_us = rng.choose([0, 500, 2_000, 2_000, 10_000, 10_000, 30_000]);
+    let options = options(rng, capabilities);
+    let leases = options.lease_drift_ppm.is_some();
+    let clients = 0..rng.choose([0, 1, 1, 1, 1, 2, 2, 3]);
+    let has_spares = capabilities.membership != MembershipModel::Fixed && rng.percent(40);
+    ClusterSettings {
+        servers,
+        members: has_spares.then(|| members(rng, servers, capabilities)),
+        options,
+        heartbeat_us: rng.choose([50_000, 50_000, 50_000, 30_000]),
+        link: LinkSettings {
+            latency: cluster_settings::delay(rng, 500, max_latency_us),
+            loss_ppm: rng.choose([0, 0, 0, 20_000, 100_000, 300_000]),
+            duplicate_ppm: rng.choose([0, 0, 0, 0, 100_000, 300_000]),
+            ..LinkSettings::default()
+        },
+        disk: cluster_settings::delay(rng, 0, max_write_us),
+        clients: clients
+            .map(|_| cluster_settings::client(rng, leases))
+            .collect(),
+        ..ClusterSettings::default()
+    }
+}
+
+fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
+    let leases = capabilities.lease_reads && rng.percent(30);
+    let snapshots = capabilities.snapshots && rng.percent(60);
+    Options {
+        lease_drift_ppm: leases.then(|| rng.choose([0, 10_000, 100_000])),
+        pre_vote: capabilities.pre_vote && rng.percent(50),
+        // Several libraries base their leases on CheckQuorum.
+        check_quorum: capabilities.check_quorum && (leases || rng.percent(50)),
+        snapshot_every: snapshots.then(|| rng.log_uniform(1, 30)),
+        batch: rng.choose([64, 64, 64, 4, 2, 1]),
+        ..Options::default()
+    }
+}
+
+/// Returns an initial configuration, which may leave out some servers as spares.
+fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> MemberSettings {
+    let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
+    let voters = rng.between(1, servers).max(rng.between(1, servers));
+    let (voters, spares) = all.split_at(voters as usize);
+    MemberSettings {
+        voters: voters.to_vec(),
+        learners: rng.subset(spares, if capabilities.learners { 30 } else { 0 }),
+        ..MemberSettings::default()
+    }
+}
+
+/// Appends the recovery phase, and returns the time of its last step.
+///
+/// It heals the cluster and sends a write. In between, it may crash a minority permanently, because a
+/// spare server can hide that the others are stuck.
+fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -> Time {
+    let mut voters = world.resolve(&Selector::Voters);
+    let tolerated = voters.len().saturating_sub(1) / 2;
+    let mut time = start;
+    world.append_step(time, Action::SettleAll);
+    if tolerated > 0 && rng.percent(60) {
+        let take_one = |_| Some(voters.remove(rng.index(voters.len())?));
+        let mut lost: Vec<ServerId> = (0..tolerated).filter_map(take_one).collect();
+        lost.sort_unstable();
+        let (target, delay_us) = if rng.percent(30) {
+            (Selector::Leader, rng.choose([0, 400_000]))
+        } else {
+            (select(&lost), 0)
+        };
+        time = time.after_us(delay_us);
+        world.append_step(time, Action::Crash(target));
+    }
+    let write = Action::Write {
+        key: "x".to_owned(),
+        value: "last".to_owned(),
+        to: None,
+    };
+    world.append_step(time, Action::Abandon);
+    world.append_step(time, write);
+    time
+}

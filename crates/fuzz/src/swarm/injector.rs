@@ -1,0 +1,509 @@
+//! Decides when to inject faults into a running cluster, and when to repair them.
+//!
+//! Bugs hide in short windows, such as the millisecond between granting a vote and persisting it.
+//! A fault at a random time rarely hits one. The injector therefore also reacts to *triggers*: a
+//! server's decision, a message being sent, or the previous fault. For example, one seed may tend
+//! to crash a server just after it installs a snapshot, and another to hold every `TimeoutNow`.
+//!
+//! No combination is written by hand. Each seed watches a random subset of the triggers and pairs
+//! each with a random type of fault.
+
+use std::collections::VecDeque;
+use std::mem::{Discriminant, discriminant};
+
+use raftworks_core::{Note, ServerId, Term, Time};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{
+    Action, ClusterSettings, DiskFault, Effect, EventKind, Fault, MemberSettings, MessageId,
+    MessageKind, ReplyKind, Selector,
+};
+
+use super::faults::{FAULT_KINDS, FaultGenerator, FaultKind, Focus, select};
+use super::membership;
+use super::rng::SwarmRng;
+
+/// Maximum number of faults in one run, which keeps its scenario within the parser's step limit.
+const MAX_FAULTS: u64 = 400;
+
+/// A source of faults for one run.
+///
+/// Call [`next_action`](Self::next_action) before each event, and [`observe`](Self::observe) after
+/// it.
+#[derive(Clone, Debug)]
+pub(super) struct FaultInjector {
+    rng: SwarmRng,
+    /// The enabled types of fault, each repeated according to its weight.
+    kinds: Vec<FaultKind>,
+    /// The settings from before the first fault.
+    original: ClusterSettings,
+    pace: Pace,
+    reactions: Vec<Reaction>,
+    /// Whether the user's client looks for stale reads after every change of leader.
+    probes: bool,
+    held: Vec<HeldMessage>,
+    /// Planned tasks, latest first.
+    agenda: Vec<(Time, Task)>,
+    /// Actions to perform at once.
+    ready: VecDeque<Action>,
+    /// The servers that are not permanently lost.
+    servers: Vec<ServerId>,
+    focus: Focus,
+    faults: u64,
+}
+
+/// The timing of one run's faults.
+#[derive(Clone, Copy, Debug)]
+struct Pace {
+    /// Mean interval between faults that have no trigger.
+    period_us: u64,
+    /// Typical duration of a fault.
+    duration_us: u64,
+    /// Number of unrepaired faults at which a new one ends an older one.
+    max_active: usize,
+    /// Probability that a fault is quickly followed by another.
+    burst_percent: u64,
+    /// Share of the triggers that the run reacts to.
+    watched_percent: u64,
+    /// Probability that a fault without a trigger keeps the focus of the previous fault.
+    sticky_percent: u64,
+}
+
+/// A kind of event that a fault can be aimed at.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Trigger {
+    Decision(Discriminant<Note>),
+    Sent(MessageKind),
+    Action(Discriminant<Action>),
+    Effect(Discriminant<Effect>),
+}
+
+/// A run's response to one trigger.
+#[derive(Clone, Copy, Debug)]
+struct Reaction {
+    trigger: Trigger,
+    /// The usual fault, or `None` if the run ignores this trigger.
+    kind: Option<FaultKind>,
+    last_seen: Time,
+}
+
+/// A held message, with the term and incarnation that its receiver had at that time.
+#[derive(Clone, Copy, Debug)]
+struct HeldMessage {
+    id: MessageId,
+    epoch: Option<(Term, u32)>,
+}
+
+#[derive(Clone, Debug)]
+enum Task {
+    /// Injects a fault without a trigger, and plans the next one.
+    Tick,
+    Inject(FaultKind, Focus),
+    Repair(Vec<Action>, Focus),
+    /// Cuts the power to all servers, as the first half of a permanent loss of quorum.
+    Outage,
+    /// Forces a new configuration on the survivors of the outage.
+    Force,
+}
+
+impl FaultInjector {
+    /// Creates an injector that uses a random subset of the allowed faults.
+    pub(super) fn new(
+        mut rng: SwarmRng,
+        world: &ScenarioWorld,
+        is_allowed: impl Fn(FaultKind) -> bool,
+    ) -> FaultInjector {
+        let mut kinds = Vec::new();
+        let enabled_percent = rng.choose([20, 40, 60]);
+        for (kind, weight) in FAULT_KINDS {
+            if is_allowed(kind) && rng.percent(enabled_percent + 8 * weight - 16) {
+                let count = weight * rng.log_uniform(1, 8);
+                kinds.extend((0..count).map(|_| kind));
+            }
+        }
+        let pace = Pace {
+            period_us: rng.choose([15_000, 40_000, 40_000, 100_000, 300_000]),
+            duration_us: rng.choose([20_000, 100_000, 300_000, 300_000, 1_000_000]),
+            max_active: rng.choose([1, 2, 3, 5, 8]),
+            burst_percent: rng.choose([0, 25, 50]),
+            watched_percent: rng.choose([5, 15, 40]),
+            sticky_percent: rng.choose([0, 50, 100]),
+        };
+        let first = Time(rng.between(1, 2 * pace.period_us));
+        let mut injector = FaultInjector {
+            probes: is_allowed(FaultKind::Probe) && rng.percent(70),
+            held: Vec::new(),
+            rng,
+            kinds,
+            original: world.settings().clone(),
+            pace,
+            reactions: Vec::new(),
+            agenda: vec![(first, Task::Tick)],
+            ready: VecDeque::new(),
+            servers: world.resolve(&Selector::All),
+            focus: Focus::default(),
+            faults: 0,
+        };
+        // Drift threatens a lease only if it lasts, so start it right away.
+        let leases = world.settings().options.lease_drift_ppm.is_some();
+        if leases && is_allowed(FaultKind::Clock) && injector.rng.percent(40) {
+            for _ in 0..2 * injector.servers.len() {
+                injector.plan(Time(0), Task::Inject(FaultKind::Clock, Focus::default()));
+            }
+        }
+        injector
+    }
+
+    /// Returns a duration that suits the pace of the faults, in microseconds.
+    pub(super) fn choose_duration_us(&mut self) -> u64 {
+        500_000 + self.pace.period_us * self.rng.choose([30, 100])
+    }
+
+    /// Returns whether the injector has reached its limit of faults, and only repairs remain.
+    pub(super) fn is_exhausted(&self) -> bool {
+        self.faults >= MAX_FAULTS
+    }
+
+    /// Returns the outstanding repairs of settings, which healing a cluster does not cover.
+    pub(super) fn settings_to_restore(&self) -> impl Iterator<Item = &Action> {
+        let repairs = self.agenda.iter().flat_map(|(_, task)| match task {
+            Task::Repair(actions, _) => actions.as_slice(),
+            _ => &[],
+        });
+        repairs.filter(|action| matches!(action, Action::Switch(_)))
+    }
+
+    /// For some seeds, plans a permanent loss of quorum before `until`.
+    pub(super) fn plan_loss_of_quorum(&mut self, until: Time) {
+        if self.rng.percent(5) {
+            let time = Time(self.rng.between(until.0 / 4, until.0));
+            self.plan(time, Task::Outage);
+        }
+    }
+
+    /// Returns the action to perform before the world's next event, if one is due before `until`.
+    ///
+    /// A scenario step at the returned time runs at exactly this point of the run.
+    pub(super) fn next_action(
+        &mut self,
+        world: &ScenarioWorld,
+        until: Time,
+    ) -> Option<(Time, Action)> {
+        if let Some(action) = self.ready.pop_front() {
+            return Some((world.now(), action));
+        }
+        let next_event = world.next_time().unwrap_or(until);
+        loop {
+            let &(planned, _) = self.agenda.last()?;
+            if planned > next_event {
+                return None;
+            }
+            // Steps precede all other events of their instant.
+            let kind = world.last_event().map(|event| &event.kind);
+            let follows_action = matches!(kind, Some(EventKind::Acted { .. }));
+            let time = planned.max(world.now().after_us((!follows_action).into()));
+            if time > next_event || time >= until {
+                return None;
+            }
+            let (_, task) = self.agenda.pop()?;
+            self.run_task(world, time, task);
+            if let Some(action) = self.ready.pop_front() {
+                return Some((time, action));
+            }
+        }
+    }
+
+    /// Looks for triggers in the world's last event.
+    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
+        let Some(event) = world.last_event() else {
+            return;
+        };
+        let at = |server| Focus {
+            server: Some(server),
+            message: None,
+        };
+        for (server, note) in &event.notes {
+            self.react(world, Trigger::Decision(discriminant(note)), at(*server));
+            if self.probes && matches!(note, Note::LeaderElected { .. }) {
+                self.plan(event.time, Task::Inject(FaultKind::Probe, at(*server)));
+            }
+        }
+        for &id in &event.sent {
+            if let Some((from, to)) = id.servers() {
+                let focus = Focus {
+                    server: Some(if id.number % 2 == 0 { from } else { to }),
+                    message: Some(id),
+                };
+                self.react(world, Trigger::Sent(id.kind), focus);
+                self.deliver_stale_message(world, id);
+            }
+        }
+        for effect in &event.effects {
+            let focus = Focus::default();
+            self.react(world, Trigger::Effect(discriminant(effect)), focus);
+            if let Effect::Completed { reply, .. } = effect
+                && self.probes
+                && *reply == ReplyKind::Done
+            {
+                self.plan(event.time, Task::Inject(FaultKind::Probe, focus));
+            }
+        }
+        if let EventKind::Acted { action, .. } = &event.kind {
+            self.react(world, Trigger::Action(discriminant(action)), self.focus);
+        }
+    }
+
+    /// Sometimes delivers a held message just as its receiver, having since restarted or changed
+    /// terms, contacts the sender again. That is when it is most easily mistaken for a current one.
+    fn deliver_stale_message(&mut self, world: &ScenarioWorld, sent: MessageId) {
+        let is_stale = |held: &HeldMessage| {
+            (held.id.to, held.id.from) == (sent.from, sent.to)
+                && held.id.kind.is_reply() != sent.kind.is_reply()
+                && held.epoch != receiver_epoch(world, held.id)
+        };
+        if let Some(index) = self.held.iter().position(is_stale)
+            && self.rng.percent(40)
+        {
+            let deliver = Action::Fault(Fault::Deliver(self.held.remove(index).id));
+            let task = Task::Repair(vec![deliver], self.focus);
+            self.plan(world.now(), task);
+        }
+    }
+
+    fn react(&mut self, world: &ScenarioWorld, trigger: Trigger, focus: Focus) {
+        let now = world.now();
+        let known = self
+            .reactions
+            .iter()
+            .position(|known| known.trigger == trigger);
+        let index = known.unwrap_or_else(|| self.add_reaction(trigger));
+        let reaction = &mut self.reactions[index];
+        let Some(usual) = reaction.kind else {
+            return;
+        };
+        // React in proportion to the time since the last occurrence, so that a frequent trigger
+        // causes no more faults than a rare one.
+        let gap_us = now.0 - std::mem::replace(&mut reaction.last_seen, now).0;
+        let interval_us = 8 * self.pace.period_us;
+        if self.rng.between(1, interval_us) > gap_us || self.rng.percent(25) {
+            return;
+        }
+        let kind = self.usually(usual, 70);
+        let delay_us = match kind {
+            FaultKind::Hold | FaultKind::Message if focus.message.is_some() => 0,
+            _ => self.short_delay_us(world),
+        };
+        self.plan(now.after_us(delay_us), Task::Inject(kind, focus));
+    }
+
+    /// Decides how the run responds to a trigger that it has not seen before. Returns its index.
+    fn add_reaction(&mut self, trigger: Trigger) -> usize {
+        let holds = matches!(trigger, Trigger::Sent(_)) && self.kinds.contains(&FaultKind::Hold);
+        let kind = if holds && self.rng.percent(30) {
+            Some(FaultKind::Hold)
+        } else if self.rng.percent(self.pace.watched_percent) {
+            self.rng.pick(&self.kinds)
+        } else {
+            None
+        };
+        self.reactions.push(Reaction {
+            trigger,
+            kind,
+            last_seen: Time(0),
+        });
+        self.reactions.len() - 1
+    }
+
+    /// Returns `kind` with a probability of `percent`%, and otherwise any enabled kind.
+    fn usually(&mut self, kind: FaultKind, percent: u64) -> FaultKind {
+        let Some(other) = self.rng.pick(&self.kinds) else {
+            return kind;
+        };
+        if self.rng.percent(percent) {
+            kind
+        } else {
+            other
+        }
+    }
+
+    /// Returns no delay, or one within which a write and a round trip could still be pending.
+    fn short_delay_us(&mut self, world: &ScenarioWorld) -> u64 {
+        let settings = world.settings();
+        let window_us = 2 * settings.link.latency.max_us + settings.disk.max_us;
+        let max_us = self.rng.choose([0, window_us / 2, window_us]);
+        self.rng.between(0, max_us.min(1_000_000))
+    }
+
+    fn plan(&mut self, time: Time, task: Task) {
+        let index = self.agenda.partition_point(|(other, _)| *other > time);
+        self.agenda.insert(index, (time, task));
+    }
+
+    fn run_task(&mut self, world: &ScenarioWorld, now: Time, task: Task) {
+        match task {
+            Task::Tick => {
+                let gap_us = self.rng.between(1, 2 * self.pace.period_us);
+                self.plan(now.after_us(gap_us), Task::Tick);
+                // Not every kind is possible in every state.
+                for _ in 0..3 {
+                    if let Some(kind) = self.rng.pick(&self.kinds)
+                        && self.ready.is_empty()
+                    {
+                        let sticks = self.rng.percent(self.pace.sticky_percent);
+                        let focus = if sticks { self.focus } else { Focus::default() };
+                        self.inject(world, now, kind, focus);
+                    }
+                }
+            }
+            Task::Inject(kind, focus) => self.inject(world, now, kind, focus),
+            Task::Repair(actions, focus) => {
+                self.focus = focus;
+                self.held
+                    .retain(|held| actions != [Action::Release(held.id)]);
+                let needed = actions
+                    .into_iter()
+                    .filter(|action| is_needed(world, action));
+                self.ready.extend(needed);
+                if let Some(kind) = self.rng.pick(&self.kinds)
+                    && self.rng.percent(40)
+                {
+                    self.continue_burst(world, now, kind);
+                }
+            }
+            Task::Outage => self.outage(now),
+            Task::Force => self.force(world),
+        }
+    }
+
+    fn inject(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind, focus: Focus) {
+        if self.is_exhausted() {
+            return;
+        }
+        let mut generator = FaultGenerator {
+            rng: &mut self.rng,
+            world,
+            original: &self.original,
+            servers: &self.servers,
+            focus,
+        };
+        let Some(injection) = generator.generate(kind) else {
+            return;
+        };
+        if let Some(capabilities) = world.capabilities()
+            && !injection
+                .actions
+                .iter()
+                .all(|action| capabilities.supports(action))
+        {
+            return;
+        }
+        self.focus = generator.focus;
+        self.faults += 1;
+        self.ready.extend(injection.actions);
+        if let [Action::Release(id)] = injection.repairs[..] {
+            let epoch = receiver_epoch(world, id);
+            self.held.push(HeldMessage { id, epoch });
+        }
+        if !injection.repairs.is_empty() {
+            let typical_us = self.pace.duration_us;
+            let duration_us = match kind {
+                FaultKind::Hold => self.rng.log_uniform(50_000, 3_000_000),
+                FaultKind::Crash if self.rng.percent(40) => self.short_delay_us(world),
+                _ if self.rng.percent(25) => self.rng.log_uniform(2_000, 2_000_000),
+                _ => self.rng.between(typical_us / 4, 2 * typical_us),
+            };
+            if kind != FaultKind::Hold {
+                self.limit_active_faults(now);
+            }
+            let repair = Task::Repair(injection.repairs, self.focus);
+            self.plan(now.after_us(duration_us), repair);
+        }
+        if kind != FaultKind::Probe {
+            self.continue_burst(world, now, kind);
+        }
+    }
+
+    /// Sometimes plans another fault right away, often of the same kind and on the same server.
+    fn continue_burst(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind) {
+        if self.rng.percent(self.pace.burst_percent) {
+            let task = Task::Inject(self.usually(kind, 30), self.focus);
+            let delay_us = self.short_delay_us(world);
+            self.plan(now.after_us(delay_us), task);
+        }
+    }
+
+    /// Repairs a random fault early if too many are active, because a cluster that makes no
+    /// progress exercises little code. Held messages do not count.
+    fn limit_active_faults(&mut self, now: Time) {
+        let is_active = |index: &usize| match &self.agenda[*index] {
+            (time, Task::Repair(actions, _)) => {
+                *time > now && !matches!(actions[..], [Action::Release(_)])
+            }
+            _ => false,
+        };
+        let active: Vec<usize> = (0..self.agenda.len()).filter(is_active).collect();
+        if active.len() >= self.pace.max_active
+            && let Some(index) = self.rng.pick(&active)
+        {
+            let (_, repair) = self.agenda.remove(index);
+            self.plan(now, repair);
+        }
+    }
+
+    /// Restarts all servers, so that `newest` selects the most up-to-date log on any disk.
+    fn outage(&mut self, now: Time) {
+        self.ready.extend([
+            Action::Crash(Selector::All),
+            Action::Fault(Fault::Disk {
+                target: Selector::All,
+                fault: DiskFault::Healthy,
+            }),
+            Action::Restart(Selector::All),
+        ]);
+        self.agenda.push((now, Task::Force));
+    }
+
+    fn force(&mut self, world: &ScenarioWorld) {
+        let Some(survivors) = membership::survivors(&mut self.rng, world) else {
+            return;
+        };
+        let mut lost = std::mem::replace(&mut self.servers, survivors.clone());
+        lost.retain(|id| !survivors.contains(id));
+        let members = MemberSettings {
+            voters: survivors,
+            ..MemberSettings::default()
+        };
+        let on = Selector::Newest;
+        self.ready.push_back(Action::ForceMembers { members, on });
+        self.ready.push_back(Action::Crash(select(&lost)));
+        // The lost servers must never return.
+        for (_, task) in &mut self.agenda {
+            if let Task::Repair(actions, _) = task {
+                actions.retain(|action| !matches!(action, Action::Restart(_)));
+            }
+        }
+    }
+}
+
+fn receiver_epoch(world: &ScenarioWorld, message: MessageId) -> Option<(Term, u32)> {
+    let receiver = world.host(message.servers()?.1)?;
+    Some((receiver.node().term(), receiver.incarnation()))
+}
+
+/// Returns whether a repair still has something to repair.
+fn is_needed(world: &ScenarioWorld, repair: &Action) -> bool {
+    let selects = |state, target| {
+        let servers = world.resolve(&state);
+        world.resolve(target).iter().any(|id| servers.contains(id))
+    };
+    match repair {
+        Action::Restart(target) => selects(Selector::Down, target),
+        Action::Resume(target) => selects(Selector::Paused, target),
+        Action::Release(id) | Action::Fault(Fault::Deliver(id)) => {
+            world.in_flight_message(*id).is_some()
+        }
+        Action::Heal => world
+            .links()
+            .any(|link| link.cut || link.clogged || link.flaps.is_some()),
+        _ => true,
+    }
+}

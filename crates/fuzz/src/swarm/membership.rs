@@ -1,0 +1,160 @@
+//! Generates configurations: a cluster's initial members, membership changes, and the members of
+//! a forced reconfiguration.
+
+use raftworks_core::{Configuration, Quorums, ServerId};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::external::Capabilities;
+use raftworks_sim::host::{NodeInput, NodeReply};
+use raftworks_sim::world::to_core_change;
+use raftworks_sim::{Action, Host, MemberChange, MemberSettings, Selector};
+
+use super::rng::SwarmRng;
+
+/// Number of random changes to offer to a leader before giving up.
+const ATTEMPTS: usize = 12;
+
+/// Returns an initial configuration, which may leave out some servers as spares.
+pub(super) fn initial(rng: &mut SwarmRng, servers: u64) -> MemberSettings {
+    let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
+    let voters = rng.between(1, servers).max(rng.between(1, servers));
+    let (voters, spares) = all.split_at(voters as usize);
+    with_roles(rng, voters.to_vec(), spares)
+}
+
+/// Completes a configuration with learners from `spares` and, sometimes, flexible quorums.
+fn with_roles(rng: &mut SwarmRng, voters: Vec<ServerId>, spares: &[ServerId]) -> MemberSettings {
+    MemberSettings {
+        learners: rng.subset(spares, 30),
+        quorums: rng.percent(15).then(|| quorums(rng, voters.len())),
+        voters,
+    }
+}
+
+/// Returns valid quorum sizes: any two election quorums intersect, and each intersects every commit
+/// quorum.
+fn quorums(rng: &mut SwarmRng, voters: usize) -> Quorums {
+    let voters = voters as u64;
+    let election = rng.between(voters / 2 + 1, voters);
+    let smallest = voters + 1 - election;
+    let commit = rng.between(smallest, voters);
+    Quorums {
+        election: election as usize,
+        commit: rng.choose([smallest, commit]) as usize,
+    }
+}
+
+/// Returns a change among `servers` that `leader` accepts now, if it finds one.
+///
+/// Each candidate is offered to a copy of the leader. The fuzzer therefore has no preconditions of
+/// its own, which would hide a bug that makes the core accept too much.
+pub(super) fn change(
+    rng: &mut SwarmRng,
+    world: &ScenarioWorld,
+    leader: &Host,
+    servers: &[ServerId],
+) -> Option<MemberChange> {
+    let mut node = leader.node().core().clone();
+    let now = leader.clock().local_time(world.now());
+    (0..ATTEMPTS).find_map(|_| {
+        let change = candidate(rng, leader.node().configuration(), servers)?;
+        let target = change.target().map(|target| world.resolve(target));
+        let request = to_core_change(&change, &target.unwrap_or_default()).ok()?;
+        let reply = node.step(now, NodeInput::ChangeMembership(request));
+        match reply {
+            NodeReply::Refused(_) => None,
+            _ => Some(change),
+        }
+    })
+}
+
+/// Returns a supported change that would alter the configuration of an external `leader`.
+///
+/// Another change may still be in progress, in which case the leader itself must refuse.
+pub(super) fn external_change(
+    rng: &mut SwarmRng,
+    capabilities: Capabilities,
+    leader: &Host,
+    servers: &[ServerId],
+) -> Option<MemberChange> {
+    let configuration = leader.node().configuration();
+    (0..ATTEMPTS).find_map(|_| {
+        let change = candidate(rng, configuration, servers)?;
+        let has_effect = match change {
+            MemberChange::AddVoter(Selector::Server(id)) => !configuration.is_voter(id),
+            MemberChange::Remove(Selector::Server(id)) => configuration.contains(id),
+            _ => true,
+        };
+        let action = Action::Change {
+            change: change.clone(),
+            by: None,
+        };
+        if !has_effect || !capabilities.supports(&action) {
+            return None;
+        }
+        Some(change)
+    })
+}
+
+/// Returns a random change, which the leader may refuse.
+pub(super) fn candidate(
+    rng: &mut SwarmRng,
+    configuration: &Configuration,
+    servers: &[ServerId],
+) -> Option<MemberChange> {
+    let voters = configuration.members()?.voters();
+    let id = rng.pick(servers)?;
+    // Keep most clusters large enough for their servers to disagree.
+    let may_shrink = voters.len() > 2 || !voters.contains(&id) || rng.percent(20);
+    let change = match rng.between(0, 10) {
+        _ if configuration.is_joint() && rng.percent(50) => MemberChange::Leave,
+        0..=2 => MemberChange::AddVoter(id.into()),
+        3..=4 if may_shrink => MemberChange::AddLearner(id.into()),
+        5..=6 if may_shrink => MemberChange::Remove(id.into()),
+        7 => MemberChange::Quorums(quorums(rng, voters.len())),
+        8.. => MemberChange::Replace {
+            members: Some(replacement(rng, servers)).filter(|members| members.build().is_ok())?,
+            stay: rng.percent(25),
+        },
+        _ => return None,
+    };
+    Some(change)
+}
+
+fn replacement(rng: &mut SwarmRng, servers: &[ServerId]) -> MemberSettings {
+    let (voters, spares): (Vec<_>, Vec<_>) = servers.iter().partition(|_| rng.percent(60));
+    if voters.is_empty() {
+        return with_roles(rng, spares, &[]);
+    }
+    with_roles(rng, voters, &spares)
+}
+
+/// Chooses the survivors of a permanent loss of quorum, or returns `None` if the documented
+/// procedure does not apply.
+///
+/// They include the server with the most up-to-date log, so that no committed entry is lost. They
+/// form no quorum of any configuration in use.
+pub(super) fn survivors(rng: &mut SwarmRng, world: &ScenarioWorld) -> Option<Vec<ServerId>> {
+    let newest = world.host(*world.resolve(&Selector::Newest).first()?)?;
+    let active = world.active_configurations();
+    let lack_quorum = |servers: &[ServerId]| {
+        active.iter().all(|members| {
+            let voters = members.voters().iter().filter(|id| servers.contains(id));
+            voters.count() < members.quorums().election.min(members.quorums().commit)
+        })
+    };
+    let can_lead = |host: &Host| host.node().config().campaigns;
+    let mut survivors = vec![newest.id()];
+    if !can_lead(newest) || !newest.node().may_campaign() || !lack_quorum(&survivors) {
+        return None;
+    }
+    for host in world.hosts() {
+        if host.id() != newest.id() && can_lead(host) && rng.percent(70) {
+            survivors.push(host.id());
+            if !lack_quorum(&survivors) {
+                survivors.pop();
+            }
+        }
+    }
+    survivors.sort_unstable();
+    Some(survivors)
+}

@@ -1,0 +1,280 @@
+//! Fuzzer that generates a random scenario from a seed. It uses swarm testing, which varies the set
+//! of enabled features from one scenario to the next.
+//!
+//! Each seed selects a random subset of the fault types and their intensity, along with the cluster
+//! size, Raft options, client workload and administrative actions. Leaving features out matters as
+//! much as including them: in our measurements, random subsets quickly found bugs that a fixed mix
+//! never did.
+//!
+//! The faults are chosen while the cluster runs, from its current state, and recorded as the steps
+//! of an ordinary [`Scenario`]. That scenario replays the run exactly, and can be printed, opened in
+//! the playground and shrunk. It ends with a recovery phase that checks liveness.
+//!
+//! - `cluster_settings` and `membership`: the cluster, its options and its configurations.
+//! - `injector`: when faults are injected and repaired.
+//! - `faults`: the actions for each type of fault.
+//! - `recovery`: the recovery phase and its lasting faults.
+//! - `external`: the variant for another Raft implementation.
+//!
+//! ```
+//! use raftworks_fuzz::{swarm, SwarmProfile};
+//!
+//! let profile = SwarmProfile {
+//!     chaos_us: 1_000_000,
+//!     ..SwarmProfile::default()
+//! };
+//! let result = swarm::run(7, &profile);
+//! assert!(result.violations.is_empty());
+//! assert_eq!(result.digest, swarm::run(7, &profile).digest);
+//! ```
+
+mod cluster_settings;
+pub(super) mod external;
+mod faults;
+mod injector;
+mod membership;
+mod recovery;
+mod rng;
+
+use std::sync::Arc;
+
+use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
+use raftworks_check::{Coverage, Property, Violation};
+use raftworks_core::Time;
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{AbortReason, Action, Digest, EquivocationProof, EventKind, Setting};
+
+use self::faults::FaultKind;
+use self::injector::FaultInjector;
+use self::rng::SwarmRng;
+use super::{InconclusiveReason, Verdict};
+
+/// Event limit for one run, far above what the busiest run needs.
+const MAX_EVENTS: u64 = 5_000_000;
+
+/// Bounds on the scenarios that the fuzzer generates.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SwarmProfile {
+    /// Maximum duration of the fault injection phase, in simulated microseconds.
+    pub chaos_us: u64,
+    /// Minimum and maximum cluster size, inclusive.
+    pub servers: (u64, u64),
+    /// Whether to generate membership changes.
+    pub membership: bool,
+}
+
+impl Default for SwarmProfile {
+    /// Returns a profile with up to ten seconds of faults, one to seven servers, and membership changes.
+    fn default() -> Self {
+        SwarmProfile {
+            chaos_us: 10_000_000,
+            servers: (1, 7),
+            membership: true,
+        }
+    }
+}
+
+/// The result of running one seed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SwarmResult {
+    /// The seed of the run.
+    pub seed: u64,
+    /// Number of events simulated.
+    pub events: u64,
+    /// Time of the last event.
+    pub time: Time,
+    /// Hash of all events.
+    pub digest: Digest,
+    /// Safety violations. The run stops at the first one, or at the first of the target property if
+    /// one was given.
+    pub violations: Vec<Violation>,
+    /// The reason that the run was aborted, if it was.
+    pub abort_reason: Option<AbortReason>,
+    /// Proofs of equivocation, if messages are signed.
+    pub proofs: Vec<EquivocationProof>,
+    /// Result of the liveness check, or `None` if the run ended before there was one.
+    pub liveness: Option<LivenessVerdict>,
+    /// Whether the recovery phase was skipped, because no quorum was guaranteed to make progress.
+    pub recovery_skipped: bool,
+    /// Coverage counters of the run.
+    pub coverage: Coverage,
+}
+
+impl SwarmResult {
+    /// Returns the verdict. A run fails with a violation, an abort, an equivocation or a missed
+    /// recovery.
+    pub fn verdict(&self) -> Verdict {
+        let has_failed = !self.violations.is_empty()
+            || self.abort_reason.is_some()
+            || !self.proofs.is_empty()
+            || self
+                .liveness
+                .as_ref()
+                .is_some_and(|liveness| !liveness.holds());
+        Verdict::of_run(has_failed, self.inconclusive_reason())
+    }
+
+    /// Returns what the run left undone, whether or not it failed.
+    pub fn inconclusive_reason(&self) -> Option<InconclusiveReason> {
+        if self.events >= MAX_EVENTS {
+            return Some(InconclusiveReason::EventLimit);
+        }
+        if self.abort_reason.is_some() {
+            return Some(InconclusiveReason::Aborted);
+        }
+        if self.liveness.is_none() {
+            return Some(InconclusiveReason::UncheckedRecovery);
+        }
+        None
+    }
+}
+
+/// Returns the scenario for `seed`. Generating it takes as long as running it.
+pub fn scenario(seed: u64, profile: &SwarmProfile) -> Scenario {
+    generate(seed, profile, &[], None).0
+}
+
+/// Generates and runs the scenario for `seed`.
+pub fn run(seed: u64, profile: &SwarmProfile) -> SwarmResult {
+    generate(seed, profile, &[], None).1
+}
+
+/// Generates and runs the scenario for `seed`, with `settings` applied to its cluster.
+///
+/// Prefer this to changing a generated scenario, whose faults would no longer match the states that
+/// they were chosen for. `target` has the same meaning as in [`run_scenario_until`].
+pub fn generate(
+    seed: u64,
+    profile: &SwarmProfile,
+    settings: &[Setting],
+    target: Option<Property>,
+) -> (Scenario, SwarmResult) {
+    let mut rng = SwarmRng::new(seed);
+    let mut cluster = cluster_settings::generate(&mut rng, profile);
+    for &setting in settings {
+        cluster.set(setting);
+    }
+    let scenario = Scenario {
+        title: format!("Swarm {seed}"),
+        seed,
+        cluster,
+        links: cluster_settings::links(&mut rng),
+        ..Scenario::default()
+    };
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
+    world.omit_packets();
+    let mut recovery_rng = rng.split();
+    let is_allowed = |kind| profile.membership || kind != FaultKind::MembershipChange;
+    let mut injector = FaultInjector::new(rng, &world, is_allowed);
+    let settle_at = Time(injector.choose_duration_us().min(profile.chaos_us));
+    if profile.membership {
+        injector.plan_loss_of_quorum(settle_at);
+    }
+    let is_over = |world: &ScenarioWorld| world.events() >= MAX_EVENTS || has_failed(world, target);
+    let settle_at = inject_faults(&mut world, &mut injector, settle_at, is_over);
+    for action in injector.settings_to_restore() {
+        world.append_step(settle_at, action.clone());
+    }
+    for (time_us, action) in recovery::steps(&mut recovery_rng, &world, settle_at.0) {
+        world.append_step(Time(time_us), action);
+    }
+    let mut scenario = Scenario {
+        until: Time(2 * settle_at.0),
+        ..world.extended_scenario().clone()
+    };
+    let result = finish(world, scenario.until, target);
+    // Recovery can outlast the planned end, and the scenario must include a failure during it.
+    let is_cut_short = result.liveness.is_none() && !result.recovery_skipped;
+    if result.verdict() == Verdict::Failed || is_cut_short {
+        scenario.until = scenario.until.max(result.time);
+    }
+    (scenario, result)
+}
+
+/// Runs `world` up to `until` or until it `is_over`, and adds the injector's actions to its script.
+/// Returns the time at which the faults end, which is earlier if the injector runs out.
+fn inject_faults(
+    world: &mut ScenarioWorld,
+    injector: &mut FaultInjector,
+    mut until: Time,
+    mut is_over: impl FnMut(&ScenarioWorld) -> bool,
+) -> Time {
+    while !is_over(world) {
+        if let Some((time, action)) = injector.next_action(world, until) {
+            world.append_step(time, action);
+        }
+        if !world.step_before(Some(until)) {
+            break;
+        }
+        injector.observe(world);
+        if injector.is_exhausted() {
+            until = until.min(world.now().after_us(100_000));
+        }
+    }
+    until
+}
+
+fn has_failed(world: &ScenarioWorld, target: Option<Property>) -> bool {
+    let mut violations = world.violations().iter();
+    violations.any(|violation| target.is_none_or(|target| violation.property == target))
+}
+
+/// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
+/// until its end time.
+pub fn run_scenario(scenario: Arc<Scenario>, seed: u64) -> SwarmResult {
+    run_scenario_until(scenario, seed, None)
+}
+
+/// Runs `scenario` like [`run_scenario`], but if `target` is given, only a violation of that
+/// property stops the run.
+pub fn run_scenario_until(
+    scenario: Arc<Scenario>,
+    seed: u64,
+    target: Option<Property>,
+) -> SwarmResult {
+    let until = scenario.until;
+    let mut world = ScenarioWorld::new(scenario, seed);
+    world.omit_packets();
+    finish(world, until, target)
+}
+
+/// Runs `world` to the end of its scenario, which is at `until` unless it has a recovery phase.
+fn finish(mut world: ScenarioWorld, until: Time, target: Option<Property>) -> SwarmResult {
+    let mut recovery = RecoveryMonitor::default();
+    let mut recovery_skipped = false;
+    while world.events() < MAX_EVENTS && !has_failed(&world, target) {
+        let Some(event) = world.step() else {
+            break;
+        };
+        recovery_skipped |= matches!(
+            event.kind,
+            EventKind::Acted {
+                action: Action::Settle,
+                skipped: Some(_),
+                ..
+            }
+        );
+        let late = event.time > until;
+        if has_failed(&world, target) {
+            break;
+        }
+        recovery.observe(&world);
+        // A later step may inject a lasting fault, which restarts the check.
+        let is_final = |verdict: &LivenessVerdict| !verdict.holds() || !world.has_scheduled_step();
+        if recovery.verdict().is_some_and(is_final) || (late && !recovery.is_pending()) {
+            break;
+        }
+    }
+    SwarmResult {
+        seed: world.seed(),
+        recovery_skipped,
+        events: world.events(),
+        time: world.now(),
+        digest: world.digest(),
+        violations: world.violations().to_vec(),
+        abort_reason: world.abort_reason().copied(),
+        proofs: world.proofs().to_vec(),
+        liveness: recovery.verdict().cloned(),
+        coverage: world.coverage(),
+    }
+}

@@ -1,0 +1,240 @@
+//! Runs the fuzzer over a range of seeds, each of which selects a random cluster and mix of faults
+//! (swarm testing). No safety property may fail, the cluster must recover once a quorum is healthy
+//! again, and each run must be reproducible.
+//!
+//! To run 10,000 seeds, use `SWARM_SEEDS=0..10000 cargo test --release -p raftworks-fuzz swarm::`.
+
+use std::sync::Arc;
+
+use raftworks_check::liveness::LivenessVerdict;
+use raftworks_check::{Coverage, Property};
+use raftworks_fuzz::swarm::SwarmResult;
+use raftworks_fuzz::{SwarmProfile, Verdict, swarm};
+use raftworks_scenario::Scenario;
+use raftworks_sim::{
+    ClusterSettings, DelayDistribution, Protection, Rule, ServerId, ServerOverride, Setting,
+};
+
+/// Returns the seed range from `SWARM_SEEDS`, or `0..120` by default.
+fn seeds() -> std::ops::Range<u64> {
+    let given = std::env::var("SWARM_SEEDS").ok();
+    let given = given.as_deref().and_then(|range| range.split_once(".."));
+    let both = given.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
+    let (from, to) = both.unwrap_or((0, 120));
+    from..to
+}
+
+/// Returns whether the run passed, or is inconclusive only because no quorum could be healed.
+fn is_clean(outcome: &SwarmResult) -> bool {
+    match outcome.verdict() {
+        Verdict::Passed => true,
+        Verdict::Inconclusive => outcome.recovery_skipped,
+        Verdict::Failed => false,
+    }
+}
+
+/// Describes the failures in `outcome` on one line.
+fn describe_failure(outcome: &SwarmResult) -> String {
+    let violations = outcome.violations.iter().map(ToString::to_string);
+    let finding = outcome.abort_reason.iter().map(ToString::to_string);
+    let proofs = outcome.proofs.iter().map(ToString::to_string);
+    let liveness = match &outcome.liveness {
+        Some(verdict) => verdict.to_string(),
+        None => "the recovery phase was not reached".to_owned(),
+    };
+    let all = violations.chain(finding).chain(proofs).chain([liveness]);
+    all.collect::<Vec<_>>().join("; ")
+}
+
+#[test]
+fn no_seed_fails() {
+    let profile = SwarmProfile::default();
+    let mut coverage = Coverage::default();
+    let (mut events, mut not_guaranteed) = (0, 0);
+    let mut failures = Vec::new();
+    for seed in seeds() {
+        let run = || swarm::run(seed, &profile);
+        let Ok(outcome) = std::panic::catch_unwind(run) else {
+            failures.push(format!("seed {seed}: a panic"));
+            continue;
+        };
+        events += outcome.events;
+        coverage.merge(&outcome.coverage);
+        not_guaranteed += u64::from(outcome.liveness.as_ref().is_none_or(|v| !v.guaranteed));
+        if !is_clean(&outcome) {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
+        }
+    }
+    println!("{events} events, {not_guaranteed} seeds without a promise");
+    for (what, times) in coverage.counts() {
+        println!("{times:>9} {what}");
+    }
+    assert!(
+        failures.is_empty(),
+        "{} failed:\n{}",
+        failures.len(),
+        failures.join("\n")
+    );
+    let exercised = |word| coverage.counts().any(|(what, _)| what == word);
+    for word in [
+        "decision leader-elected",
+        "action crash done",
+        "action partition done",
+        "action settle done",
+        "action hold done",
+        "action leave done",
+        "action force done",
+        "message append lost",
+        "message append cut-off",
+    ] {
+        assert!(exercised(word), "no seed exercised {word}");
+    }
+    let changes = |outcome: &str| -> u64 {
+        let verbs = ["add", "remove", "reconfigure", "leave", "quorums"];
+        let names = verbs.map(|verb| format!("action {verb} {outcome}"));
+        let counts = coverage.counts().filter(|(what, _)| names.contains(what));
+        counts.map(|(_, times)| times).sum()
+    };
+    let (done, skipped) = (changes("done"), changes("skipped"));
+    assert!(5 * skipped < done, "{skipped} changes skipped, {done} done");
+    // After membership changes, a lasting fault can leave too few healthy voters.
+    let max_not_guaranteed = (seeds().end - seeds().start) / 5;
+    assert!(
+        not_guaranteed <= max_not_guaranteed,
+        "{not_guaranteed} seeds without a promise"
+    );
+}
+
+/// Each scenario was shrunk from a seed that exposed a bug in the core or a false alarm of a checker.
+#[test]
+fn former_failures_pass() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fuzzed");
+    let files: Vec<_> = std::fs::read_dir(folder).expect("the folder").collect();
+    assert!(!files.is_empty());
+    for file in files {
+        let path = file.expect("a file").path();
+        let text = std::fs::read_to_string(&path).expect("a scenario");
+        let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}"));
+        let (seed, heals) = (scenario.seed, text.contains(" settle"));
+        let mut outcome = swarm::run_scenario(Arc::new(scenario), seed);
+        outcome.recovery_skipped = !heals;
+        let failure = describe_failure(&outcome);
+        assert!(is_clean(&outcome), "{}: {failure}", path.display());
+    }
+}
+
+const SIGNATURES: Setting = Setting::Protection(Protection::Signatures);
+
+/// `raftworks fuzz --protection signatures` runs the same check with more seeds.
+#[test]
+fn signatures_never_accuse_an_honest_server() {
+    let mut failures = Vec::new();
+    for seed in seeds() {
+        let outcome = swarm::generate(seed, &SwarmProfile::default(), &[SIGNATURES], None).1;
+        if !is_clean(&outcome) {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn signatures_prove_double_voting() {
+    let proves_equivocation = |seed: &u64| {
+        let rule = Rule::find("one-vote").unwrap();
+        let settings = [SIGNATURES, Setting::Rule(rule, false)];
+        // The second vote is still in flight when the violation is detected, so target another
+        // property to keep the run going.
+        let stop_at = Some(Property::LogMatching);
+        let outcome = swarm::generate(*seed, &SwarmProfile::default(), &settings, stop_at).1;
+        !outcome.proofs.is_empty() && !is_clean(&outcome)
+    };
+    assert!((0..40).any(|seed| proves_equivocation(&seed)));
+}
+
+/// Gives servers differing settings and slow state machines, without changing the rest of the
+/// generated scenario.
+fn diversify(cluster: &mut ClusterSettings, seed: u64) {
+    let server = |number: u64| ServerId(number % cluster.servers + 1);
+    let (one, other) = (server(seed), server(seed / 3));
+    let mut all = vec![
+        Setting::Apply(seed % 4 * 500),
+        Setting::Load(seed % 3 * 50_000),
+        Setting::Override(one, ServerOverride::Apply(5_000)),
+        Setting::Override(other, ServerOverride::CheckQuorum(seed.is_multiple_of(5))),
+    ];
+    if cluster.servers > 2 {
+        all.push(Setting::Override(one, ServerOverride::Campaign(false)));
+    }
+    // Leases require the same election timeout on every server.
+    if cluster.options.lease_drift_ppm.is_none() {
+        let long_timeout = DelayDistribution::between(300_000, 700_000);
+        all.push(Setting::Override(
+            other,
+            ServerOverride::ElectionTimeout(long_timeout),
+        ));
+        all.push(Setting::Override(
+            other,
+            ServerOverride::PreVote(seed.is_multiple_of(3)),
+        ));
+    }
+    for setting in all {
+        cluster.set(setting);
+    }
+}
+
+#[test]
+fn heterogeneous_clusters_are_safe_and_live() {
+    let (mut failures, mut guaranteed) = (Vec::new(), 0);
+    for seed in seeds() {
+        let mut scenario = swarm::scenario(seed, &SwarmProfile::default());
+        diversify(&mut scenario.cluster, seed);
+        let outcome = swarm::run_scenario(Arc::new(scenario), seed);
+        guaranteed += u64::from(outcome.liveness.as_ref().is_some_and(|v| v.guaranteed));
+        // There is no liveness verdict if too few of the remaining servers may start elections.
+        let recovered = outcome.liveness.as_ref().is_none_or(LivenessVerdict::holds);
+        if !recovered || !outcome.violations.is_empty() || outcome.abort_reason.is_some() {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    let half = (seeds().end - seeds().start) / 2;
+    assert!(guaranteed >= half, "{guaranteed} seeds with a promise");
+}
+
+#[test]
+fn run_is_reproducible_from_its_seed_or_scenario_text() {
+    let profile = SwarmProfile::default();
+    for seed in 0..40 {
+        let outcome = swarm::run(seed, &profile);
+        assert_eq!(swarm::run(seed, &profile), outcome);
+        let text = swarm::scenario(seed, &profile).to_string();
+        let read = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+        let again = swarm::run_scenario(Arc::new(read), seed);
+        assert_eq!(again, outcome, "{text}");
+    }
+}
+
+/// A scenario that does not parse cannot be saved or shrunk. Rare settings need many seeds.
+#[test]
+fn generated_settings_are_valid_syntax() {
+    let profile = SwarmProfile {
+        chaos_us: 1,
+        ..SwarmProfile::default()
+    };
+    for seed in 0..300 {
+        let text = swarm::scenario(seed, &profile).to_string();
+        Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+    }
+}
+
+#[test]
+fn seeds_generate_varied_cluster_sizes() {
+    let profile = SwarmProfile::default();
+    let mut sizes: Vec<u64> = (0..60)
+        .map(|seed| swarm::scenario(seed, &profile).cluster.servers)
+        .collect();
+    sizes.sort_unstable();
+    sizes.dedup();
+    assert!(sizes.len() >= 5, "{sizes:?}");
+}

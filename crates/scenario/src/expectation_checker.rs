@@ -1,0 +1,417 @@
+//! Checks a scenario's `expect` lines against a run.
+//!
+//! The cluster changes only at events, so inspecting it after each one covers the whole run. The
+//! checker decides each expectation as early as possible and records the actual state when one
+//! fails. An expectation also fails if the run stops before its result is known.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_scenario::ExpectationChecker;
+//! use raftworks_scenario::{Scenario, ScenarioWorld};
+//!
+//! let scenario = Arc::new(Scenario::parse("until 2s\nexpect leader by 2s").unwrap());
+//! let mut world = ScenarioWorld::new(Arc::clone(&scenario), 1);
+//! let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+//! checker.observe(&world);
+//! while world.next_time().is_some_and(|time| time <= scenario.until) {
+//!     world.step();
+//!     checker.observe(&world);
+//! }
+//! assert!(checker.finish(&world)[0].holds);
+//! ```
+
+use std::cmp::Ordering;
+use std::sync::Arc;
+
+use raftworks_check::Violation;
+use raftworks_core::{Index, ServerId, Term, Time};
+use raftworks_sim::notation::NOTHING;
+use raftworks_sim::{Client, Host, ResponseBody};
+
+use super::expectation_failure::{
+    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
+};
+use super::scheduler::trigger_matches;
+use super::{Condition, CountBound, Expectation, Scenario, ServerScope, TimeConstraint};
+use crate::ScenarioWorld;
+
+/// The result of one expectation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ExpectationResult {
+    /// Line number of the expectation in the scenario.
+    pub line: u32,
+    /// The expectation in scenario syntax.
+    pub text: String,
+    /// Whether the expectation passed.
+    pub holds: bool,
+    /// Time at which the result became certain, or `None` if it was undecided until the run ended.
+    pub decided_at: Option<Time>,
+    /// Details of the failure, or `None` if the expectation passed.
+    pub failure: Option<ExpectationFailure>,
+}
+
+impl ExpectationResult {
+    /// Returns a description of the failure, or an empty string if the expectation passed.
+    pub fn detail(&self) -> String {
+        self.failure
+            .as_ref()
+            .map_or(String::new(), ExpectationFailure::to_string)
+    }
+}
+
+/// Evaluates a scenario's expectations incrementally as a run progresses.
+#[derive(Clone, Debug)]
+pub struct ExpectationChecker {
+    scenario: Arc<Scenario>,
+    /// The result of each expectation, or `None` while it is undecided.
+    decisions: Vec<Option<Decision>>,
+    /// Occurrences so far of the event that each expectation counts.
+    counts: Vec<u32>,
+    undecided: usize,
+}
+
+/// The final result of an expectation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Decision {
+    at: Time,
+    holds: bool,
+    /// Details of the failure, if it failed.
+    failure: Option<ExpectationFailure>,
+}
+
+impl ExpectationChecker {
+    /// Creates a checker for `scenario`. Call [`observe`](Self::observe) once before the first
+    /// event and again after every event.
+    pub fn new(scenario: Arc<Scenario>) -> ExpectationChecker {
+        let undecided = scenario.expectations.len();
+        ExpectationChecker {
+            decisions: vec![None; undecided],
+            counts: vec![0; undecided],
+            undecided,
+            scenario,
+        }
+    }
+
+    /// Evaluates the undecided expectations against the state of `world`, which lasts until the
+    /// next event.
+    pub fn observe(&mut self, world: &ScenarioWorld) {
+        if self.undecided == 0 {
+            return;
+        }
+        let from = world.now();
+        let until = world.next_time();
+        let scenario = Arc::clone(&self.scenario);
+        let states = self.decisions.iter_mut().zip(&mut self.counts);
+        for (expectation, (decision, count)) in scenario.expectations.iter().zip(states) {
+            if decision.is_none() {
+                *count += count_in_latest_event(expectation, world);
+                *decision = decide(expectation, world, *count, from, until);
+                self.undecided -= usize::from(decision.is_some());
+            }
+        }
+    }
+
+    /// Returns the result of each expectation, given the final state of the run.
+    pub fn finish(self, world: &ScenarioWorld) -> Vec<ExpectationResult> {
+        let expectations = self.scenario.expectations.iter();
+        let all = expectations.zip(self.decisions.into_iter().zip(self.counts));
+        all.map(|(expectation, (decision, count))| {
+            let decided_at = decision.as_ref().map(|decision| decision.at);
+            let decision = decision.unwrap_or_else(|| decide_at_end(expectation, world, count));
+            ExpectationResult {
+                line: expectation.line,
+                text: expectation.to_string(),
+                holds: decision.holds,
+                decided_at,
+                failure: decision.failure,
+            }
+        })
+        .collect()
+    }
+}
+
+/// Tries to decide an expectation from the state that lasts from `from` to `until`.
+fn decide(
+    expectation: &Expectation,
+    world: &ScenarioWorld,
+    count: u32,
+    from: Time,
+    until: Option<Time>,
+) -> Option<Decision> {
+    let condition = &expectation.condition;
+    let is_true = || evaluate(condition, world);
+    let decided = |at: Time, holds: bool| Decision {
+        at,
+        holds,
+        failure: (!holds)
+            .then(|| ExpectationFailure::At(at, actual_state(condition, world, count))),
+    };
+    // The cluster stays as it is until the next event.
+    let lasts_beyond = |time: Time| until.is_none_or(|until| until > time);
+    match expectation.timing {
+        TimeConstraint::By(time) if from > time => Some(decided(time, false)),
+        TimeConstraint::By(_) => is_true().then(|| decided(from, true)),
+        TimeConstraint::At(time) if from >= time || lasts_beyond(time) => {
+            Some(decided(time.max(from), is_true()))
+        }
+        TimeConstraint::At(_) => None,
+        TimeConstraint::Always { from: start, to } | TimeConstraint::Never { from: start, to } => {
+            let wanted = matches!(expectation.timing, TimeConstraint::Always { .. });
+            if from > to {
+                return Some(decided(to, true));
+            }
+            let in_window = from >= start || lasts_beyond(start);
+            (in_window && is_true() != wanted).then(|| decided(from.max(start), false))
+        }
+        TimeConstraint::During { to, .. } => match compare_count(condition, count) {
+            Ordering::Greater => Some(decided(from, false)),
+            order if from > to => Some(decided(to, order.is_eq())),
+            _ => None,
+        },
+    }
+}
+
+/// Returns how many times the trigger counted by `expectation` fired in the latest event.
+fn count_in_latest_event(expectation: &Expectation, world: &ScenarioWorld) -> u32 {
+    let Expectation {
+        condition: Condition::EventCount { trigger, .. },
+        timing: TimeConstraint::During { from, to },
+        ..
+    } = expectation
+    else {
+        return 0;
+    };
+    let latest = world.last_event();
+    latest.map_or(0, |event| {
+        if !(*from..=*to).contains(&event.time) {
+            return 0;
+        }
+        let matches_server = |server: ServerId| {
+            let at = trigger.at.as_ref();
+            at.is_none_or(|selector| world.resolve(selector).contains(&server))
+        };
+        trigger_matches(trigger, event, &matches_server).count() as u32
+    })
+}
+
+/// Returns whether `count` is below, within or above the range that `condition` allows.
+fn compare_count(condition: &Condition, count: u32) -> Ordering {
+    let Condition::EventCount {
+        bound,
+        times: expected_count,
+        ..
+    } = condition
+    else {
+        return Ordering::Equal;
+    };
+    let order = count.cmp(expected_count);
+    match (bound, order) {
+        (CountBound::AtLeast, Ordering::Greater) | (CountBound::AtMost, Ordering::Less) => {
+            Ordering::Equal
+        }
+        _ => order,
+    }
+}
+
+/// Decides an expectation that was still undecided when the run ended.
+fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -> Decision {
+    let at = world.now();
+    let decided = |failure: Option<ExpectationFailure>| Decision {
+        at,
+        holds: failure.is_none(),
+        failure,
+    };
+    let end = expectation.timing.end();
+    // The run stopped before the deadline, so the expectation cannot be confirmed.
+    if world.next_time().is_some_and(|next| next <= end) || world.abort_reason().is_some() {
+        return decided(Some(ExpectationFailure::RunTooShort(at)));
+    }
+    let condition = &expectation.condition;
+    let holds = match expectation.timing {
+        TimeConstraint::By(_) | TimeConstraint::At(_) => false,
+        TimeConstraint::Always { .. } | TimeConstraint::Never { .. } => true,
+        TimeConstraint::During { .. } => compare_count(condition, count).is_eq(),
+    };
+    decided((!holds).then(|| ExpectationFailure::AtEnd(actual_state(condition, world, count))))
+}
+
+/// Returns whether `condition` holds in the current state. Always false for event counts.
+fn evaluate(condition: &Condition, world: &ScenarioWorld) -> bool {
+    match condition {
+        Condition::Leader(selector) => {
+            let leads = |id: &ServerId| world.host(*id).is_some_and(Host::is_leader);
+            world.resolve(selector).iter().any(leads)
+        }
+        Condition::Committed { index, at } => {
+            holds_at(at, world, |host| host.node().commit_index() >= *index)
+        }
+        Condition::Value { key, value, at } => {
+            holds_at(at, world, |host| host.store().get(key) == Some(value))
+        }
+        Condition::Log { server, terms } => world
+            .host(*server)
+            .is_some_and(|host| log_terms(host).eq(terms.iter().copied())),
+        Condition::Converged => converged(world),
+        Condition::Term(term) => world.hosts().iter().any(|h| h.node().term() >= *term),
+        Condition::Voters(voters) => leader_host(world).is_some_and(|host| {
+            let server = host.node();
+            let configuration = server.configuration();
+            let mut voters = voters.clone();
+            voters.sort_unstable();
+            server.configuration_index() <= server.commit_index()
+                && !configuration.is_joint()
+                && configuration.voters() == voters
+        }),
+        Condition::Joint => leader_host(world).is_some_and(|h| h.node().configuration().is_joint()),
+        Condition::Response { key, value } => {
+            let last = world.clients().first().and_then(Client::last_completed);
+            last.is_some_and(|(invocation, response)| match response {
+                ResponseBody::Value {
+                    value: returned, ..
+                } => invocation.key() == key && returned.as_deref() == Some(value),
+                _ => false,
+            })
+        }
+        Condition::Violated { property, .. } => {
+            let mut found = world.violations().iter().chain(world.warnings());
+            found.any(|violation| violation.property == *property)
+        }
+        Condition::ViolatedAny => !world.violations().is_empty(),
+        Condition::EventCount { .. } => false,
+    }
+}
+
+fn holds_at(at: &ServerScope, world: &ScenarioWorld, predicate: impl Fn(&Host) -> bool) -> bool {
+    let predicate = |host: &Host| host.is_up() && predicate(host);
+    let at_server = |id: &ServerId| world.host(*id).is_some_and(&predicate);
+    match at {
+        ServerScope::Any(selector) => world.resolve(selector).iter().any(at_server),
+        ServerScope::Every(selector) => {
+            let servers = world.resolve(selector);
+            !servers.is_empty() && servers.iter().all(at_server)
+        }
+        ServerScope::Exactly(count, selector) => {
+            let predicate = world
+                .resolve(selector)
+                .into_iter()
+                .filter(at_server)
+                .count();
+            predicate == *count as usize
+        }
+        ServerScope::Majority => {
+            let count = world.hosts().iter().filter(|host| predicate(host)).count();
+            count * 2 > world.hosts().len()
+        }
+    }
+}
+
+fn leader_host(world: &ScenarioWorld) -> Option<&Host> {
+    world.leader().and_then(|id| world.host(id))
+}
+
+fn converged(world: &ScenarioWorld) -> bool {
+    // Servers outside the leader's configuration do not receive the log.
+    let is_member = |host: &&Host| {
+        leader_host(world).is_none_or(|leader| leader.node().configuration().contains(host.id()))
+    };
+    let mut up = world
+        .hosts()
+        .iter()
+        .filter(|host| host.is_up())
+        .filter(is_member);
+    let Some(first) = up.next() else {
+        return false;
+    };
+    let last = first.node().log().last();
+    let mut all = std::iter::once(first).chain(up);
+    all.all(|host| {
+        let node = host.node();
+        node.log().last() == last && node.last_applied() == last.index
+    })
+}
+
+/// Returns the terms of the entries in the log of `host`.
+fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
+    let log = host.node().log();
+    let entries = log.range(Index(1), log.last().index);
+    entries.map(|entry| entry.term)
+}
+
+/// Captures the part of the cluster state that is relevant to a failed `condition`.
+fn actual_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> ActualState {
+    let states =
+        |state_of: &dyn Fn(&Host) -> ActualServerState| -> Vec<(ServerId, Option<ActualServerState>)> {
+            let hosts = world.hosts().iter();
+            let states = hosts.map(|host| (host.id(), host.is_up().then(|| state_of(host))));
+            states.collect()
+        };
+    let per_server =
+        |state_of: &dyn Fn(&Host) -> ActualServerState| ActualState::Servers(states(state_of));
+    match condition {
+        Condition::Leader(_) => ActualState::Leader(world.leader()),
+        Condition::Committed { .. } => {
+            per_server(&|host| ActualServerState::Committed(host.node().commit_index()))
+        }
+        Condition::Value { key, .. } => per_server(&|host| {
+            let value = host.store().get(key).unwrap_or(NOTHING);
+            ActualServerState::Value(format!("{key}={value}"))
+        }),
+        Condition::Log { server, .. } => {
+            let terms = |host: &Host| ActualServerState::Terms(log_terms(host).collect());
+            let host = world.host(*server).filter(|host| host.is_up());
+            ActualState::Servers(vec![(*server, host.map(terms))])
+        }
+        Condition::Converged => per_server(&|host| {
+            let server = host.node();
+            ActualServerState::Log(server.log().last(), server.last_applied())
+        }),
+        Condition::Term(_) => per_server(&|host| ActualServerState::Term(host.node().term())),
+        Condition::Voters(_) | Condition::Joint if leader_host(world).is_none() => {
+            ActualState::Leaderless(states(&voters_of))
+        }
+        Condition::Voters(_) | Condition::Joint => per_server(&voters_of),
+        Condition::Response { .. } => {
+            let last = world.clients().first().and_then(Client::last_completed);
+            match last {
+                None => ActualState::Read(None),
+                Some((invocation, ResponseBody::Value { value, .. })) => {
+                    let value = value.as_deref().unwrap_or(NOTHING);
+                    ActualState::Read(Some(format!("{invocation} {value}")))
+                }
+                Some((invocation, _)) => ActualState::Write(invocation.to_string()),
+            }
+        }
+        Condition::Violated { .. } | Condition::ViolatedAny => {
+            ActualState::Violations(first_of_each(world.violations()))
+        }
+        Condition::EventCount { .. } => ActualState::EventCount(count),
+    }
+}
+
+fn voters_of(host: &Host) -> ActualServerState {
+    let node = host.node();
+    let configuration = node.configuration();
+    let status = if configuration.is_joint() {
+        ConfigurationStatus::Joint
+    } else if node.configuration_index() <= node.commit_index() {
+        ConfigurationStatus::Committed
+    } else {
+        ConfigurationStatus::Uncommitted
+    };
+    ActualServerState::Voters(configuration.voters().to_vec(), status)
+}
+
+/// Returns the first violation of each property, in order of occurrence.
+fn first_of_each(violations: &[Violation]) -> Vec<Violation> {
+    let mut firsts: Vec<Violation> = Vec::new();
+    for violation in violations {
+        if firsts
+            .iter()
+            .all(|first| first.property != violation.property)
+        {
+            firsts.push(violation.clone());
+        }
+    }
+    firsts
+}

@@ -1,0 +1,161 @@
+//! Error types that record why an assertion in a scenario, such as `expect leader by 2s`, failed.
+//!
+//! The details are structured data so that front ends can present them in their own words. The
+//! `Display` implementations provide the text for the command line.
+
+use std::fmt;
+
+use raftworks_check::Violation;
+use raftworks_core::{Index, Position, ServerId, Term, Time};
+use raftworks_sim::notation::DisplayMicros;
+
+/// The point at which an expectation failed, and the cluster's state at that point.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ExpectationFailure {
+    /// The failure became certain at this time.
+    At(Time, ActualState),
+    /// The expectation was still unmet at the end of the run.
+    AtEnd(ActualState),
+    /// The run stopped at this time, before the result was known.
+    RunTooShort(Time),
+}
+
+/// The part of the cluster's actual state that is relevant to a failed expectation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ActualState {
+    /// The current leader, if any.
+    Leader(Option<ServerId>),
+    /// The state of each server, or `None` for a server that is down.
+    Servers(Vec<(ServerId, Option<ActualServerState>)>),
+    /// The state of each server while there was no leader.
+    Leaderless(Vec<(ServerId, Option<ActualServerState>)>),
+    /// The user's last read and its result, or `None` if no request has completed.
+    Read(Option<String>),
+    /// The user's last completed request was this write, not a read.
+    Write(String),
+    /// The first violation of each violated property.
+    Violations(Vec<Violation>),
+    /// The number of times the counted event occurred.
+    EventCount(u32),
+}
+
+/// The part of a server's actual state that is relevant to a failed expectation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ActualServerState {
+    /// The commit index.
+    Committed(Index),
+    /// A key and its value, such as `x=5`.
+    Value(String),
+    /// The last log entry and the last applied index.
+    Log(Position, Index),
+    /// The terms of the log entries.
+    Terms(Vec<Term>),
+    /// The current term.
+    Term(Term),
+    /// The voters and status of the latest configuration.
+    Voters(Vec<ServerId>, ConfigurationStatus),
+}
+
+/// The status of a server's latest configuration.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ConfigurationStatus {
+    /// The configuration is committed and not joint.
+    Committed,
+    /// The configuration is neither committed nor joint.
+    Uncommitted,
+    /// The configuration is joint.
+    Joint,
+}
+
+impl fmt::Display for ExpectationFailure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ExpectationFailure::At(time, actual) => {
+                write!(f, "at {}: {actual}", DisplayMicros(time.0))
+            }
+            ExpectationFailure::AtEnd(actual) => write!(f, "at the end: {actual}"),
+            ExpectationFailure::RunTooShort(end) => {
+                let end = DisplayMicros(end.0);
+                write!(f, "the run ended at {end}, before the result was known")
+            }
+        }
+    }
+}
+
+impl fmt::Display for ActualState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ActualState::Leader(Some(leader)) => write!(f, "server {leader} is the leader"),
+            ActualState::Leader(None) => f.write_str("there is no leader"),
+            ActualState::Servers(servers) => write_list(f, servers, write_server),
+            ActualState::Leaderless(servers) => {
+                f.write_str("there is no leader; ")?;
+                write_list(f, servers, write_server)
+            }
+            ActualState::Read(Some(read)) => f.write_str(read),
+            ActualState::Read(None) => f.write_str("no response"),
+            ActualState::Write(write) => {
+                write!(f, "the last response was for a write ({write}), not a read")
+            }
+            ActualState::Violations(violations) if violations.is_empty() => {
+                f.write_str("no violation")
+            }
+            ActualState::Violations(violations) => {
+                write_list(f, violations, |f, violation| violation.fmt(f))
+            }
+            ActualState::EventCount(1) => f.write_str("it happened once"),
+            ActualState::EventCount(count) => write!(f, "it happened {count} times"),
+        }
+    }
+}
+
+fn write_server(
+    f: &mut fmt::Formatter<'_>,
+    (id, state): &(ServerId, Option<ActualServerState>),
+) -> fmt::Result {
+    match state {
+        Some(state) => write!(f, "server {id}: {state}"),
+        None => write!(f, "server {id}: down"),
+    }
+}
+
+/// Writes `items` separated by semicolons.
+fn write_list<T>(
+    f: &mut fmt::Formatter<'_>,
+    items: &[T],
+    write_one: impl Fn(&mut fmt::Formatter<'_>, &T) -> fmt::Result,
+) -> fmt::Result {
+    items.iter().enumerate().try_for_each(|(index, item)| {
+        f.write_str(if index == 0 { "" } else { "; " })?;
+        write_one(f, item)
+    })
+}
+
+impl fmt::Display for ActualServerState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ActualServerState::Committed(index) => write!(f, "committed {index}"),
+            ActualServerState::Value(value) => f.write_str(value),
+            ActualServerState::Log(last, applied) => write!(
+                f,
+                "log ends at entry {} of term {}, applied {applied}",
+                last.index, last.term
+            ),
+            ActualServerState::Terms(terms) if terms.is_empty() => f.write_str("an empty log"),
+            ActualServerState::Terms(terms) => {
+                f.write_str("log")?;
+                terms.iter().try_for_each(|term| write!(f, " {term}"))
+            }
+            ActualServerState::Term(term) => write!(f, "term {term}"),
+            ActualServerState::Voters(voters, status) => {
+                f.write_str("voters")?;
+                voters.iter().try_for_each(|id| write!(f, " {id}"))?;
+                f.write_str(match status {
+                    ConfigurationStatus::Committed => "",
+                    ConfigurationStatus::Uncommitted => ", not committed",
+                    ConfigurationStatus::Joint => ", joint",
+                })
+            }
+        }
+    }
+}

@@ -1,0 +1,216 @@
+//! Keyword tables of the scenario language, shared by the parser and the printer.
+
+use raftworks_core::Index;
+use raftworks_sim::ReplyKind;
+
+use super::{CaptionTopic, CountBound, TriggerKind};
+
+/// Trigger keywords. `commit` and `apply` may be followed by a log index.
+pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
+    ("election", TriggerKind::Election),
+    ("split-vote", TriggerKind::SplitVote),
+    ("vote", TriggerKind::Vote),
+    ("vote-refused", TriggerKind::VoteRefused),
+    ("leader", TriggerKind::Leader),
+    ("step-down", TriggerKind::StepDown),
+    ("append-refused", TriggerKind::AppendRefused),
+    ("truncate", TriggerKind::Truncate),
+    ("commit", TriggerKind::Commit(Index(0))),
+    ("commit-withheld", TriggerKind::CommitWithheld),
+    ("apply", TriggerKind::Apply(Index(0))),
+    ("redirect", TriggerKind::Redirect),
+    ("reply", TriggerKind::Reply(None)),
+    ("abandon", TriggerKind::GiveUp),
+    ("retry", TriggerKind::Retry),
+    ("pre-vote", TriggerKind::PreVote),
+    ("pre-vote-refused", TriggerKind::PreVoteRefused),
+    ("configuration", TriggerKind::Configuration),
+    ("fall-back", TriggerKind::FallBack),
+    ("caught-up", TriggerKind::CaughtUp),
+    ("transfer", TriggerKind::Transfer),
+    ("snapshot", TriggerKind::Snapshot),
+    ("install", TriggerKind::Install),
+    ("read-refused", TriggerKind::ReadRefused),
+    ("write-refused", TriggerKind::WriteRefused),
+    ("regressed", TriggerKind::Regressed),
+];
+
+/// Kinds of reply that may follow the `reply` trigger.
+pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
+    ("ok", ReplyKind::Done),
+    ("mismatch", ReplyKind::Mismatch),
+    ("value", ReplyKind::Value),
+];
+
+/// Keywords that start a [`Fault`](raftworks_sim::fault::Fault). `crash` also does if it specifies which
+/// writes survive.
+pub(super) const FAULT_VERBS: [&str; 13] = [
+    "clog", "unclog", "flap", "bridge", "ring", "chain", "delay", "deliver", "slow", "backup",
+    "rollback", "disk", "clock",
+];
+
+/// Disk fault keywords, each with the tag that the parser matches on.
+pub(super) const DISK_FAULTS: [(&str, u8); 8] = [
+    ("latency", 0),
+    ("stuck", 1),
+    ("full", 2),
+    ("failing", 3),
+    ("lying", 4),
+    ("corrupt", 5),
+    ("truncate", 6),
+    ("ok", 7),
+];
+
+/// Clock fault keywords, each with the tag that the parser matches on.
+pub(super) const CLOCK_FAULTS: [(&str, u8); 4] =
+    [("rate", 0), ("ahead", 1), ("back", 2), ("reset", 3)];
+
+/// Raft options.
+pub(super) const OPTIONS: [&str; 18] = [
+    "pre-vote",
+    "check-quorum",
+    "stickiness",
+    "catch-up",
+    "lease",
+    "backoff",
+    "batch",
+    "window",
+    "snapshots",
+    "trailing",
+    "chunk",
+    "read-timeout",
+    "apply",
+    "load",
+    "poll-delay",
+    "api-fuzzing",
+    "limit",
+    "protection",
+];
+
+/// Settings that can be overridden per server.
+pub(super) const OVERRIDES: [&str; 9] = [
+    "election-timeout",
+    "heartbeat",
+    "pre-vote",
+    "check-quorum",
+    "stickiness",
+    "campaign",
+    "apply",
+    "load",
+    "rule",
+];
+
+/// Link property keywords in canonical order, each with the tag that the parser matches on.
+pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
+    ("latency", 0),
+    ("loss", 1),
+    ("duplicate", 2),
+    ("corrupt", 3),
+    ("jitter", 4),
+    ("stragglers", 5),
+    ("bandwidth", 6),
+    ("capacity", 7),
+];
+
+/// Clauses of a `client` line, in canonical order.
+pub(super) const CLIENT_CLAUSES: [&str; 11] = [
+    "pause",
+    "every",
+    "outstanding",
+    "timeout",
+    "near",
+    "keys",
+    "reads",
+    "cas",
+    "retry",
+    "duplicate",
+    "abandon",
+];
+
+/// Keywords that start a directive other than an action.
+pub(super) const DIRECTIVES: [&str; 5] = ["say", "ask", "takeaway", "invite", "name"];
+
+/// Caption topics.
+pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
+    ("writes", CaptionTopic::Writes),
+    ("messages", CaptionTopic::Messages),
+    ("timers", CaptionTopic::ElectionTimer),
+    ("votes", CaptionTopic::Votes),
+    ("terms", CaptionTopic::Terms),
+    ("logs", CaptionTopic::Logs),
+    ("values", CaptionTopic::Values),
+    ("links", CaptionTopic::Links),
+    ("members", CaptionTopic::Members),
+    ("progress", CaptionTopic::Progress),
+];
+
+/// Keywords that start a line.
+pub(super) const STATEMENTS: [&str; 24] = [
+    "title",
+    "about",
+    "show",
+    "servers",
+    "server",
+    "seed",
+    "until",
+    "election-timeout",
+    "heartbeat",
+    "latency",
+    "loss",
+    "duplicate",
+    "disk",
+    "application",
+    "client",
+    "log",
+    "link",
+    "members",
+    "option",
+    "rule",
+    "at",
+    "when",
+    "then",
+    "expect",
+];
+
+/// Statements that may appear at most once.
+pub(super) const UNIQUE_STATEMENTS: [&str; 14] = [
+    "title",
+    "about",
+    "show",
+    "servers",
+    "seed",
+    "until",
+    "election-timeout",
+    "heartbeat",
+    "latency",
+    "loss",
+    "duplicate",
+    "disk",
+    "application",
+    "members",
+];
+
+/// Keywords that start a condition other than `key=value`.
+pub(super) const CONDITIONS: [&str; 8] = [
+    "leader",
+    "commit",
+    "log",
+    "term",
+    "converged",
+    "voters",
+    "joint",
+    "response",
+];
+
+/// Other keywords that cannot be used as names, because they may appear in the same position.
+pub(super) const RESERVED: [&str; 17] = [
+    "by", "at", "from", "to", "on", "as", "in", "after", "any", "every", "exactly", "of", "term",
+    "server", "client", "with", "without",
+];
+
+/// Comparisons for event counts.
+pub(super) const COUNTS: [(&str, CountBound); 3] = [
+    ("exactly", CountBound::Exactly),
+    ("at-least", CountBound::AtLeast),
+    ("at-most", CountBound::AtMost),
+];

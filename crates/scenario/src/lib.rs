@@ -1,0 +1,76 @@
+//! Scenarios: short text files that describe a simulated Raft cluster, the actions to perform on
+//! it, the captions to show and the expected results. `docs/scenarios.md` describes the language.
+//!
+//! [`Scenario::parse`] builds a syntax tree, whose `Display` implementation prints text that parses
+//! back to an equivalent scenario. A [`ScenarioWorld`] plays it and checks Raft's properties, and
+//! an [`ExpectationChecker`] evaluates its expectations. A [`Run`] adds the user's actions, and can
+//! seek to any event.
+//!
+//! - `syntax_tree`: the types that represent a parsed scenario.
+//! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
+//! - `validate`, `error` and `expected_input`: checks across lines, and parse errors.
+//! - `format` and `completion`: the formatter and autocompletion.
+//! - `scheduler` and `script`: decide when each step is due, and perform it.
+//! - `scenario_world`: a cluster together with its script and its checks.
+//! - [`significant`]: the latest events that are worth reporting, such as a deposed leader.
+//! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
+//! - [`replay`]: seekable runs, and their export as a scenario or a Rust test.
+//! - [`recording`]: saved runs of other Raft implementations.
+//!
+//! # Examples
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_scenario::{Run, Scenario};
+//! use raftworks_sim::Time;
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash leader").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 42);
+//! run.seek_time(Time(2_000_000));
+//! assert!(run.world().leader().is_some(), "a new leader was elected");
+//! assert!(run.world().violations().is_empty());
+//!
+//! let error = Scenario::parse("at 1s crsh 2").unwrap_err();
+//! assert_eq!((error.line, error.column), (1, 7));
+//! ```
+
+mod completion;
+mod error;
+mod expectation_checker;
+mod expectation_failure;
+mod expected_input;
+mod format;
+mod keywords;
+mod lexer;
+pub mod recording;
+pub mod replay;
+mod scenario_world;
+mod scheduler;
+mod script;
+pub mod significant;
+mod syntax;
+mod syntax_tree;
+mod validate;
+
+pub use completion::{Completion, complete};
+pub use error::ParseError;
+pub use expectation_checker::{ExpectationChecker, ExpectationResult};
+pub use expectation_failure::{
+    ActualServerState, ActualState, ConfigurationStatus, ExpectationFailure,
+};
+pub use expected_input::{Expected, InputLimit, SyntaxElement};
+pub use format::format;
+pub use replay::event_index::{
+    CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
+};
+pub use replay::run::{MarkKind, Run, RunCursor, RunMark};
+pub use scenario_world::ScenarioWorld;
+pub(crate) use scheduler::StepScheduler;
+pub use scheduler::UpcomingStep;
+pub use script::{Caption, Invitation, Script};
+pub use significant::{DataLoss, JoinStage, SignificantEvent};
+pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
+pub use syntax_tree::{
+    Bet, CaptionTopic, Condition, CountBound, Directive, Expectation, QuizQuestion, RunAction,
+    Scenario, ScenarioStep, Schedule, ServerScope, TimeConstraint, Trigger, TriggerKind,
+};

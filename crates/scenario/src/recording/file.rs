@@ -1,0 +1,408 @@
+//! The JSON format of a recording.
+//!
+//! Three things keep a file small. A step lists only the fields of the status that it changed.
+//! Equal messages are stored once. The contents of disk records are left out, because only the
+//! implementation could read them.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Write as _};
+
+use raftworks_sim::external::{
+    Capabilities, Change, Input, LogChange, Membership, MessageInfo, NodeErrorKind, NodeRole,
+    Opaque, Output, Progress, Status, Tape, TapeStep,
+};
+use serde::{Deserialize, Deserializer, Serialize};
+
+use super::ReportedFailure;
+use crate::{Scenario, ScenarioWorld};
+
+pub(super) const FORMAT: &str = "raftworks-recording";
+pub(super) const VERSION: u64 = 1;
+pub(super) const SIMULATOR: &str = env!("CARGO_PKG_VERSION");
+
+/// The highest index that a state machine may reach.
+const MAX_APPLIED_INDEX: u64 = 500_000;
+
+/// The maximum number of entries and records that restarts and snapshots may process again.
+const MAX_REPROCESSED: u64 = 50_000_000;
+
+/// The part of a file that is the same in every version of the format.
+#[derive(Deserialize)]
+pub(super) struct Header {
+    pub(super) version: u64,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct File {
+    format: Text<40>,
+    version: u64,
+    pub(super) simulator: Text<40>,
+    pub(super) name: Text<60>,
+    pub(super) capabilities: Capabilities,
+    pub(super) seed: u64,
+    pub(super) events: u64,
+    pub(super) digest: Text<16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) reported_failure: Option<ReportedFailure>,
+    pub(super) scenario: String,
+    pub(super) messages: Vec<Message>,
+    pub(super) tapes: Vec<RecordedTape>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Message {
+    pub(super) text: MessageText,
+    #[serde(default)]
+    pub(super) info: MessageInfo,
+}
+
+type MessageText = Text<240>;
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct RecordedTape {
+    pub(super) server: u64,
+    pub(super) incarnation: u32,
+    pub(super) steps: Vec<Step>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Step {
+    /// The time on the server's clock, in microseconds.
+    pub(super) at: u64,
+    #[serde(rename = "in")]
+    pub(super) input: RecordedInput,
+    #[serde(rename = "out", default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) outputs: Vec<RecordedOutput>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) status: Option<Box<StatusChange>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) log: Option<Box<LogChange>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) error: Option<Box<RecordedError>>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct RecordedError {
+    pub(super) kind: NodeErrorKind,
+    pub(super) message: Text<600>,
+}
+
+/// An [`Input`], or the start of a node.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum RecordedInput {
+    Start,
+    Timer,
+    /// A message from this server.
+    Message(u64),
+    Flushed(u64),
+    Propose(u64),
+    Read(u64),
+    LeaseRead(u64),
+    ElectionTimeout,
+    ChangeMembership(Box<Change>),
+    TransferLeadership(u64),
+    Compact,
+}
+
+/// An [`Output`].
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum RecordedOutput {
+    /// The recipient, and the message's position in [`File::messages`].
+    Send(u64, usize),
+    Write,
+    Sync,
+    Flush(u64),
+    Save,
+    WakeAt(u64),
+    /// The index and the command.
+    Apply(u64, Option<u64>),
+    Restore(u64),
+    /// The read and its index.
+    ReadAt(u64, u64),
+    Reject(u64),
+}
+
+impl File {
+    pub(super) fn new(
+        name: &str,
+        capabilities: Capabilities,
+        scenario: &Scenario,
+        world: &ScenarioWorld,
+    ) -> File {
+        let mut messages = MessageTable::default();
+        let tapes = world.tapes().map(|it| RecordedTape::new(it, &mut messages));
+        let mut tapes: Vec<RecordedTape> = tapes.collect();
+        tapes.sort_by_key(|tape| (tape.server, tape.incarnation));
+        File {
+            format: Text::new(&FORMAT),
+            version: VERSION,
+            simulator: Text::new(&SIMULATOR),
+            name: Text::new(&name),
+            capabilities,
+            seed: world.seed(),
+            events: world.events(),
+            digest: Text::new(&world.digest()),
+            reported_failure: None,
+            scenario: scenario.to_string(),
+            messages: messages.messages,
+            tapes,
+        }
+    }
+
+    /// Returns the JSON text, with one line for each message and step.
+    pub(super) fn to_json(&self) -> String {
+        let mut json = serde_json::to_string(self).expect("all keys are strings");
+        // A quote inside a string is escaped, so these patterns match only the structure.
+        for start in ["{\"text\":", "{\"server\":", "{\"at\":"] {
+            json = json.replace(start, &format!("\n{start}"));
+        }
+        json + "\n"
+    }
+
+    /// Returns whether a few steps would cause a lot of work.
+    ///
+    /// A restart, a new or restored snapshot, or an entry that is applied again can make the
+    /// simulator process the whole log, so a small file could otherwise take hours to play.
+    pub(super) fn is_too_expensive(&self) -> bool {
+        let (mut highest, mut rewinds, mut writes) = (0, 0_u64, 0_u64);
+        for tape in &self.tapes {
+            let mut applied = 0;
+            for output in tape.steps.iter().flat_map(|step| &step.outputs) {
+                match *output {
+                    RecordedOutput::Apply(index, _) if index > applied => applied = index,
+                    RecordedOutput::Apply(index, _) | RecordedOutput::Restore(index) => {
+                        (applied, rewinds) = (index, rewinds + 1);
+                    }
+                    RecordedOutput::Write | RecordedOutput::Save => writes += 1,
+                    _ => {}
+                }
+                highest = highest.max(applied);
+            }
+        }
+        let starts = self.tapes.len() as u64;
+        let covered = self.tapes.iter().map(RecordedTape::entries_in_snapshots);
+        highest > MAX_APPLIED_INDEX
+            || (rewinds + starts) * highest + starts * writes / 10 > MAX_REPROCESSED
+            || covered.sum::<u64>() > MAX_REPROCESSED
+    }
+}
+
+#[derive(Default)]
+struct MessageTable {
+    messages: Vec<Message>,
+    /// The positions of the messages with each text. Truncated texts can coincide.
+    positions: BTreeMap<String, Vec<usize>>,
+}
+
+impl MessageTable {
+    fn insert(&mut self, payload: &Opaque, info: MessageInfo) -> usize {
+        let text = MessageText::new(&format_args!("{payload:?}"));
+        let positions = self.positions.entry(text.0.clone()).or_default();
+        let mut known = positions.iter().rev().copied();
+        if let Some(position) = known.find(|&it| self.messages[it].info == info) {
+            return position;
+        }
+        positions.push(self.messages.len());
+        self.messages.push(Message { text, info });
+        self.messages.len() - 1
+    }
+}
+
+impl RecordedTape {
+    fn new(tape: &Tape, messages: &mut MessageTable) -> RecordedTape {
+        let (steps, mut status) = (tape.steps(), Status::default());
+        let steps = steps.iter().map(|it| Step::new(it, &mut status, messages));
+        RecordedTape {
+            server: tape.setup().id,
+            incarnation: tape.setup().incarnation,
+            steps: steps.collect(),
+        }
+    }
+
+    /// Returns the total number of entries that the reported snapshots cover.
+    fn entries_in_snapshots(&self) -> u64 {
+        let (mut index, mut total) = (0, 0);
+        for change in self.steps.iter().filter_map(|step| step.status.as_ref()) {
+            if change.snapshot_index.is_some() || change.snapshot_term.is_some() {
+                index = change.snapshot_index.unwrap_or(index);
+                // The simulator rejects a far higher index, and the recording may show that error.
+                total += index.min(MAX_REPROCESSED / 10);
+            }
+        }
+        total
+    }
+}
+
+impl Step {
+    /// Converts `step`, and updates `status` from the one before it to the one after it.
+    fn new(step: &TapeStep, status: &mut Status, messages: &mut MessageTable) -> Step {
+        let result = step.result.as_deref();
+        let outputs = result.iter().flat_map(|result| &result.outputs);
+        let new_status = result.ok().and_then(|result| result.status.as_ref());
+        let change = new_status.map(|new| {
+            let old = std::mem::replace(status, new.clone());
+            Box::new(StatusChange::between(&old, new))
+        });
+        Step {
+            at: step.now_us,
+            input: RecordedInput::new(step.input.as_ref()),
+            outputs: outputs
+                .map(|it| RecordedOutput::new(it, messages))
+                .collect(),
+            status: change,
+            log: result.ok().and_then(|it| it.log.clone()).map(Box::new),
+            error: result.err().map(|error| {
+                let (kind, message) = (error.kind, Text::new(&error.message));
+                Box::new(RecordedError { kind, message })
+            }),
+        }
+    }
+}
+
+impl RecordedInput {
+    pub(super) fn new(input: Option<&Input<Opaque>>) -> RecordedInput {
+        match input {
+            None => RecordedInput::Start,
+            Some(Input::Timer) => RecordedInput::Timer,
+            Some(Input::Message { from, .. }) => RecordedInput::Message(*from),
+            Some(Input::Flushed(token)) => RecordedInput::Flushed(*token),
+            Some(Input::Propose(command)) => RecordedInput::Propose(*command),
+            Some(Input::Read(read)) => RecordedInput::Read(*read),
+            Some(Input::LeaseRead(read)) => RecordedInput::LeaseRead(*read),
+            Some(Input::ElectionTimeout) => RecordedInput::ElectionTimeout,
+            Some(Input::ChangeMembership(change)) => {
+                RecordedInput::ChangeMembership(Box::new(change.clone()))
+            }
+            Some(Input::TransferLeadership(to)) => RecordedInput::TransferLeadership(*to),
+            Some(Input::Compact) => RecordedInput::Compact,
+        }
+    }
+}
+
+impl RecordedOutput {
+    fn new(output: &Output, messages: &mut MessageTable) -> RecordedOutput {
+        match output {
+            Output::Send { to, message, info } => {
+                RecordedOutput::Send(*to, messages.insert(message, *info))
+            }
+            Output::Write(_) => RecordedOutput::Write,
+            Output::Sync => RecordedOutput::Sync,
+            Output::Save(_) => RecordedOutput::Save,
+            Output::Flush(token) => RecordedOutput::Flush(*token),
+            Output::WakeAt(time_us) => RecordedOutput::WakeAt(*time_us),
+            Output::Apply { index, command } => RecordedOutput::Apply(*index, *command),
+            Output::Restore(index) => RecordedOutput::Restore(*index),
+            Output::ReadAt { read, index } => RecordedOutput::ReadAt(*read, *index),
+            Output::Reject(request) => RecordedOutput::Reject(*request),
+        }
+    }
+}
+
+/// Defines [`StatusChange`] from the fields of [`Status`].
+macro_rules! status_change {
+    ($($field:ident: $type:ty,)*) => {
+        /// The fields of a [`Status`] that differ from the node's previous one.
+        #[derive(Clone, Serialize, Deserialize)]
+        #[serde(deny_unknown_fields)]
+        #[allow(clippy::option_option, reason = "a field can change to `None`")]
+        pub(super) struct StatusChange {
+            $(
+                #[serde(default, deserialize_with = "present")]
+                #[serde(skip_serializing_if = "Option::is_none")]
+                $field: Option<$type>,
+            )*
+        }
+
+        impl StatusChange {
+            fn between(old: &Status, new: &Status) -> StatusChange {
+                let Status { $($field,)* } = new.clone();
+                StatusChange { $($field: (old.$field != $field).then_some($field),)* }
+            }
+
+            pub(super) fn apply_to(&self, status: &mut Status) {
+                $(
+                    if let Some(value) = &self.$field {
+                        status.$field.clone_from(value);
+                    }
+                )*
+            }
+        }
+    };
+}
+
+status_change! {
+    term: u64,
+    role: NodeRole,
+    voted_for: Option<u64>,
+    leader: Option<u64>,
+    commit_index: u64,
+    last_index: u64,
+    snapshot_index: u64,
+    snapshot_term: u64,
+    membership: Option<Membership>,
+    followers: Vec<Progress>,
+    election_deadline_us: Option<u64>,
+}
+
+/// Deserializes a field that is present, so that `null` differs from a missing field.
+fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<T>, D::Error> {
+    T::deserialize(deserializer).map(Some)
+}
+
+/// One line of at most `MAX` characters, without control characters. Longer text is truncated and
+/// ends in an ellipsis.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String")]
+pub(super) struct Text<const MAX: usize>(String);
+
+impl<const MAX: usize> Text<MAX> {
+    pub(super) fn new(value: &dyn fmt::Display) -> Text<MAX> {
+        let mut writer = Truncating {
+            text: String::new(),
+            room: MAX,
+        };
+        if write!(writer, "{value}").is_err() {
+            writer.text.pop();
+            writer.text.push('\u{2026}');
+        }
+        Text(writer.text)
+    }
+
+    pub(super) fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl<const MAX: usize> From<String> for Text<MAX> {
+    fn from(text: String) -> Text<MAX> {
+        Text::new(&text)
+    }
+}
+
+/// Writes the text without quotes, as the `Debug` text of the message that it stands for.
+impl<const MAX: usize> fmt::Debug for Text<MAX> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+/// A writer that fails once it is full, so that the rest of a large value is never formatted.
+struct Truncating {
+    text: String,
+    room: usize,
+}
+
+impl fmt::Write for Truncating {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        for c in text.chars() {
+            self.room = self.room.checked_sub(1).ok_or(fmt::Error)?;
+            self.text.push(if c.is_control() { ' ' } else { c });
+        }
+        Ok(())
+    }
+}

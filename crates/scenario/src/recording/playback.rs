@@ -1,0 +1,121 @@
+//! An [`Implementation`] whose nodes return the results that a recording holds.
+
+use raftworks_sim::external::{
+    Capabilities, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Output, Setup,
+    Status, StepResult,
+};
+
+use super::file::{RecordedInput, RecordedOutput};
+use super::{Contents, Recording};
+use crate::ScenarioWorld;
+
+pub(super) struct Playback(pub(super) Recording);
+
+impl Implementation for Playback {
+    fn name(&self) -> &str {
+        self.0.name()
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        self.0.capabilities()
+    }
+
+    fn start(&self, setup: &Setup, _: &[Opaque]) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let mut tapes = self.0.0.file.tapes.iter();
+        let tape =
+            tapes.position(|it| (it.server, it.incarnation) == (setup.id, setup.incarnation));
+        let mut node = RecordedNode {
+            recording: self.0.clone(),
+            tape: tape.ok_or_else(not_recorded)?,
+            position: 0,
+            status: Status::default(),
+        };
+        let result = node.next_result(setup.now_us, None)?;
+        Ok((Box::new(node), result))
+    }
+
+    fn recorded_events(&self) -> Option<u64> {
+        Some(self.0.events())
+    }
+}
+
+/// Returns whether `world` has passed a node an input that the recording does not contain.
+pub(super) fn has_diverged(world: &ScenarioWorld) -> bool {
+    let error = world.node_error();
+    error.is_some_and(|error| error.kind == NodeErrorKind::NotRecorded)
+}
+
+struct RecordedNode {
+    recording: Recording,
+    tape: usize,
+    position: usize,
+    status: Status,
+}
+
+impl Node for RecordedNode {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        self.next_result(now_us, Some(input))
+    }
+}
+
+impl RecordedNode {
+    fn next_result(
+        &mut self,
+        now_us: u64,
+        input: Option<&Input<Opaque>>,
+    ) -> Result<StepResult, NodeError> {
+        let contents = &*self.recording.0;
+        let step = contents.file.tapes[self.tape].steps.get(self.position);
+        let step = step.filter(|it| it.at == now_us && it.input == RecordedInput::new(input));
+        let step = step.ok_or_else(not_recorded)?;
+        self.position += 1;
+        if let Some(error) = &step.error {
+            return Err(NodeError::new(error.kind, error.message.as_str()));
+        }
+        let status = step.status.as_ref().map(|change| {
+            change.apply_to(&mut self.status);
+            self.status.clone()
+        });
+        if !is_plausible(&self.status) {
+            return Err(not_recorded());
+        }
+        let outputs = step.outputs.iter().map(|it| output(it, contents));
+        Ok(StepResult {
+            outputs: outputs.collect::<Option<_>>().ok_or_else(not_recorded)?,
+            status,
+            log: step.log.as_deref().cloned(),
+        })
+    }
+}
+
+/// Returns whether the lists in `status` are short enough to copy at every step.
+fn is_plausible(status: &Status) -> bool {
+    let members = status.membership.iter();
+    let lists = members.flat_map(|it| [&it.voters, &it.outgoing_voters, &it.learners]);
+    status.followers.len() + lists.map(Vec::len).sum::<usize>() <= 256
+}
+
+/// Returns the output, or `None` if it refers to a message that the file lacks.
+fn output(recorded: &RecordedOutput, contents: &Contents) -> Option<Output> {
+    Some(match *recorded {
+        RecordedOutput::Send(to, position) => {
+            let info = contents.file.messages.get(position)?.info;
+            let message = contents.payloads[position].clone();
+            Output::Send { to, message, info }
+        }
+        RecordedOutput::Write => Output::Write(Opaque::new(())),
+        RecordedOutput::Sync => Output::Sync,
+        RecordedOutput::Save => Output::Save(Opaque::new(())),
+        RecordedOutput::Flush(token) => Output::Flush(token),
+        RecordedOutput::WakeAt(time_us) => Output::WakeAt(time_us),
+        RecordedOutput::Apply(index, command) => Output::Apply { index, command },
+        RecordedOutput::Restore(index) => Output::Restore(index),
+        RecordedOutput::ReadAt(read, index) => Output::ReadAt { read, index },
+        RecordedOutput::Reject(request) => Output::Reject(request),
+    })
+}
+
+fn not_recorded() -> NodeError {
+    let message = "the recording has no result for this input";
+    NodeError::new(NodeErrorKind::NotRecorded, message)
+}

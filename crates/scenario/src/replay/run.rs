@@ -1,0 +1,566 @@
+//! A simulation run that can jump backward or forward to any event. The run can be replayed
+//! exactly, because it depends only on a scenario, a seed and the user's actions.
+//!
+//! A position in a run, called a *moment*, is the number of events before it. The *playhead* is the
+//! current position, and the *frontier* is the furthest position simulated so far.
+//!
+//! The run clones the cluster at regular intervals as checkpoints, which share most of their
+//! storage. Seeking restores the preceding checkpoint and replays from there. Notable events are
+//! recorded as [`RunMark`]s when they are first simulated, so a view can draw the whole timeline
+//! without replaying it.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_scenario::{Run, Scenario};
+//!
+//! let mut run = Run::new(Arc::new(Scenario::default()), 1);
+//! run.seek(100);
+//! let digest = run.world().digest();
+//!
+//! run.seek(500);
+//! run.seek(100);
+//! assert_eq!(run.world().digest(), digest);
+//! assert_eq!(run.frontier(), 500);
+//! ```
+
+use std::sync::Arc;
+
+use raftworks_check::downtime::Downtime;
+use raftworks_core::{Note, ServerId, Term, Time};
+use raftworks_sim::chunked_vec::ChunkedVec;
+use raftworks_sim::{Action, Effect, Event, EventKind, Fault};
+
+use crate::replay::event_index::EventIndex;
+use crate::{RunAction, Scenario, ScenarioWorld};
+
+/// Number of events between checkpoints. Replaying this many takes a few milliseconds.
+const CHECKPOINT_EVENTS: u64 = 2_000;
+
+/// The kind of event that a [`RunMark`] records.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MarkKind {
+    /// A server started an election.
+    Election,
+    /// A leader was elected.
+    Leader,
+    /// A leader advanced its commit index.
+    Commit,
+    /// A server crashed.
+    Crash,
+    /// A server restarted.
+    Restart,
+    /// A server was paused.
+    Pause,
+    /// A server was resumed.
+    Resume,
+    /// Links were cut.
+    Partition,
+    /// Links were restored.
+    Heal,
+    /// A client request completed.
+    ClientDone,
+    /// The scenario showed a caption.
+    Caption,
+    /// A property was violated.
+    Violation,
+    /// Any other action by the user or the scenario.
+    Other,
+}
+
+/// A notable event, recorded for display on the timeline.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RunMark {
+    /// Index of the event.
+    pub number: u64,
+    /// Time of the event.
+    pub time: Time,
+    /// Kind of event.
+    pub kind: MarkKind,
+    /// The affected server, if any. For an action on a group of servers, the first of them.
+    pub server: Option<ServerId>,
+    /// That server's term after the event, or 0 if there is no server.
+    pub term: Term,
+}
+
+/// A deterministic simulation with a playhead that can move forwards and backwards.
+#[derive(Clone, Debug)]
+pub struct Run {
+    scenario: Arc<Scenario>,
+    seed: u64,
+    actions: Vec<RunAction>,
+    /// Cluster states after 0, `CHECKPOINT_EVENTS`, 2 × `CHECKPOINT_EVENTS`, … events.
+    checkpoints: Vec<Arc<ScenarioWorld>>,
+    world: ScenarioWorld,
+    /// Cluster state at the frontier, saved when the playhead moves away from it.
+    latest: Option<Arc<ScenarioWorld>>,
+    frontier: u64,
+    frontier_time: Time,
+    marks: ChunkedVec<RunMark>,
+    /// Present only if requested with `with_event_index`.
+    event_index: Option<EventIndex>,
+}
+
+impl Run {
+    /// Creates a run without user actions, with the playhead at the start.
+    pub fn new(scenario: Arc<Scenario>, seed: u64) -> Run {
+        Run::replay(scenario, seed, Vec::new())
+    }
+
+    /// Creates a run that performs each of `actions` at its event index, with the playhead at the
+    /// start.
+    ///
+    /// An action is dropped unless its index is greater than those of all preceding actions.
+    pub fn replay(scenario: Arc<Scenario>, seed: u64, mut actions: Vec<RunAction>) -> Run {
+        let mut next = 0;
+        actions.retain(|action| {
+            let in_order = action.number >= next;
+            next = next.max(action.number.saturating_add(1));
+            in_order
+        });
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
+        world.record_downtime();
+        Run {
+            scenario,
+            seed,
+            actions,
+            checkpoints: vec![Arc::new(world.clone())],
+            world,
+            latest: None,
+            frontier: 0,
+            frontier_time: Time(0),
+            marks: ChunkedVec::default(),
+            event_index: None,
+        }
+    }
+
+    /// Returns an independent copy of the run.
+    ///
+    /// Equivalent to `clone`, but compiled once here, so that calling crates do not instantiate the
+    /// clone code for the whole simulator.
+    #[must_use]
+    pub fn fork(&self) -> Run {
+        self.clone()
+    }
+
+    /// Enables the [`EventIndex`] and [`ScenarioWorld::significant_events`]. Call this before simulating
+    /// any event.
+    #[must_use]
+    pub fn with_event_index(mut self) -> Run {
+        debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
+        self.event_index = Some(EventIndex::new(&self.world));
+        self.world.record_significant_events();
+        self.checkpoints = vec![Arc::new(self.world.clone())];
+        self
+    }
+
+    /// Returns the index of all events simulated so far, if it is enabled.
+    pub fn event_index(&self) -> Option<&EventIndex> {
+        self.event_index.as_ref()
+    }
+
+    /// Returns the scenario.
+    pub fn scenario(&self) -> &Arc<Scenario> {
+        &self.scenario
+    }
+
+    /// Returns the seed.
+    pub fn seed(&self) -> u64 {
+        self.seed
+    }
+
+    /// Returns the user's actions, in order.
+    pub fn actions(&self) -> &[RunAction] {
+        &self.actions
+    }
+
+    /// Returns the cluster state at the frontier.
+    pub fn latest(&self) -> &ScenarioWorld {
+        self.latest.as_deref().unwrap_or(&self.world)
+    }
+
+    /// Returns the number of lanes that the [`EventIndex`] assigns to servers. This includes the
+    /// servers that are added after the playhead.
+    pub fn server_lanes(&self) -> usize {
+        self.latest().hosts().len()
+    }
+
+    /// Returns the cluster state at the playhead.
+    pub fn world(&self) -> &ScenarioWorld {
+        &self.world
+    }
+
+    /// Returns the outages up to the frontier. For those up to the playhead, use
+    /// [`ScenarioWorld::downtime`].
+    #[expect(clippy::missing_panics_doc, reason = "every run records its downtime")]
+    pub fn downtime(&self) -> &Downtime {
+        self.latest().downtime().expect("enabled in `Run::replay`")
+    }
+
+    /// Returns the number of events before the playhead.
+    pub fn moment(&self) -> u64 {
+        self.world.events()
+    }
+
+    /// Returns the number of events simulated so far.
+    pub fn frontier(&self) -> u64 {
+        self.frontier
+    }
+
+    /// Returns the time of the last simulated event.
+    pub fn frontier_time(&self) -> Time {
+        self.frontier_time
+    }
+
+    /// Returns the marks recorded so far, in order.
+    pub fn marks(&self) -> impl DoubleEndedIterator<Item = &RunMark> {
+        self.marks.iter()
+    }
+
+    /// Returns the marks from `index` onwards.
+    pub fn marks_from(&self, index: usize) -> impl Iterator<Item = &RunMark> {
+        self.marks.iter_from(index)
+    }
+
+    /// Returns the time of the next event, which may be a user action, or `None` if there is none.
+    pub fn next_time(&self) -> Option<Time> {
+        let action = self.next_action().map(|action| action.time);
+        action.or_else(|| self.world.next_time())
+    }
+
+    /// Returns whether there is a next event, but the external nodes are not
+    /// [ready](raftworks_sim::external::Implementation::is_ready) for it. Steps and seeks stop here.
+    pub fn is_waiting(&self) -> bool {
+        !self.world.is_ready() && self.next_action().is_none() && self.world.next_time().is_some()
+    }
+
+    /// Advances the playhead by one event and returns that event. Returns `None` if there is none,
+    /// or if the run [is waiting](Run::is_waiting).
+    pub fn step_forward(&mut self) -> Option<&Event> {
+        let violations = self.world.violations().len();
+        let caption = self.world.caption().map(|caption| caption.number);
+        match self.next_action().cloned() {
+            Some(RunAction { time, action, .. }) => {
+                self.world.act(time, action);
+            }
+            None if !self.world.is_ready() => return None,
+            None => {
+                self.world.step()?;
+            }
+        }
+        if self.world.events() > self.frontier {
+            self.latest = None;
+            self.frontier = self.world.events();
+            self.frontier_time = self.world.now();
+            self.record_marks(violations, caption);
+            if let Some(index) = &mut self.event_index {
+                index.observe(&self.world, violations, caption);
+            }
+            if self.frontier.is_multiple_of(CHECKPOINT_EVENTS) {
+                self.checkpoints.push(Arc::new(self.world.clone()));
+            }
+        }
+        self.world.last_event()
+    }
+
+    /// Steps over the next event and returns it, unless it is due after `deadline`.
+    ///
+    /// Call it in a loop to iterate over a run. This is not an [`Iterator`], so that the loop
+    /// can inspect the run between events.
+    ///
+    /// ```
+    /// # use std::sync::Arc;
+    /// # use raftworks_scenario::{Run, Scenario};
+    /// let scenario = Arc::new(Scenario::parse("servers 3\nuntil 1s\n").unwrap());
+    /// let mut run = Run::new(Arc::clone(&scenario), 42);
+    /// while let Some(event) = run.next_event_by(scenario.until) {
+    ///     assert!(event.time <= scenario.until);
+    ///     assert!(run.world().violations().is_empty());
+    /// }
+    /// ```
+    pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
+        self.next_time().filter(|&time| time <= deadline)?;
+        self.step_forward()
+    }
+
+    /// Moves the playhead to just after the first `moment` events, simulating them if necessary.
+    /// Stops early if the run ends.
+    pub fn seek(&mut self, moment: u64) {
+        let index = (moment / CHECKPOINT_EVENTS) as usize;
+        let index = index.min(self.checkpoints.len() - 1);
+        let base = index as u64 * CHECKPOINT_EVENTS;
+        if moment < self.moment() || base > self.moment() {
+            self.restore_checkpoint(index);
+        }
+        while self.moment() < moment && self.step_forward().is_some() {}
+    }
+
+    /// Moves the playhead to just after the last event at or before `time`.
+    pub fn seek_time(&mut self, time: Time) {
+        if time < self.world.now() || self.moment() < self.frontier {
+            let after = self
+                .checkpoints
+                .partition_point(|world| world.now() <= time);
+            let index = after.max(1) - 1;
+            let base = index as u64 * CHECKPOINT_EVENTS;
+            if time < self.world.now() || base > self.moment() {
+                self.restore_checkpoint(index);
+            }
+        }
+        while self.next_event_by(time).is_some() {}
+    }
+
+    /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
+    fn restore_checkpoint(&mut self, index: usize) {
+        let checkpoint = ScenarioWorld::clone(&self.checkpoints[index]);
+        let previous = std::mem::replace(&mut self.world, checkpoint);
+        if previous.events() == self.frontier {
+            self.latest = Some(Arc::new(previous));
+        }
+    }
+
+    /// Performs a user action at the playhead and discards all later events.
+    ///
+    /// `at` is clamped between the current time and the time of the next event.
+    pub fn act(&mut self, at: Time, action: Action) -> Option<&Event> {
+        self.truncate_at_playhead();
+        let latest = self.world.next_time().unwrap_or(at);
+        let time = at.max(self.world.now()).min(latest.max(self.world.now()));
+        self.actions.push(RunAction {
+            number: self.moment(),
+            time,
+            action,
+        });
+        self.step_forward()
+    }
+
+    /// Removes and returns the last user action before the playhead. Rewinds to just before that
+    /// action and discards all later events.
+    pub fn undo_action(&mut self) -> Option<RunAction> {
+        let moment = self.moment();
+        let mut before = self.actions.iter().rev();
+        let last = before.find(|action| action.number < moment)?.clone();
+        self.seek(last.number);
+        self.truncate_at_playhead();
+        Some(last)
+    }
+
+    /// Discards everything after the playhead, including user actions.
+    fn truncate_at_playhead(&mut self) {
+        let moment = self.moment();
+        self.actions.retain(|action| action.number < moment);
+        self.checkpoints
+            .truncate((moment / CHECKPOINT_EVENTS) as usize + 1);
+        while self.marks.last().is_some_and(|mark| mark.number >= moment) {
+            self.marks.truncate(self.marks.len() - 1);
+        }
+        if let Some(index) = &mut self.event_index {
+            index.truncate(&self.world);
+        }
+        self.latest = None;
+        self.frontier = moment;
+        self.frontier_time = self.world.now();
+    }
+
+    /// Returns the cluster state after `moment` events, clamped to the frontier. Does not move the
+    /// playhead.
+    pub fn world_at(&self, moment: u64) -> ScenarioWorld {
+        self.cursor_at(moment).world().clone()
+    }
+
+    /// Replays and returns the event with index `number`, or `None` if it has not been simulated
+    /// yet.
+    pub fn event_at(&self, number: u64) -> Option<Event> {
+        if number >= self.frontier {
+            return None;
+        }
+        self.world_at(number + 1).last_event().cloned()
+    }
+
+    fn next_action(&self) -> Option<&RunAction> {
+        self.action_at(self.moment())
+    }
+
+    fn action_at(&self, moment: u64) -> Option<&RunAction> {
+        let index = self.actions.partition_point(|a| a.number < moment);
+        self.actions.get(index).filter(|a| a.number == moment)
+    }
+
+    /// Records marks for the latest event.
+    fn record_marks(&mut self, violations_before: usize, caption_before: Option<u32>) {
+        let Some(event) = self.world.last_event() else {
+            return;
+        };
+        let mut kinds: Vec<(MarkKind, Option<ServerId>)> = Vec::new();
+        if let EventKind::Acted {
+            action,
+            groups,
+            skipped: None,
+            ..
+        } = &event.kind
+        {
+            let server = match groups.as_slice() {
+                [group] => group.first().copied(),
+                _ => None,
+            };
+            kinds.push((kind_of(action), server));
+        }
+        for (server, note) in &event.notes {
+            let kind = match note {
+                Note::ElectionStarted { .. } => MarkKind::Election,
+                Note::LeaderElected { .. } => MarkKind::Leader,
+                Note::CommitAdvanced {
+                    reason: raftworks_core::CommitReason::Majority,
+                    ..
+                } => MarkKind::Commit,
+                _ => continue,
+            };
+            kinds.push((kind, Some(*server)));
+        }
+        let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
+        if event.effects.iter().any(is_completion) {
+            kinds.push((MarkKind::ClientDone, None));
+        }
+        if self.world.violations().len() > violations_before {
+            kinds.push((MarkKind::Violation, None));
+        }
+        if self.world.caption().map(|caption| caption.number) > caption_before {
+            kinds.push((MarkKind::Caption, None));
+        }
+        let (number, time) = (event.number, event.time);
+        for (kind, server) in kinds {
+            let host = server.and_then(|id| self.world.host(id));
+            let term = host.map_or(Term(0), |host| host.node().term());
+            self.marks.push(RunMark {
+                number,
+                time,
+                kind,
+                server,
+                term,
+            });
+        }
+    }
+}
+
+fn kind_of(action: &Action) -> MarkKind {
+    match action {
+        Action::Crash(_) | Action::Wipe(_) | Action::Fault(Fault::Crash { .. }) => MarkKind::Crash,
+        Action::Restart(_) => MarkKind::Restart,
+        Action::Pause(_) => MarkKind::Pause,
+        Action::Resume(_) => MarkKind::Resume,
+        Action::Cut { .. } | Action::Partition(_) => MarkKind::Partition,
+        Action::Restore { .. } | Action::Heal => MarkKind::Heal,
+        _ => MarkKind::Other,
+    }
+}
+
+/// A cursor for replaying the simulated part of a run without moving its playhead.
+///
+/// A search through a long run can keep its cursor and advance it a few events at a time. A cursor
+/// becomes invalid when the run's history changes, for example through a new user action.
+#[derive(Clone, Debug)]
+pub struct RunCursor {
+    world: ScenarioWorld,
+}
+
+impl Run {
+    /// Returns a cursor positioned after `moment` events, clamped to the frontier.
+    pub fn cursor_at(&self, moment: u64) -> RunCursor {
+        let moment = moment.min(self.frontier);
+        let mut cursor = RunCursor {
+            world: ScenarioWorld::clone(self.checkpoint(moment)),
+        };
+        // Start from the playhead if it is closer than the checkpoint.
+        if self.moment() <= moment && self.moment() > cursor.moment() {
+            cursor.world = self.world.clone();
+        }
+        while cursor.moment() < moment && cursor.step(self).is_some() {}
+        cursor
+    }
+
+    /// Finds the event at which each of `count` conditions last became true.
+    ///
+    /// `holds(world, i)` evaluates condition `i`, which must be true at the playhead. The result is
+    /// `None` for a condition that has held since the start. The search samples checkpoints, so it
+    /// misses an interruption that begins and ends between two of them.
+    pub fn holds_since(
+        &self,
+        count: usize,
+        holds: impl Fn(&ScenarioWorld, usize) -> bool,
+    ) -> Vec<Option<u64>> {
+        let moment = self.moment();
+        let before = |world: &ScenarioWorld| world.events() <= moment;
+        let reached = self.checkpoints.partition_point(|world| before(world));
+        // For each condition, find the last checkpoint at which it was false.
+        let bases = (0..count).map(|condition| {
+            let checkpoints = self.checkpoints[..reached].iter();
+            checkpoints.rev().find(|world| !holds(world, condition))
+        });
+        let bases: Vec<Option<u64>> = bases.map(|base| base.map(|world| world.events())).collect();
+        let mut since = vec![None; count];
+        let mut visited = Vec::new();
+        for base in bases.iter().flatten().copied() {
+            if visited.contains(&base) {
+                continue;
+            }
+            visited.push(base);
+            let mut cursor = self.cursor_at(base);
+            let mut was_true = vec![false; count];
+            while cursor.moment() < moment.min(base + CHECKPOINT_EVENTS)
+                && let Some(world) = cursor.step(self)
+            {
+                for condition in (0..count).filter(|condition| bases[*condition] == Some(base)) {
+                    let is_true = holds(world, condition);
+                    if is_true && !was_true[condition] {
+                        since[condition] = Some(world.events() - 1);
+                    }
+                    was_true[condition] = is_true;
+                }
+            }
+        }
+        since
+    }
+
+    /// Returns the last checkpoint at or before `moment`.
+    pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
+        let index = (moment / CHECKPOINT_EVENTS) as usize;
+        &self.checkpoints[index.min(self.checkpoints.len() - 1)]
+    }
+}
+
+impl RunCursor {
+    /// Returns the number of events before the cursor.
+    pub fn moment(&self) -> u64 {
+        self.world.events()
+    }
+
+    /// Returns the cluster state at the cursor.
+    pub fn world(&self) -> &ScenarioWorld {
+        &self.world
+    }
+
+    /// Advances by one event and returns the new state, or `None` at the frontier of `run`.
+    pub fn step(&mut self, run: &Run) -> Option<&ScenarioWorld> {
+        let moment = self.moment();
+        if moment >= run.frontier {
+            return None;
+        }
+        match run.action_at(moment) {
+            Some(action) => {
+                self.world.act(action.time, action.action.clone());
+            }
+            None => {
+                self.world.step()?;
+            }
+        }
+        Some(&self.world)
+    }
+
+    /// Skips ahead to the last checkpoint at or before `moment`, if that is after the cursor.
+    pub fn skip_to_checkpoint(&mut self, run: &Run, moment: u64) {
+        let checkpoint = run.checkpoint(moment.min(run.frontier));
+        if checkpoint.events() > self.moment() {
+            self.world = ScenarioWorld::clone(checkpoint);
+        }
+    }
+}

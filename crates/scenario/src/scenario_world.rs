@@ -1,0 +1,279 @@
+//! A cluster that follows a scenario, while its properties are checked.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use raftworks_check::downtime::Downtime;
+use raftworks_check::{Checks, Coverage, History, Linearizability, Property, Suspicion, Violation};
+use raftworks_core::Time;
+use raftworks_sim::{Action, Event, World};
+
+use crate::significant::{SignificantEvent, SignificantEvents};
+use crate::{Caption, Invitation, Scenario, Script, UpcomingStep};
+
+/// A [`World`] together with the [`Script`] that drives it and the [`Checks`] that watch it.
+///
+/// It dereferences to the world, for reading only.
+///
+/// # Examples
+///
+/// ```
+/// use std::sync::Arc;
+///
+/// use raftworks_scenario::{Scenario, ScenarioWorld};
+///
+/// let scenario = Arc::new(Scenario::parse("servers 3\nat 1s crash leader\nuntil 2s").unwrap());
+/// let mut world = ScenarioWorld::new(Arc::clone(&scenario), 42);
+/// while world.next_event_by(scenario.until).is_some() {}
+/// assert!(world.leader().is_some(), "a new leader was elected");
+/// assert!(world.violations().is_empty());
+/// ```
+#[derive(Clone, Debug)]
+pub struct ScenarioWorld {
+    scenario: Arc<Scenario>,
+    world: World,
+    script: Script,
+    checks: Checks,
+    /// The outages so far, if they are recorded.
+    downtime: Option<Box<Downtime>>,
+    /// The latest events that are worth reporting, if they are recorded.
+    significant: Option<Box<SignificantEvents>>,
+}
+
+impl Deref for ScenarioWorld {
+    type Target = World;
+
+    #[inline]
+    fn deref(&self) -> &World {
+        &self.world
+    }
+}
+
+impl ScenarioWorld {
+    /// Creates the scenario's cluster at time zero. All randomness derives from `seed`.
+    pub fn new(scenario: Arc<Scenario>, seed: u64) -> ScenarioWorld {
+        let mut checks = Checks::new(&scenario.cluster);
+        let (script, world) = Script::start(Arc::clone(&scenario), seed, &mut checks);
+        ScenarioWorld {
+            scenario,
+            world,
+            script,
+            checks,
+            downtime: None,
+            significant: None,
+        }
+    }
+
+    /// Stops copying the payloads of delivered messages into events. Use this to speed up bulk
+    /// runs.
+    pub fn omit_packets(&mut self) {
+        self.world.omit_packets();
+    }
+
+    /// Starts recording outages. Call this before the first event. A [`Run`](crate::Run) always
+    /// records them.
+    pub fn record_downtime(&mut self) {
+        self.downtime = Some(Box::new(Downtime::new(&self.world)));
+    }
+
+    /// Starts recording significant events. Call this before the first event.
+    pub(crate) fn record_significant_events(&mut self) {
+        self.significant = Some(Box::new(SignificantEvents::new(&self.world)));
+    }
+
+    /// Processes the next step or event, and returns the event. Returns `None` if the run was
+    /// aborted or nothing is pending.
+    pub fn step(&mut self) -> Option<&Event> {
+        self.step_before(None).then_some(self.world.event())
+    }
+
+    /// Like [`ScenarioWorld::step`], but does nothing if the event is due after `deadline`.
+    #[inline]
+    pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
+        if self.next_time()? > deadline {
+            return None;
+        }
+        self.step()
+    }
+
+    /// Processes the next step or event if it happens before `limit`, and returns whether it did.
+    ///
+    /// Unlike [`ScenarioWorld::next_event_by`], this never passes `limit`, so a step can still be
+    /// appended for that time.
+    pub fn step_before(&mut self, limit: Option<Time>) -> bool {
+        let has_stepped = self
+            .script
+            .step_before(&mut self.world, limit, &mut self.checks);
+        if has_stepped {
+            self.record_event();
+        }
+        has_stepped
+    }
+
+    /// Performs a user action and returns the resulting event.
+    ///
+    /// `at` is clamped to lie between the last event and the next one. If the action fulfills the
+    /// scenario's [`Invitation`], the scenario skips its default action and continues from here.
+    pub fn act(&mut self, at: Time, action: Action) -> &Event {
+        self.script
+            .act(&mut self.world, at, action, &mut self.checks);
+        self.record_event();
+        self.world.event()
+    }
+
+    /// Returns the time of the next step or event, or `None` if the run was aborted or nothing is
+    /// pending.
+    ///
+    /// This is a lower bound if the next message is about to be queued at a slow server.
+    #[inline]
+    pub fn next_time(&self) -> Option<Time> {
+        self.script.next_time(&self.world)
+    }
+
+    #[inline]
+    fn record_event(&mut self) {
+        if let Some(downtime) = &mut self.downtime {
+            downtime.observe(&self.world);
+        }
+        if let Some(significant) = &mut self.significant {
+            significant.observe(&self.world, self.checks.history());
+        }
+    }
+}
+
+/// The script.
+impl ScenarioWorld {
+    /// Returns the scenario being run.
+    pub fn scenario(&self) -> &Arc<Scenario> {
+        &self.scenario
+    }
+
+    /// Adds a step to the script, without changing [`ScenarioWorld::scenario`].
+    pub fn append_step(&mut self, time: Time, action: Action) {
+        self.script.scheduler.append(time, action);
+    }
+
+    /// Returns the scenario together with the steps that have been appended.
+    pub fn extended_scenario(&self) -> &Scenario {
+        self.script.scheduler.scenario()
+    }
+
+    /// Makes the appended steps part of the scenario, which now ends at `until`.
+    pub fn adopt_appended_steps(&mut self, until: Time) {
+        let scenario = self.extended_scenario().clone();
+        self.scenario = Arc::new(Scenario { until, ..scenario });
+    }
+
+    /// Returns whether the scenario has steps remaining.
+    pub fn has_script(&self) -> bool {
+        !self.script.scheduler.is_finished()
+    }
+
+    /// Returns whether one of the remaining steps has a time, as opposed to waiting for a trigger.
+    pub fn has_scheduled_step(&self) -> bool {
+        self.script.scheduler.next_time().is_some()
+    }
+
+    /// Returns the scheduled steps in order, followed by those that are waiting for a trigger.
+    pub fn upcoming_steps(&self) -> Vec<UpcomingStep> {
+        self.script.scheduler.upcoming(self.now())
+    }
+
+    /// Returns the current caption, if any.
+    pub fn caption(&self) -> Option<&Caption> {
+        self.script.caption()
+    }
+
+    /// Returns the pending invitation if it is due next and can be performed.
+    ///
+    /// An interactive player should pause here. Stepping further makes the scenario perform the
+    /// action itself.
+    pub fn invitation(&self) -> Option<Invitation> {
+        self.script.invitation(&self.world)
+    }
+
+    /// Returns whether `action` fulfills the pending invitation.
+    ///
+    /// It must be of the same kind, target one of the invited servers and have an effect. Details
+    /// such as the value written may differ.
+    pub fn fulfills_invitation(&self, action: &Action) -> bool {
+        self.script.fulfills_invitation(&self.world, action)
+    }
+
+    /// Returns the index and due time of the scenario step that `action` would replace.
+    pub(crate) fn step_replaced_by(&self, action: &Action) -> Option<(usize, Time)> {
+        if !self.fulfills_invitation(action) {
+            return None;
+        }
+        let (due, index) = self.script.scheduler.next()?;
+        Some((index, due))
+    }
+}
+
+/// Results of the checks and of the recorders.
+impl ScenarioWorld {
+    /// See [`Checks::violations`].
+    #[inline]
+    pub fn violations(&self) -> &[Violation] {
+        self.checks.violations()
+    }
+
+    /// See [`Checks::violation_cause`].
+    #[inline]
+    pub fn violation_cause(&self, position: usize) -> Option<&str> {
+        self.checks.violation_cause(position)
+    }
+
+    /// See [`Checks::warnings`].
+    #[inline]
+    pub fn warnings(&self) -> &[Violation] {
+        self.checks.warnings()
+    }
+
+    /// See [`Checks::evaluations`].
+    #[inline]
+    pub fn evaluations(&self, property: Property) -> u64 {
+        self.checks.evaluations(property)
+    }
+
+    /// See [`Checks::coverage`].
+    #[inline]
+    pub fn coverage(&self) -> Coverage {
+        self.checks.coverage()
+    }
+
+    /// See [`Checks::history`].
+    #[inline]
+    pub fn history(&self) -> &History {
+        self.checks.history()
+    }
+
+    /// See [`Checks::suspicions`].
+    #[inline]
+    pub fn suspicions(&self) -> &[Suspicion] {
+        self.checks.suspicions()
+    }
+
+    /// See [`Checks::linearizability`].
+    #[inline]
+    pub fn linearizability(&self, budget: u64) -> Linearizability {
+        self.checks.linearizability(budget)
+    }
+
+    /// See [`Checks::has_forced_reconfiguration`].
+    pub fn has_forced_reconfiguration(&self) -> bool {
+        self.checks.has_forced_reconfiguration()
+    }
+
+    /// Returns the outages so far, or `None` unless they are
+    /// [recorded](ScenarioWorld::record_downtime).
+    pub fn downtime(&self) -> Option<&Downtime> {
+        self.downtime.as_deref()
+    }
+
+    /// Returns up to two significant events since the last fault or administrative action, newest
+    /// first. Only a run [with an event index](crate::Run::with_event_index) records them.
+    pub fn significant_events(&self) -> impl Iterator<Item = &SignificantEvent> {
+        self.significant.iter().flat_map(|tracker| tracker.recent())
+    }
+}

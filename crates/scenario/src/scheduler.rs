@@ -1,0 +1,304 @@
+//! Decides when each step of a scenario runs. A step, such as `crash leader`, runs either at a
+//! given time or after a given event.
+//!
+//! A step is armed at the start of the run or, if it begins with `then`, when the preceding step
+//! runs. A timed step then goes straight into the queue. A triggered step waits for a matching
+//! event first.
+
+use std::sync::Arc;
+
+use raftworks_core::{CommitReason, ElectionReason, Note, ServerId, Time};
+use raftworks_sim::{Action, Effect, Event, RequestRefusal, Selector, World};
+
+use super::{Directive, Scenario, ScenarioStep, Schedule, Trigger, TriggerKind};
+
+/// A step of a scenario that has not run yet.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct UpcomingStep {
+    /// The scheduled time, or `None` if the step is waiting for a trigger.
+    pub at: Option<Time>,
+    /// The step.
+    pub step: ScenarioStep,
+}
+
+/// The pending steps of a scenario.
+#[derive(Clone, Debug)]
+pub(crate) struct StepScheduler {
+    scenario: Arc<Scenario>,
+    /// Time and index of each scheduled step, sorted in descending order so that the next one is
+    /// last.
+    due: Vec<(Time, usize)>,
+    /// Indexes of the steps that are waiting for a trigger.
+    armed: Vec<usize>,
+}
+
+impl StepScheduler {
+    pub(crate) fn new(scenario: Arc<Scenario>) -> StepScheduler {
+        let mut scheduler = StepScheduler {
+            due: Vec::new(),
+            armed: Vec::new(),
+            scenario,
+        };
+        let steps = scheduler.scenario.steps.iter().enumerate();
+        // A `then` on the first step has no predecessor to wait for.
+        let initial = steps.filter(|(index, step)| *index == 0 || !step.then);
+        let initial: Vec<usize> = initial.map(|(index, _)| index).collect();
+        for index in initial {
+            scheduler.arm(index, Time(0));
+        }
+        scheduler
+    }
+
+    /// Returns the scenario, including the steps added by [`append`](Self::append).
+    pub(crate) fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    /// Adds a step to the end of the scenario and schedules it.
+    pub(crate) fn append(&mut self, time: Time, action: Action) {
+        let steps = &mut Arc::make_mut(&mut self.scenario).steps;
+        steps.push(ScenarioStep::at(time, action));
+        let index = steps.len() - 1;
+        self.insert(time, index);
+    }
+
+    /// Returns the time of the next scheduled step.
+    #[inline]
+    pub(crate) fn next_time(&self) -> Option<Time> {
+        self.next().map(|(time, _)| time)
+    }
+
+    /// Returns the time and index of the next scheduled step.
+    #[inline]
+    pub(crate) fn next(&self) -> Option<(Time, usize)> {
+        self.due.last().copied()
+    }
+
+    /// Returns the scheduled steps in order, followed by those that are waiting for a trigger.
+    pub(crate) fn upcoming(&self, now: Time) -> Vec<UpcomingStep> {
+        let due = self
+            .due
+            .iter()
+            .rev()
+            .map(|&(time, index)| (Some(time.max(now)), index));
+        let armed = self.armed.iter().map(|&index| (None, index));
+        let upcoming = due.chain(armed).map(|(at, index)| UpcomingStep {
+            at,
+            step: self.scenario.steps[index].clone(),
+        });
+        upcoming.collect()
+    }
+
+    /// Takes the next step's directive if it is due by `now`. Simultaneous steps run in source
+    /// order.
+    pub(crate) fn take_due(&mut self, now: Time) -> Option<Directive> {
+        let time = self.next_time()?;
+        (time <= now).then(|| self.take_next(now))?
+    }
+
+    /// Takes the next scheduled step's directive, even if it is not due yet. Reschedules a
+    /// repeating step and arms a following `then` step at `now`.
+    pub(crate) fn take_next(&mut self, now: Time) -> Option<Directive> {
+        let (time, index) = self.due.pop()?;
+        let scenario = Arc::clone(&self.scenario);
+        if let Schedule::Every { every_us, .. } = scenario.steps.get(index)?.when {
+            let next = time.after_us(every_us);
+            if next <= scenario.until {
+                self.insert(next, index);
+            }
+        }
+        let directive = &scenario.steps.get(index)?.directive;
+        if *directive == Directive::Act(Action::TakeOver) {
+            self.cancel_before(index);
+        }
+        if scenario.steps.get(index + 1).is_some_and(|next| next.then) {
+            self.arm(index + 1, now);
+        }
+        Some(directive.clone())
+    }
+
+    /// Returns the action that the next scheduled step prompts the user to perform, if any.
+    pub(crate) fn invited(&self) -> Option<&Action> {
+        let (_, index) = self.next()?;
+        match &self.scenario.steps.get(index)?.directive {
+            Directive::Invite(action) => Some(action),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_finished(&self) -> bool {
+        self.due.is_empty() && self.armed.is_empty()
+    }
+
+    /// Cancels all remaining steps.
+    pub(crate) fn cancel_all(&mut self) {
+        self.cancel_before(usize::MAX);
+    }
+
+    fn cancel_before(&mut self, index: usize) {
+        self.due.retain(|&(_, other)| other >= index);
+        self.armed.retain(|&other| other >= index);
+    }
+
+    /// Takes the next step if it is due and binds a name.
+    pub(crate) fn take_name(&mut self, now: Time) -> Option<(Selector, String)> {
+        let (_, index) = self.next()?;
+        if !matches!(
+            self.scenario.steps.get(index)?.directive,
+            Directive::Name { .. }
+        ) {
+            return None;
+        }
+        match self.take_due(now)? {
+            Directive::Name { target, name } => Some((target, name)),
+            _ => None,
+        }
+    }
+
+    fn arm(&mut self, index: usize, now: Time) {
+        let scenario = Arc::clone(&self.scenario);
+        let Some(step) = scenario.steps.get(index) else {
+            return;
+        };
+        match step.when {
+            Schedule::At(time) => self.set_due(index, time.max(now)),
+            Schedule::Every { from, .. } => self.set_due(index, from.max(now)),
+            Schedule::Now => self.set_due(index, now),
+            // The successor of a repeating step may still be armed from the previous repetition.
+            Schedule::On(_) if self.armed.contains(&index) => {}
+            Schedule::On(_) => self.armed.push(index),
+        }
+    }
+
+    fn set_due(&mut self, index: usize, time: Time) {
+        let delay_us = self.scenario.steps[index].delay_us;
+        self.insert(time.after_us(delay_us), index);
+    }
+
+    fn insert(&mut self, time: Time, index: usize) {
+        let step = (time, index);
+        let before = self.due.partition_point(|other| *other > step);
+        self.due.insert(before, step);
+    }
+
+    /// Schedules the armed steps whose triggers match the last event of `world`.
+    #[inline]
+    pub(crate) fn observe(&mut self, world: &World) {
+        if self.armed.is_empty() {
+            return;
+        }
+        for index in std::mem::take(&mut self.armed) {
+            let fires = match &self.scenario.steps[index].when {
+                Schedule::On(trigger) => is_triggered(trigger, world),
+                Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
+            };
+            if fires {
+                self.set_due(index, world.now());
+            } else {
+                self.armed.push(index);
+            }
+        }
+    }
+}
+
+/// Returns whether the last event of `world` matches `trigger`.
+fn is_triggered(trigger: &Trigger, world: &World) -> bool {
+    let at = trigger.at.as_ref();
+    let matches_server = |server| at.is_none_or(|target| world.resolve(target).contains(&server));
+    trigger_matches(trigger, world.event(), matches_server)
+        .next()
+        .is_some()
+}
+
+impl TriggerKind {
+    /// Returns whether this kind of event involves a client or its request.
+    pub(super) fn concerns_clients(self) -> bool {
+        matches!(
+            self,
+            TriggerKind::Redirect
+                | TriggerKind::Reply(_)
+                | TriggerKind::GiveUp
+                | TriggerKind::Retry
+                | TriggerKind::ReadRefused
+                | TriggerKind::WriteRefused
+        )
+    }
+}
+
+/// Yields one item for each match of the trigger in `event`, at servers accepted by
+/// `matches_server`.
+pub(super) fn trigger_matches<'a>(
+    Trigger { kind, client, .. }: &Trigger,
+    event: &'a Event,
+    matches_server: impl Fn(ServerId) -> bool + Copy + 'a,
+) -> impl Iterator<Item = ()> + 'a {
+    let (kind, client) = (*kind, *client);
+    let notes = event.notes.iter();
+    let notes =
+        notes.filter(move |(server, note)| note_matches(kind, note) && matches_server(*server));
+    let effects = event.effects.iter();
+    let effects = effects.filter(move |effect| client.is_none() || effect.client() == client);
+    let effects = effects.filter(move |effect| match match_effect(kind, effect) {
+        Some(EffectLocation::Server(server)) => matches_server(server),
+        Some(EffectLocation::Client) => true,
+        None => false,
+    });
+    notes.map(|_| ()).chain(effects.map(|_| ()))
+}
+
+fn note_matches(kind: TriggerKind, note: &Note) -> bool {
+    match (kind, note) {
+        (TriggerKind::SplitVote, Note::ElectionStarted { reason, .. }) => {
+            *reason == ElectionReason::NoWinner
+        }
+        (TriggerKind::Commit(min_index), Note::CommitAdvanced { index, reason }) => {
+            *index >= min_index && *reason == CommitReason::Majority
+        }
+        (TriggerKind::Election, Note::ElectionStarted { .. })
+        | (TriggerKind::Vote, Note::VoteGranted { .. })
+        | (TriggerKind::VoteRefused, Note::VoteRefused { .. })
+        | (TriggerKind::Leader, Note::LeaderElected { .. })
+        | (TriggerKind::StepDown, Note::SteppedDown { .. })
+        | (TriggerKind::AppendRefused, Note::AppendRefused { .. })
+        | (TriggerKind::Truncate, Note::EntriesRemoved { .. })
+        | (TriggerKind::CommitWithheld, Note::CommitWithheld { .. })
+        | (TriggerKind::PreVote, Note::PreElectionStarted { .. })
+        | (TriggerKind::PreVoteRefused, Note::PreVoteRefused { .. })
+        | (TriggerKind::Configuration, Note::ConfigurationCommitted { .. })
+        | (TriggerKind::FallBack, Note::ConfigurationFellBack { .. })
+        | (TriggerKind::CaughtUp, Note::CaughtUp { .. })
+        | (TriggerKind::Transfer, Note::TransferStarted { .. })
+        | (TriggerKind::Snapshot, Note::SnapshotTaken { .. })
+        | (TriggerKind::Install, Note::SnapshotInstalled { .. })
+        | (TriggerKind::Regressed, Note::FollowerRegressed { .. }) => true,
+        _ => false,
+    }
+}
+
+/// The participant at which an effect occurred.
+enum EffectLocation {
+    Server(ServerId),
+    Client,
+}
+
+/// Returns the location of `effect` if it matches `kind`.
+fn match_effect(kind: TriggerKind, effect: &Effect) -> Option<EffectLocation> {
+    match (kind, effect) {
+        (TriggerKind::Apply(min_index), Effect::Applied { server, last, .. }) => {
+            (*last >= min_index).then_some(EffectLocation::Server(*server))
+        }
+        (TriggerKind::Redirect, Effect::Redirected { by, .. }) => Some(EffectLocation::Server(*by)),
+        (TriggerKind::ReadRefused, Effect::Refused { by, reason, .. }) => {
+            matches!(reason, RequestRefusal::Read(_)).then_some(EffectLocation::Server(*by))
+        }
+        (TriggerKind::WriteRefused, Effect::Refused { by, reason, .. }) => {
+            (!matches!(reason, RequestRefusal::Read(_))).then_some(EffectLocation::Server(*by))
+        }
+        (TriggerKind::Reply(wanted), Effect::Completed { reply, .. }) => wanted
+            .is_none_or(|wanted| wanted == *reply)
+            .then_some(EffectLocation::Client),
+        (TriggerKind::GiveUp, Effect::Abandoned { .. }) => Some(EffectLocation::Client),
+        (TriggerKind::Retry, Effect::Retried { to, .. }) => Some(EffectLocation::Server(*to)),
+        _ => None,
+    }
+}

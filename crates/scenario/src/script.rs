@@ -1,0 +1,321 @@
+//! Executes the steps of a scenario during a simulation: performs its actions, displays its
+//! narration and prompts the user to act.
+//!
+//! An [`Invitation`] asks the user to perform an action. If the user performs an equivalent one, it
+//! replaces the scripted step. Otherwise the scenario performs the action itself.
+
+use std::sync::Arc;
+
+use raftworks_core::{ServerId, Time};
+use raftworks_sim::{Action, Author, EventKind, Host, Observer, Selector, World};
+
+use crate::{Bet, CaptionTopic, Directive, QuizQuestion, Scenario, StepScheduler};
+
+/// The narration that a scenario is currently displaying.
+#[derive(Clone, Debug)]
+pub struct Caption {
+    /// The text to display.
+    pub text: Arc<str>,
+    /// The topic to highlight in the cluster view, if any.
+    pub about: Option<CaptionTopic>,
+    /// The quiz question that this caption asks, if any.
+    pub question: Option<Arc<QuizQuestion>>,
+    /// The groups of servers to draw an outline around.
+    pub outlines: Vec<Vec<ServerId>>,
+    /// The prediction that this caption asks for, if any.
+    pub bet: Option<Arc<Bet>>,
+    /// The servers that the user can bet on. Empty if there is no bet.
+    pub bet_choices: Vec<ServerId>,
+    /// The previous caption's bet, which this caption decides.
+    pub decided_bet: Option<Arc<Bet>>,
+    /// The correct answers to `decided_bet`.
+    pub winners: Vec<ServerId>,
+    /// Whether this caption states a key takeaway.
+    pub is_takeaway: bool,
+    /// The caption's position among those shown so far, starting at 1.
+    pub number: u32,
+    /// The time at which the caption appeared.
+    pub time: Time,
+}
+
+/// An action that the scenario asks the user to perform.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Invitation {
+    /// The action, as written in the scenario.
+    pub action: Action,
+    /// The servers that the user can choose from with [`Action::with_target`]. Empty if the action
+    /// has no target.
+    pub servers: Vec<ServerId>,
+}
+
+/// A scenario in progress: its pending steps and its current caption.
+///
+/// The script interleaves its steps with the events of a [`World`]. A step runs before any event
+/// that is due at the same time.
+#[derive(Clone, Debug)]
+pub struct Script {
+    pub(crate) scheduler: StepScheduler,
+    caption: Option<Caption>,
+    caption_count: u32,
+}
+
+impl Script {
+    /// Creates the scenario's cluster at time zero, and the script that drives it.
+    pub fn start(
+        scenario: Arc<Scenario>,
+        seed: u64,
+        observer: &mut dyn Observer,
+    ) -> (Script, World) {
+        let settings = scenario.cluster.clone();
+        let implementation = scenario.implementation.clone();
+        let mut world = World::new(settings, &scenario.links, implementation, seed, observer);
+        let mut script = Script {
+            scheduler: StepScheduler::new(scenario),
+            caption: None,
+            caption_count: 0,
+        };
+        script.bind_names(&mut world);
+        (script, world)
+    }
+
+    /// Returns the time of the next step or event, or `None` if the run was aborted or nothing is
+    /// pending.
+    #[inline]
+    pub fn next_time(&self, world: &World) -> Option<Time> {
+        if world.abort_reason().is_some() {
+            return None;
+        }
+        match (self.next_step_time(world), world.next_time()) {
+            (Some(step), Some(event)) => Some(step.min(event)),
+            (step, event) => step.or(event),
+        }
+    }
+
+    /// Runs the next step or event if it happens before `limit`, and returns whether it did.
+    #[inline]
+    pub fn step_before(
+        &mut self,
+        world: &mut World,
+        limit: Option<Time>,
+        observer: &mut dyn Observer,
+    ) -> bool {
+        let step_at = self.next_step_time(world);
+        let step_at = step_at.filter(|&time| limit.is_none_or(|limit| time < limit));
+        if !world.step_before(step_at.or(limit), observer) {
+            match step_at {
+                Some(time) if world.abort_reason().is_none() => {
+                    self.run_step(world, time, observer);
+                }
+                _ => return false,
+            }
+        }
+        self.observe(world);
+        true
+    }
+
+    /// Performs a user action. `at` is clamped to lie between the last event and the next one.
+    pub(crate) fn act(
+        &mut self,
+        world: &mut World,
+        at: Time,
+        action: Action,
+        observer: &mut dyn Observer,
+    ) {
+        world.wait_until(self.next_time(world).map_or(at, |next| at.min(next)));
+        if self.fulfills_invitation(world, &action) {
+            self.scheduler.take_next(world.now());
+        } else if action == Action::TakeOver {
+            self.scheduler.cancel_all();
+        }
+        self.perform(world, action, Author::User, observer);
+        self.observe(world);
+    }
+
+    pub(crate) fn caption(&self) -> Option<&Caption> {
+        self.caption.as_ref()
+    }
+
+    /// Returns the pending invitation if it is due next and can be performed.
+    pub(crate) fn invitation(&self, world: &World) -> Option<Invitation> {
+        let action = self.scheduler.invited()?;
+        if self.next_time(world) != self.next_step_time(world) {
+            return None;
+        }
+        let servers = eligible_targets(world, action);
+        let is_possible = match action.target() {
+            Some(_) => !servers.is_empty(),
+            None => world.has_effect(action),
+        };
+        if !is_possible {
+            return None;
+        }
+        Some(Invitation {
+            action: action.clone(),
+            servers,
+        })
+    }
+
+    pub(crate) fn fulfills_invitation(&self, world: &World, action: &Action) -> bool {
+        let Some(wanted) = self.scheduler.invited() else {
+            return false;
+        };
+        wanted.verb() == action.verb()
+            && is_equivalent(world, wanted, action)
+            && world.has_effect(action)
+    }
+
+    #[inline]
+    fn next_step_time(&self, world: &World) -> Option<Time> {
+        Some(self.scheduler.next_time()?.max(world.now()))
+    }
+
+    /// Schedules the steps that the last event has triggered.
+    #[inline]
+    fn observe(&mut self, world: &mut World) {
+        self.scheduler.observe(world);
+        if self.next_step_time(world) == Some(world.now()) {
+            self.bind_names(world);
+        }
+    }
+
+    /// Runs the step that is due at `time`, which is one action or one caption.
+    fn run_step(&mut self, world: &mut World, time: Time, observer: &mut dyn Observer) {
+        world.wait_until(time);
+        debug_assert_eq!(world.now(), time, "no event comes before the step");
+        self.bind_names(world);
+        match self.scheduler.take_due(time) {
+            Some(Directive::Act(action)) => {
+                return self.perform(world, action, Author::Scenario, observer);
+            }
+            Some(Directive::Invite(action)) => {
+                let action = default_action(world, action);
+                return self.perform(world, action, Author::Scenario, observer);
+            }
+            Some(Directive::Say {
+                text,
+                about,
+                outlines,
+                bet,
+            }) => {
+                let caption = self.show_caption(world, text);
+                caption.about = about;
+                caption.outlines = outlines.iter().map(|group| world.resolve(group)).collect();
+                caption.bet_choices = bet
+                    .as_ref()
+                    .map_or(Vec::new(), |bet| bet_choices(world, bet));
+                // Playback would wait forever for a bet that offers no choice.
+                if !caption.bet_choices.is_empty() {
+                    caption.bet = bet;
+                }
+            }
+            Some(Directive::Ask(question)) => {
+                let caption = self.show_caption(world, Arc::clone(&question.text));
+                caption.about = question.topic;
+                caption.question = Some(question);
+            }
+            Some(Directive::Takeaway(text)) => self.show_caption(world, text).is_takeaway = true,
+            Some(Directive::Name { .. }) | None => {}
+        }
+        world.narrate(observer);
+    }
+
+    fn perform(
+        &mut self,
+        world: &mut World,
+        action: Action,
+        author: Author,
+        observer: &mut dyn Observer,
+    ) {
+        let takes_over = action == Action::TakeOver;
+        let event = world.act(action, author, observer);
+        if takes_over && matches!(event.kind, EventKind::Acted { skipped: None, .. }) {
+            self.caption = None;
+        }
+    }
+
+    /// Binds the server names that are due. They are resolved against the state after the previous
+    /// event, so binding needs no event of its own.
+    fn bind_names(&mut self, world: &mut World) {
+        while let Some((target, name)) = self.scheduler.take_name(world.now()) {
+            world.bind_name(name, &target);
+        }
+    }
+
+    /// Replaces the caption with a plain one, which decides the bet of its predecessor.
+    fn show_caption(&mut self, world: &World, text: Arc<str>) -> &mut Caption {
+        let mut decided_bet = None;
+        let mut winners = Vec::new();
+        if let Some(previous) = self.caption.take()
+            && let Some(bet) = previous.bet
+        {
+            winners = world.resolve(&bet.winners);
+            winners.retain(|id| previous.bet_choices.contains(id));
+            decided_bet = Some(bet);
+        }
+        self.caption_count += 1;
+        self.caption.insert(Caption {
+            text,
+            about: None,
+            question: None,
+            outlines: Vec::new(),
+            bet: None,
+            bet_choices: Vec::new(),
+            decided_bet,
+            winners,
+            is_takeaway: false,
+            number: self.caption_count,
+            time: world.now(),
+        })
+    }
+}
+
+fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
+    if let Some(target) = wanted.target() {
+        let chosen = action.target().map_or_else(
+            || vec![world.clients()[0].leader_hint()],
+            |chosen| world.resolve(&chosen),
+        );
+        return matches!(chosen[..], [one] if world.resolve(&target).contains(&one));
+    }
+    match (wanted, action) {
+        (Action::Switch(wanted), Action::Switch(setting)) => wanted == setting,
+        (Action::Change { change: wanted, .. }, Action::Change { change, .. }) => wanted == change,
+        _ => {
+            let groups = |action: &Action| {
+                let mut groups = world.resolve_action(action).unwrap_or_default();
+                // The order of a partition's groups is irrelevant.
+                if matches!(action, Action::Partition(_)) {
+                    groups.sort_unstable();
+                }
+                groups
+            };
+            let wanted = groups(wanted);
+            wanted.is_empty() || wanted == groups(action)
+        }
+    }
+}
+
+/// Returns the action that the scenario performs if the user does not. If there is a choice of
+/// servers, it targets the first.
+fn default_action(world: &World, action: Action) -> Action {
+    match eligible_targets(world, &action)[..] {
+        [first, _, ..] => action.with_target(first),
+        _ => action,
+    }
+}
+
+/// Returns the selected servers on which the action would have an effect.
+fn eligible_targets(world: &World, action: &Action) -> Vec<ServerId> {
+    let mut servers = action
+        .target()
+        .map_or(Vec::new(), |target| world.resolve(&target));
+    servers.retain(|&server| world.has_effect(&action.clone().with_target(server)));
+    servers
+}
+
+/// Returns the servers on offer. The user cannot pick a server that is down.
+fn bet_choices(world: &World, bet: &Bet) -> Vec<ServerId> {
+    let mut choices = world.resolve(bet.among.as_ref().unwrap_or(&Selector::All));
+    choices.retain(|&id| world.host(id).is_some_and(Host::is_up));
+    choices
+}

@@ -1,0 +1,344 @@
+//! Parses and prints the actions of the scenario language, such as `crash leader`. This includes
+//! the arguments that select a server (here `leader`) or identify a message.
+
+use std::fmt::{self, Display, Formatter};
+
+use raftworks_core::{Index, ServerId, Term};
+use raftworks_sim::notation::{
+    DisplayMicros, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
+};
+use raftworks_sim::settings::MAX_SERVERS;
+use raftworks_sim::{
+    Action, Address, ClientId, LinkChange, MemberChange, MessageId, ReadMode, Selector,
+};
+
+use super::Parsed;
+use super::attack::{attack, is_message_filter};
+use super::fault::{crash, fault};
+use super::option::{members, quorums, runtime_setting};
+use super::value::{
+    delay_distribution, is_name, number, percentage, positive_or_off, time, value_text,
+};
+use crate::expected_input::{InputLimit, SyntaxElement};
+use crate::keywords::{FAULT_VERBS, LINK_CLAUSES};
+use crate::lexer::{Token, TokenCursor};
+use crate::syntax_tree::RunAction;
+use crate::validate::ReferenceKind;
+
+pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let verb = line.peek_word().unwrap_or_default();
+    if !VERBS.contains(&verb) {
+        return Err(line.expected_one_of(SyntaxElement::Action, &VERBS));
+    }
+    line.skip();
+    Ok(match verb {
+        "crash" => crash(line)?,
+        "restart" => Action::Restart(selector(line)?),
+        "pause" => Action::Pause(selector(line)?),
+        "resume" => Action::Resume(selector(line)?),
+        "timeout" => Action::TimeOut(selector(line)?),
+        "campaign" => Action::Campaign(selector(line)?),
+        "cut" => {
+            let (from, to) = one_way(line)?;
+            Action::Cut { from, to }
+        }
+        "restore" => {
+            let (from, to) = one_way(line)?;
+            Action::Restore { from, to }
+        }
+        "set" => {
+            let (from, to) = one_way(line)?;
+            let change = link_change(line)?;
+            Action::SetLink { from, to, change }
+        }
+        "partition" => Action::Partition(groups(line)?),
+        "isolate" => Action::Partition(vec![vec![selector(line)?]]),
+        "write" => write(line)?,
+        "drop" => Action::Drop(message(line)?),
+        "duplicate" if is_user_request(line) => {
+            line.skip();
+            Action::SendAgain {
+                to: optional_target(line, "to")?,
+            }
+        }
+        "duplicate" => Action::Duplicate(message(line)?),
+        "hold" | "release" if is_message_filter(line) => Action::Attack(attack(verb, line)?),
+        "hold" => Action::Hold(message(line)?),
+        "release" => Action::Release(message(line)?),
+        "read" => read(line)?,
+        "cas" => compare_and_set(line)?,
+        "abandon" => Action::Abandon,
+        "transfer" => Action::Transfer {
+            to: single_selector(line)?,
+            by: optional_target(line, "by")?,
+        },
+        "add" if line.take_word("server") => Action::AddServer,
+        "add" | "remove" | "reconfigure" | "leave" | "quorums" => Action::Change {
+            change: member_change(verb, line)?,
+            by: optional_target(line, "by")?,
+        },
+        "snapshot" => Action::Snapshot(selector(line)?),
+        "wipe" => Action::Wipe(selector(line)?),
+        "readmit" => Action::Readmit(selector(line)?),
+        "force" => {
+            line.require_word("members")?;
+            let members = members(line)?;
+            line.require_word("on")?;
+            let on = single_selector(line)?;
+            Action::ForceMembers { members, on }
+        }
+        "switch" => Action::Switch(runtime_setting(line)?),
+        "settle" if line.take_word("all") => Action::SettleAll,
+        "settle" => Action::Settle,
+        "take-over" => Action::TakeOver,
+        "tap" | "replay" | "redirect" | "alter" | "forge" | "steal-keys" | "rotate-keys" => {
+            Action::Attack(attack(verb, line)?)
+        }
+        verb if FAULT_VERBS.contains(&verb) => Action::Fault(fault(verb, line)?),
+        "heal" => Action::Heal,
+        _ => return Err(line.expected_one_of(SyntaxElement::Action, &VERBS)),
+    })
+}
+
+fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
+    let mut groups = vec![vec![single_selector(line)?]];
+    while !line.is_at_end() {
+        if line.take_symbol("|") {
+            groups.push(vec![single_selector(line)?]);
+        } else if let Some(group) = groups.last_mut() {
+            group.push(single_selector(line)?);
+        }
+    }
+    if groups.len() < 2 {
+        return Err(line.expected(SyntaxElement::AnotherGroup));
+    }
+    Ok(groups)
+}
+
+fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let key = value_text(line, InputLimit::Key)?;
+    line.require_symbol("=")?;
+    let value = value_text(line, InputLimit::Value)?;
+    let to = optional_target(line, "to")?;
+    Ok(Action::Write { key, value, to })
+}
+
+fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let key = value_text(line, InputLimit::Key)?;
+    let mode = line.take_one_of(&READ_MODES).unwrap_or(ReadMode::Index);
+    let to = optional_target(line, "to")?;
+    Ok(Action::Read { key, mode, to })
+}
+
+fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let key = value_text(line, InputLimit::Key)?;
+    // Only the bare keyword means "no value". In quotes, it is an ordinary string.
+    let expected = if line.take_word(NOTHING) {
+        None
+    } else {
+        Some(value_text(line, InputLimit::ExpectedValue)?)
+    };
+    let value = value_text(line, InputLimit::Value)?;
+    let to = optional_target(line, "to")?;
+    Ok(Action::CompareAndSet {
+        key,
+        expected,
+        value,
+        to,
+    })
+}
+
+/// Returns whether `duplicate` is followed by `request` without a message number. That form resends
+/// the user's last request.
+fn is_user_request(line: &TokenCursor<'_>) -> bool {
+    let next = line.peek_second();
+    line.peek_word() == Some("request") && matches!(next, None | Some(Token::Word("to")))
+}
+
+/// Parses an optional clause consisting of `word` and a selector, such as `to 3`.
+fn optional_target(line: &mut TokenCursor<'_>, word: &'static str) -> Parsed<Option<Selector>> {
+    if line.take_word(word) {
+        return Ok(Some(single_selector(line)?));
+    }
+    Ok(None)
+}
+
+pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
+    Ok(match verb {
+        "add" => {
+            const KINDS: [(&str, bool); 2] = [("voter", true), ("learner", false)];
+            let is_voter = line.require_one_of(SyntaxElement::MemberKind, &KINDS)?;
+            let target = single_selector(line)?;
+            if is_voter {
+                MemberChange::AddVoter(target)
+            } else {
+                MemberChange::AddLearner(target)
+            }
+        }
+        "remove" => MemberChange::Remove(single_selector(line)?),
+        "leave" => MemberChange::Leave,
+        "quorums" => MemberChange::Quorums(quorums(line)?),
+        _ => MemberChange::Replace {
+            members: members(line)?,
+            stay: line.take_word("stay"),
+        },
+    })
+}
+
+pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
+    let kind = line.require_one_of(SyntaxElement::MessageKind, &MESSAGE_KEYWORDS)?;
+    let is_valid = |n: &u32| *n > 0;
+    let number = line.require(SyntaxElement::MessageNumber, |word| {
+        word.parse().ok().filter(is_valid)
+    })?;
+    line.require_word("from")?;
+    let from = address(line)?;
+    line.require_word("to")?;
+    let to = address(line)?;
+    let between_servers = matches!((from, to), (Address::Server(_), Address::Server(_)));
+    let term = if between_servers {
+        line.require_word("in")?;
+        line.require_word("term")?;
+        self::number(line, SyntaxElement::TermNumber)?
+    } else {
+        0
+    };
+    Ok(MessageId {
+        from,
+        to,
+        kind,
+        term: Term(term),
+        number,
+    })
+}
+
+fn address(line: &mut TokenCursor<'_>) -> Parsed<Address> {
+    if line.take_word("client") {
+        let client = line.require(SyntaxElement::ClientNumber, |word| word.parse().ok())?;
+        return Ok(Address::Client(ClientId(client)));
+    }
+    Ok(Address::Server(server(line)?))
+}
+
+/// Parses `a -> b` or `a <-> b`. The flag is true for the bidirectional form.
+pub(super) fn endpoints(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector, bool)> {
+    let from = selector(line)?;
+    let both = line.take_symbol("<->");
+    if !both && !line.take_symbol("->") {
+        return Err(line.expected(SyntaxElement::Direction));
+    }
+    Ok((from, selector(line)?, both))
+}
+
+pub(super) fn one_way(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)> {
+    let from = selector(line)?;
+    line.require_symbol("->")?;
+    Ok((from, selector(line)?))
+}
+
+pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
+    let mut change = LinkChange::default();
+    loop {
+        match line.require_one_of(SyntaxElement::LinkChange, &LINK_CLAUSES)? {
+            0 => change.latency = Some(delay_distribution(line)?),
+            1 => change.loss_ppm = Some(percentage(line)?),
+            2 => change.duplicate_ppm = Some(percentage(line)?),
+            3 => change.corrupt_ppm = Some(percentage(line)?),
+            4 => change.jitter_us = Some(time(line)?.0),
+            5 => change.stragglers = Some((percentage(line)?, delay_distribution(line)?)),
+            6 => change.bandwidth = Some(positive_or_off(line, SyntaxElement::Bandwidth)?),
+            _ => {
+                let max = positive_or_off(line, SyntaxElement::Capacity)?;
+                change.capacity = Some(u32::try_from(max).unwrap_or(u32::MAX));
+            }
+        }
+        if line.is_at_end() {
+            line.suggest(LINK_CLAUSES.map(|(word, _)| word));
+            return Ok(change);
+        }
+    }
+}
+
+/// Parses one or more selectors as their union, as in `crash leader 3`. Only the first may be a
+/// name.
+pub(super) fn selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
+    let is_continuation = |word: &str| {
+        let is_selector = SELECTORS.iter().any(|(name, _)| *name == word);
+        is_selector
+            || parse_server_id(word).is_some()
+            || ["server", "with", "without"].contains(&word)
+    };
+    let mut all = vec![single_selector(line)?];
+    while line.peek_word().is_some_and(is_continuation) {
+        all.push(single_selector(line)?);
+    }
+    Ok(match all.pop() {
+        Some(only) if all.is_empty() => only,
+        last => {
+            all.extend(last);
+            Selector::Several(all)
+        }
+    })
+}
+
+/// Parses a single selector.
+fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
+    if line.take_word("server") {
+        return Ok(Selector::Server(server(line)?));
+    }
+    for (word, has) in [("with", true), ("without", false)] {
+        if line.take_word(word) {
+            let index = Index(number(line, SyntaxElement::EntryIndex)?);
+            return Ok(if has {
+                Selector::With(index)
+            } else {
+                Selector::Without(index)
+            });
+        }
+    }
+    line.suggest(SELECTORS.iter().map(|&(word, _)| word));
+    let parse = |word: &str| {
+        let keyword = SELECTORS.iter().find(|(name, _)| *name == word);
+        if let Some((_, selector)) = keyword {
+            return Some(selector.clone());
+        }
+        if let Some(id) = parse_server_id(word) {
+            return Some(Selector::Server(id));
+        }
+        is_name(word).then(|| Selector::Named(word.to_owned()))
+    };
+    let selector = line.require(SyntaxElement::Servers, parse)?;
+    match selector {
+        Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
+        Selector::Named(_) => line.record_reference(ReferenceKind::Name),
+        _ => {}
+    }
+    Ok(selector)
+}
+
+fn parse_server_id(word: &str) -> Option<ServerId> {
+    let id = word
+        .parse()
+        .ok()
+        .filter(|id| (1..=MAX_SERVERS).contains(id))?;
+    Some(ServerId(id))
+}
+
+pub(super) fn server(line: &mut TokenCursor<'_>) -> Parsed<ServerId> {
+    let id = line.require((InputLimit::Server, MAX_SERVERS), parse_server_id)?;
+    line.record_reference(ReferenceKind::Server(id));
+    Ok(id)
+}
+
+/// Formats the event index, time and action, as in `812 at 1204511us crash 3`.
+impl Display for RunAction {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{} at {} {}",
+            self.number,
+            DisplayMicros(self.time.0),
+            self.action
+        )
+    }
+}

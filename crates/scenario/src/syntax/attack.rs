@@ -1,0 +1,107 @@
+//! Parses and prints the actions in a scenario file that simulate a network attacker, such as
+//! `replay` and `forge`.
+
+use raftworks_core::Term;
+use raftworks_sim::action::FORGEABLE_KINDS;
+use raftworks_sim::notation::{MESSAGE_KEYWORDS, kind_keyword};
+use raftworks_sim::{Attack, Forgery, MessageFilter, MessageKind};
+
+use super::Parsed;
+use super::action::{member_change, one_way, selector};
+use super::value::{number, value_text};
+use crate::expected_input::{InputLimit, SyntaxElement};
+use crate::lexer::{Token, TokenCursor};
+
+/// Keywords that start a membership change.
+const MEMBER_CHANGE_VERBS: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
+
+/// Parses the arguments of the attack named by `verb`.
+pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
+    Ok(match verb {
+        "tap" => {
+            let (from, to) = one_way(line)?;
+            Attack::Tap { from, to }
+        }
+        "replay" => Attack::Replay(message_filter(line)?),
+        "redirect" => {
+            let message = message_filter(line)?;
+            line.require_word("to")?;
+            let to = selector(line)?;
+            Attack::Redirect { message, to }
+        }
+        "alter" => {
+            let (message, forged) = forgery(line)?;
+            Attack::Alter {
+                message,
+                forgery: forged,
+            }
+        }
+        "forge"
+            if line
+                .peek_word()
+                .is_some_and(|word| MEMBER_CHANGE_VERBS.contains(&word)) =>
+        {
+            let verb = line.peek_word().unwrap_or_default();
+            line.skip();
+            Attack::ForgeChange(member_change(verb, line)?)
+        }
+        "forge" => {
+            line.suggest(MEMBER_CHANGE_VERBS);
+            let (message, forged) = forgery(line)?;
+            Attack::Forge {
+                message,
+                forgery: forged,
+            }
+        }
+        "hold" => Attack::Hold(message_filter(line)?),
+        "release" => Attack::Release(message_filter(line)?),
+        "steal-keys" => Attack::StealKeys(selector(line)?),
+        _ => Attack::RenewKeys,
+    })
+}
+
+/// Returns whether the next tokens are a message filter (`append from …`) rather than a message ID
+/// (`append 3 from …`).
+pub(super) fn is_message_filter(line: &TokenCursor<'_>) -> bool {
+    line.peek_second() == Some(&Token::Word("from"))
+}
+
+/// Parses a filter for messages between servers, such as `append from 1 to 2`.
+fn message_filter(line: &mut TokenCursor<'_>) -> Parsed<MessageFilter> {
+    let between_servers = |kind| !matches!(kind, MessageKind::Request | MessageKind::Response);
+    let kinds: Vec<_> = MESSAGE_KEYWORDS
+        .into_iter()
+        .filter(|&(_, kind)| between_servers(kind))
+        .collect();
+    let kind = line.require_one_of(SyntaxElement::MessageKind, &kinds)?;
+    filter_endpoints(kind, line)
+}
+
+fn filter_endpoints(kind: MessageKind, line: &mut TokenCursor<'_>) -> Parsed<MessageFilter> {
+    line.require_word("from")?;
+    let from = selector(line)?;
+    line.require_word("to")?;
+    let to = selector(line)?;
+    Ok(MessageFilter { kind, from, to })
+}
+
+/// Parses a filter for a forgeable kind of message, followed by the forged contents.
+fn forgery(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
+    let kinds = FORGEABLE_KINDS.map(|kind| (kind_keyword(kind), kind));
+    let kind = line.require_one_of(SyntaxElement::ForgedKind, &kinds)?;
+    let message = filter_endpoints(kind, line)?;
+    let mut forgery = Forgery::default();
+    if line.take_word("in") {
+        line.require_word("term")?;
+        forgery.term = Some(Term(number(line, SyntaxElement::TermNumber)?));
+    }
+    if kind == MessageKind::AppendEntries {
+        if line.take_word("entry") {
+            let key = value_text(line, InputLimit::Key)?;
+            line.require_symbol("=")?;
+            forgery.entry = Some((key, value_text(line, InputLimit::Value)?));
+        }
+        forgery.committed = line.take_word("committed");
+    }
+    Ok((message, forgery))
+}

@@ -1,0 +1,133 @@
+//! Parses and prints the actions in a scenario file that inject a fault into a network link, a
+//! server, a disk or a clock. Examples are `crash` and `delay`.
+
+use raftworks_core::Index;
+use raftworks_sim::{Action, ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
+
+use super::Parsed;
+use super::action::{message, one_way, selector};
+use super::value::{delay_distribution, number, percentage, positive_time_us};
+use crate::expected_input::SyntaxElement;
+use crate::keywords::{CLOCK_FAULTS, DISK_FAULTS};
+use crate::lexer::TokenCursor;
+
+/// Parses the arguments of `crash`.
+pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let target = selector(line)?;
+    let mut surviving = SurvivingWrites {
+        writes: 0,
+        torn: false,
+    };
+    if line.take_word("keeping") {
+        surviving.writes = line.require(SyntaxElement::SurvivingWrites, |word| match word {
+            "all" => Some(u32::MAX),
+            word => word.parse().ok(),
+        })?;
+    }
+    surviving.torn = line.take_word("torn");
+    if surviving.writes == 0 && !surviving.torn {
+        return Ok(Action::Crash(target));
+    }
+    Ok(Action::Fault(Fault::Crash { target, surviving }))
+}
+
+/// Parses the arguments of the fault named by `verb`, other than `crash`.
+pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
+    Ok(match verb {
+        "clog" => {
+            let (from, to) = one_way(line)?;
+            Fault::Clog { from, to }
+        }
+        "unclog" => {
+            let (from, to) = one_way(line)?;
+            Fault::Unclog { from, to }
+        }
+        "flap" => flap(line)?,
+        "bridge" => Fault::Shape(Topology::Bridge(selector(line)?)),
+        "ring" => Fault::Shape(Topology::Ring),
+        "chain" => Fault::Shape(Topology::Chain),
+        "delay" => {
+            let id = message(line)?;
+            line.require_word("by")?;
+            Fault::Delay(id, positive_time_us(line)?)
+        }
+        "deliver" => Fault::Deliver(message(line)?),
+        "slow" => {
+            let target = selector(line)?;
+            let us = if line.take_word("off") {
+                0
+            } else {
+                positive_time_us(line)?
+            };
+            Fault::Slow { target, us }
+        }
+        "backup" => Fault::Backup(selector(line)?),
+        "rollback" => Fault::RollBack(selector(line)?),
+        "disk" => Fault::Disk {
+            target: selector(line)?,
+            fault: disk(line)?,
+        },
+        _ => Fault::Clock {
+            target: selector(line)?,
+            fault: clock(line)?,
+        },
+    })
+}
+
+fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
+    let (from, to) = one_way(line)?;
+    line.require_word("every")?;
+    let period_us = positive_time_us(line)?;
+    line.require_word("up")?;
+    let up_ppm = percentage(line)?;
+    Ok(Fault::Flap {
+        from,
+        to,
+        duty_cycle: DutyCycle { period_us, up_ppm },
+    })
+}
+
+fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
+    Ok(
+        match line.require_one_of(SyntaxElement::DiskFault, &DISK_FAULTS)? {
+            0 => DiskFault::Latency(delay_distribution(line)?),
+            1 => DiskFault::Stuck,
+            2 => DiskFault::Full,
+            3 => DiskFault::Failing,
+            4 => DiskFault::Lying,
+            5 => DiskFault::Corrupt,
+            6 => DiskFault::Truncate(Index(number(line, SyntaxElement::FirstLostEntry)?.max(1))),
+            _ => DiskFault::Healthy,
+        },
+    )
+}
+
+fn clock(line: &mut TokenCursor<'_>) -> Parsed<ClockFault> {
+    Ok(
+        match line.require_one_of(SyntaxElement::ClockFault, &CLOCK_FAULTS)? {
+            0 => ClockFault::Rate(rate(line)?),
+            1 => ClockFault::Ahead(positive_time_us(line)?),
+            2 => ClockFault::Back(positive_time_us(line)?),
+            _ => ClockFault::Reset,
+        },
+    )
+}
+
+/// Parses a clock rate of up to 1000% with at most one decimal place, and returns it in parts per
+/// thousand.
+fn rate(line: &mut TokenCursor<'_>) -> Parsed<u32> {
+    const MAX_PERMILLE: u32 = 10_000;
+    line.require(SyntaxElement::Rate, |word| {
+        let (whole, tenth) = match word.strip_suffix('%')?.split_once('.') {
+            Some((whole, tenth)) if tenth.len() == 1 => (whole, tenth),
+            Some(_) => return None,
+            None => (word.strip_suffix('%')?, "0"),
+        };
+        let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+        if !digits(whole) || !digits(tenth) || whole.len() > 4 {
+            return None;
+        }
+        let rate = whole.parse::<u32>().ok()? * 10 + tenth.parse::<u32>().ok()?;
+        Some(rate).filter(|rate| *rate <= MAX_PERMILLE)
+    })
+}

@@ -1,0 +1,428 @@
+//! Parser and printer of the scenario language.
+//!
+//! The parser is line-oriented and uses recursive descent. Each line is parsed independently and
+//! yields at most one syntax error, with its position and the expected input. References between
+//! lines are validated afterwards. The printer consists of `Display` implementations, whose output
+//! parses back to an equivalent value.
+//!
+//! This file contains the entry points and the cluster settings. Each submodule parses and prints
+//! one construct.
+
+mod action;
+mod attack;
+mod client;
+mod expect;
+mod fault;
+mod option;
+mod step;
+mod value;
+
+use std::borrow::Cow;
+use std::fmt::{self, Display, Formatter};
+
+use action::{action, endpoints, link_change, server};
+use client::client;
+use expect::expectation;
+use option::{heartbeat, members, option, rule, server_override};
+use raftworks_core::{ServerId, Term};
+pub(super) use raftworks_sim::notation::Quoted;
+use raftworks_sim::notation::{DisplayMicros, Percent};
+use raftworks_sim::settings::MAX_SERVERS;
+use raftworks_sim::world::InitialLink;
+use raftworks_sim::{Action, ClusterSettings, InitialLog, Setting};
+use step::step;
+use value::{delay_distribution, number, percentage, quoted_text, span, time};
+
+pub use self::value::parse_time;
+use super::Scenario;
+use super::error::ParseError;
+use super::expected_input::{Expected, InputLimit, SyntaxElement};
+use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
+use super::lexer::TokenCursor;
+use super::validate::{Reference, ReferenceKind, validate};
+use crate::syntax_tree::RunAction;
+
+/// Maximum size of the input text, in bytes.
+pub const MAX_TEXT_BYTES: usize = 64 * 1024;
+const MAX_STEPS: usize = 2_000;
+const MAX_EXPECTATIONS: usize = 200;
+const MAX_CLIENTS: usize = 32;
+const MAX_LOG_ENTRIES: usize = 1_000;
+
+type Parsed<T> = Result<T, ParseError>;
+
+/// Maximum number of errors reported for one input.
+const MAX_ERRORS: usize = 100;
+
+impl Scenario {
+    /// Parses a scenario.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first error found. Use [`Scenario::check`] to get all of them.
+    pub fn parse(text: &str) -> Parsed<Scenario> {
+        let (scenario, errors) = parse(text, 1);
+        match errors.into_iter().next() {
+            Some(error) => Err(error),
+            None => Ok(scenario),
+        }
+    }
+
+    /// Returns up to 100 errors in `text`, ordered by position, with at most one syntax error per
+    /// line. The result is empty if the scenario is valid.
+    pub fn check(text: &str) -> Vec<ParseError> {
+        parse(text, MAX_ERRORS).1
+    }
+}
+
+/// Parses as much of `text` as possible, stopping after `max_errors` errors.
+fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
+    let mut scenario = Scenario::default();
+    if let Err(error) = check_size(text) {
+        return (scenario, vec![error]);
+    }
+    let mut seen: Vec<&str> = Vec::new();
+    let mut references = Vec::new();
+    let mut errors = Vec::new();
+    let mut unparsed = Vec::new();
+    for (text, number) in lines(text).zip(1_u32..) {
+        let line = TokenCursor::new(number, text).and_then(|mut line| {
+            if !line.is_at_end() {
+                check_unique(&line, &mut seen)?;
+                statement(&mut scenario, &mut line)?;
+                line.require_end()?;
+            }
+            Ok(line)
+        });
+        match line {
+            Ok(line) => references.extend(line.into_references()),
+            Err(error) => {
+                errors.push(error);
+                unparsed.extend(text.split_whitespace().next());
+                references.extend(recover_name(number, text));
+            }
+        }
+        if errors.len() >= max_errors {
+            return (scenario, errors);
+        }
+    }
+    errors.extend(validate(&scenario, &references, &unparsed));
+    errors.truncate(max_errors);
+    errors.sort_by_key(|error| (error.line, error.column));
+    (scenario, errors)
+}
+
+/// Splits `text` into lines, ignoring a leading byte order mark.
+pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
+    text.strip_prefix('\u{feff}').unwrap_or(text).lines()
+}
+
+/// Recovers the name defined by a line that failed to parse, so that its uses do not cause further
+/// errors.
+fn recover_name(line: u32, text: &str) -> Option<Reference> {
+    let mut words = text.split_whitespace().skip_while(|word| *word != "as");
+    words.nth(1).map(|name| Reference {
+        line,
+        column: 1,
+        found: name.to_owned(),
+        kind: ReferenceKind::NewName,
+    })
+}
+
+/// Parses a single line in isolation. Returns a scenario with only that statement, and the line's
+/// tokens.
+pub(super) fn parse_line(text: &str) -> Parsed<(Scenario, TokenCursor<'_>)> {
+    let mut scenario = Scenario::default();
+    let mut line = TokenCursor::new(1, text)?;
+    if !line.is_at_end() {
+        statement(&mut scenario, &mut line)?;
+    }
+    Ok((scenario, line))
+}
+
+/// Returns the keywords that may follow the partial line `text`.
+pub(super) fn completions_after(text: &str) -> Vec<Cow<'static, str>> {
+    let Ok(mut line) = TokenCursor::new(1, text) else {
+        return Vec::new();
+    };
+    if line.comment().is_some() {
+        return Vec::new();
+    }
+    // Errors are irrelevant here. Parsing only serves to collect the completions.
+    let _ = statement(&mut Scenario::default(), &mut line);
+    line.into_completions()
+}
+
+/// Parses a single action, such as `crash leader`.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not exactly one action.
+pub fn parse_action(text: &str) -> Parsed<Action> {
+    check_size(text)?;
+    let mut line = TokenCursor::new(1, text)?;
+    let action = action(&mut line)?;
+    line.require_end()?;
+    Ok(action)
+}
+
+/// Parses a recorded user action with its event index and time, such as `812 at 1204511us crash 3`.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not in that form.
+pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
+    check_size(text)?;
+    let mut line = TokenCursor::new(1, text)?;
+    let number = line.require(SyntaxElement::EventNumber, |word| word.parse().ok())?;
+    line.require_word("at")?;
+    let time = time(&mut line)?;
+    let action = action(&mut line)?;
+    line.require_end()?;
+    Ok(RunAction {
+        number,
+        time,
+        action,
+    })
+}
+
+fn check_size(text: &str) -> Parsed<()> {
+    if text.len() <= MAX_TEXT_BYTES {
+        return Ok(());
+    }
+    Err(ParseError {
+        line: 1,
+        column: 1,
+        found: Some(text.len().to_string()),
+        expected: Expected::Within(InputLimit::TextBytes, MAX_TEXT_BYTES as u64),
+        suggestion: None,
+    })
+}
+
+/// Rejects a repeated setting, which would otherwise silently override the first.
+fn check_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<()> {
+    let first = line.first_word();
+    let Some(word) = UNIQUE_STATEMENTS
+        .into_iter()
+        .find(|word| Some(*word) == first)
+    else {
+        return Ok(());
+    };
+    if seen.contains(&word) {
+        return Err(line.expected(Expected::Once(word)));
+    }
+    seen.push(word);
+    Ok(())
+}
+
+fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let word = line.peek_word().unwrap_or_default();
+    if !STATEMENTS.contains(&word) {
+        return Err(line.expected_one_of(SyntaxElement::Statement, &STATEMENTS));
+    }
+    match word {
+        "at" | "when" | "then" => {
+            check_limit(InputLimit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
+            scenario.steps.push(step(line)?);
+        }
+        "expect" => {
+            let count = scenario.expectations.len();
+            check_limit(InputLimit::Expectations, count, MAX_EXPECTATIONS, line)?;
+            line.skip();
+            scenario.expectations.push(expectation(line)?);
+        }
+        setting => {
+            line.skip();
+            self::setting(setting, scenario, line)?;
+        }
+    }
+    Ok(())
+}
+
+fn check_limit(limit: InputLimit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
+    if count < max {
+        return Ok(());
+    }
+    Err(line.expected((limit, max as u64)))
+}
+
+fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let cluster = &mut scenario.cluster;
+    match word {
+        "title" => scenario.title = quoted_text(line)?,
+        "about" => scenario.description = quoted_text(line)?,
+        "show" => {
+            line.require_word("commands")?;
+            scenario.show_commands = true;
+        }
+        "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,
+        "until" => scenario.until = time(line)?,
+        "servers" => {
+            let expected = (InputLimit::Servers, MAX_SERVERS);
+            let is_valid = |n: &u64| (1..=MAX_SERVERS).contains(n);
+            cluster.servers = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
+        }
+        "election-timeout" => {
+            cluster.election_timeout = span(line)?;
+            line.record_reference(ReferenceKind::ElectionTimeout(None));
+        }
+        "heartbeat" => {
+            cluster.heartbeat_us = heartbeat(line)?;
+            line.record_reference(ReferenceKind::Heartbeat(None));
+        }
+        "latency" => cluster.link.latency = delay_distribution(line)?,
+        "loss" => cluster.link.loss_ppm = percentage(line)?,
+        "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
+        "disk" => cluster.disk = delay_distribution(line)?,
+        "application" => {
+            let names = raftworks_sim::settings::APPLICATIONS.map(|name| (name, name));
+            cluster.application = Some(line.require_one_of(SyntaxElement::Application, &names)?);
+        }
+        "client" => {
+            check_limit(
+                InputLimit::Clients,
+                cluster.clients.len(),
+                MAX_CLIENTS,
+                line,
+            )?;
+            cluster.clients.push(client(line)?);
+        }
+        "log" => initial_log(cluster, line)?,
+        "members" => cluster.members = Some(members(line)?),
+        "option" => {
+            let setting = option(line)?;
+            cluster.set(setting);
+        }
+        "server" => {
+            let setting = server_override(line)?;
+            cluster.set(setting);
+        }
+        "rule" => {
+            let rule = rule(line)?;
+            line.require_word("off")?;
+            cluster.options.rules.set_enabled(rule, false);
+        }
+        _ => initial_link(&mut scenario.links, line)?,
+    }
+    Ok(())
+}
+
+/// Runs `parse`. If it rejects the value by returning `None`, reports `expected` at the value's
+/// start.
+fn checked<'a, T>(
+    line: &mut TokenCursor<'a>,
+    expected: impl Into<Expected>,
+    parse: impl FnOnce(&mut TokenCursor<'a>) -> Parsed<Option<T>>,
+) -> Parsed<T> {
+    let at = line.clone();
+    parse(line)?.ok_or_else(|| at.expected(expected))
+}
+
+fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let seen: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
+    let server = checked(line, SyntaxElement::ServerWithoutLog, |line| {
+        Ok(Some(server(line)?).filter(|id| !seen.contains(id)))
+    })?;
+    line.require_symbol(":")?;
+    let terms = terms(line)?;
+    let term = if line.take_word("term") {
+        Some(Term(number(line, SyntaxElement::TermNumber)?))
+    } else {
+        None
+    };
+    cluster.logs.push(InitialLog {
+        server,
+        terms,
+        term,
+    });
+    Ok(())
+}
+
+fn initial_link(links: &mut Vec<InitialLink>, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let (from, to, both) = endpoints(line)?;
+    let change = link_change(line)?;
+    if both {
+        links.push(InitialLink {
+            from: to.clone(),
+            to: from.clone(),
+            change,
+        });
+    }
+    links.push(InitialLink { from, to, change });
+    Ok(())
+}
+
+/// Parses the terms of a log: a non-decreasing sequence of positive integers.
+fn terms(line: &mut TokenCursor<'_>) -> Parsed<Vec<Term>> {
+    let mut terms: Vec<Term> = Vec::new();
+    while let Some(word) = line.peek_word()
+        && !matches!(word, "term" | "by" | "at" | "from")
+    {
+        check_limit(InputLimit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
+        let min_term = terms.last().map_or(1, |term| term.0);
+        let term = line.require((InputLimit::Term, min_term), |word| {
+            word.parse()
+                .ok()
+                .filter(|&n: &u64| (min_term..1 << 32).contains(&n))
+        })?;
+        terms.push(Term(term));
+    }
+    Ok(terms)
+}
+
+impl Display for Scenario {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        writeln!(f, "title {}", Quoted(&self.title))?;
+        writeln!(f, "about {}", Quoted(&self.description))?;
+        if self.show_commands {
+            writeln!(f, "show commands")?;
+        }
+        writeln!(f, "seed {}", self.seed)?;
+        writeln!(f, "until {}", DisplayMicros(self.until.0))?;
+        write_cluster(f, &self.cluster)?;
+        for link in &self.links {
+            writeln!(f, "link {} -> {} {}", link.from, link.to, link.change)?;
+        }
+        for step in &self.steps {
+            writeln!(f, "{step}")?;
+        }
+        for expectation in &self.expectations {
+            writeln!(f, "{expectation}")?;
+        }
+        Ok(())
+    }
+}
+
+fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
+    writeln!(f, "servers {}", cluster.servers)?;
+    writeln!(f, "election-timeout {}", cluster.election_timeout)?;
+    writeln!(f, "heartbeat {}", DisplayMicros(cluster.heartbeat_us))?;
+    writeln!(f, "latency {}", cluster.link.latency)?;
+    writeln!(f, "loss {}", Percent(cluster.link.loss_ppm))?;
+    writeln!(f, "duplicate {}", Percent(cluster.link.duplicate_ppm))?;
+    writeln!(f, "disk {}", cluster.disk)?;
+    if let Some(members) = &cluster.members {
+        writeln!(f, "members {members}")?;
+    }
+    for setting in cluster.changed_options() {
+        match setting {
+            Setting::Rule(..) | Setting::Override(..) => writeln!(f, "{setting}")?,
+            _ => writeln!(f, "option {setting}")?,
+        }
+    }
+    if let Some(name) = cluster.application {
+        writeln!(f, "application {name}")?;
+    }
+    for client in &cluster.clients {
+        writeln!(f, "client {client}")?;
+    }
+    for log in &cluster.logs {
+        write!(f, "log {}:", log.server)?;
+        log.terms.iter().try_for_each(|term| write!(f, " {term}"))?;
+        match log.term {
+            Some(term) => writeln!(f, " term {term}")?,
+            None => writeln!(f)?,
+        }
+    }
+    Ok(())
+}

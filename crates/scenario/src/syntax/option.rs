@@ -1,0 +1,213 @@
+//! Parses and prints the parts of a scenario file that configure Raft: the cluster's members
+//! (`1 2 3 learners 4`), options for all servers, and options for a single server
+//! (`3 campaign off`).
+
+use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
+use raftworks_sim::notation::LIMIT_KEYWORDS;
+use raftworks_sim::settings::MAX_SERVERS;
+use raftworks_sim::{MemberSettings, PROTECTIONS, Rule, ServerOverride, Setting};
+
+use super::action::server;
+use super::value::{number, percentage, positive_time_us, span, time};
+use super::{Parsed, checked};
+use crate::expected_input::{Expected, InputLimit, SyntaxElement};
+use crate::keywords::{OPTIONS, OVERRIDES};
+use crate::lexer::TokenCursor;
+use crate::validate::ReferenceKind;
+
+/// Parses a configuration, such as `1 2 3 learners 4 quorums 2 2`.
+pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
+    let at = line.clone();
+    let mut members = MemberSettings {
+        voters: servers(line)?,
+        ..MemberSettings::default()
+    };
+    if line.take_word("learners") {
+        members.learners = servers(line)?;
+    }
+    if line.take_word("quorums") {
+        members.quorums = Some(quorums(line)?);
+    }
+    match members.build() {
+        Ok(_) => Ok(members),
+        Err(error) => Err(at.expected(Expected::Members(error))),
+    }
+}
+
+/// Parses one or more server IDs.
+pub(super) fn servers(line: &mut TokenCursor<'_>) -> Parsed<Vec<ServerId>> {
+    let mut servers = vec![server(line)?];
+    while line
+        .peek_word()
+        .is_some_and(|word| word.starts_with(|c: char| c.is_ascii_digit()))
+    {
+        servers.push(server(line)?);
+    }
+    Ok(servers)
+}
+
+/// Parses the election and commit quorum sizes.
+pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
+    let mut size = |expected: SyntaxElement| {
+        line.require(expected, |word| {
+            let is_valid = |n: &usize| (1..=MAX_SERVERS as usize).contains(n);
+            word.parse().ok().filter(is_valid)
+        })
+    };
+    Ok(Quorums {
+        election: size(SyntaxElement::ElectionQuorum)?,
+        commit: size(SyntaxElement::CommitQuorum)?,
+    })
+}
+
+/// Parses a per-server override, such as `3 campaign off`.
+pub(super) fn server_override(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
+    let server = server(line)?;
+    let name = line.peek_word().unwrap_or_default();
+    if !OVERRIDES.contains(&name) {
+        return Err(line.expected_one_of(SyntaxElement::ServerOverride, &OVERRIDES));
+    }
+    line.skip();
+    let server_override = match name {
+        "election-timeout" => {
+            let span = span(line)?;
+            line.record_reference(ReferenceKind::ElectionTimeout(Some(server)));
+            ServerOverride::ElectionTimeout(span)
+        }
+        "heartbeat" => {
+            let us = heartbeat(line)?;
+            line.record_reference(ReferenceKind::Heartbeat(Some(server)));
+            ServerOverride::Heartbeat(us)
+        }
+        "pre-vote" => ServerOverride::PreVote(on_or_off(line)?),
+        "check-quorum" => ServerOverride::CheckQuorum(on_or_off(line)?),
+        "stickiness" => ServerOverride::Stickiness(on_or_off(line)?),
+        "apply" => ServerOverride::Apply(time(line)?.0),
+        "load" => ServerOverride::Load(time(line)?.0),
+        "rule" => {
+            let rules: Vec<(&str, CoreRule)> =
+                CoreRule::ALL.iter().map(|&r| (r.name(), r)).collect();
+            let rule = line.require_one_of(SyntaxElement::Rule, &rules)?;
+            ServerOverride::Rule(rule, on_or_off(line)?)
+        }
+        _ => ServerOverride::Campaign(on_or_off(line)?),
+    };
+    Ok(Setting::Override(server, server_override))
+}
+
+/// Parses a positive heartbeat interval and returns it in microseconds.
+pub(super) fn heartbeat(line: &mut TokenCursor<'_>) -> Parsed<u64> {
+    checked(line, SyntaxElement::HeartbeatTime, |line| {
+        Ok(Some(time(line)?.0).filter(|&us| us > 0))
+    })
+}
+
+/// Parses the argument of `switch`: an option, timer, rule or per-server override to change at run
+/// time.
+pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
+    if line.take_word("election-timeout") {
+        return Ok(Setting::ElectionTimeout(span(line)?));
+    }
+    if line.take_word("heartbeat") {
+        return Ok(Setting::Heartbeat(time(line)?.0));
+    }
+    if line.take_word("server") {
+        return server_override(line);
+    }
+    if line.take_word("rule") {
+        let rule = rule(line)?;
+        return Ok(Setting::Rule(rule, on_or_off(line)?));
+    }
+    option(line)
+}
+
+/// Parses the name of a rule.
+pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
+    let rules: Vec<(&str, Rule)> = Rule::all().iter().map(|&r| (r.name(), r)).collect();
+    line.require_one_of(SyntaxElement::Rule, &rules)
+}
+
+/// Parses an option and its value.
+pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
+    let name = line.peek_word().unwrap_or_default();
+    if !OPTIONS.contains(&name) {
+        return Err(line.expected_one_of(SyntaxElement::Option, &OPTIONS));
+    }
+    line.skip();
+    Ok(match name {
+        "pre-vote" => Setting::PreVote(on_or_off(line)?),
+        "check-quorum" => Setting::CheckQuorum(on_or_off(line)?),
+        "stickiness" => Setting::Stickiness(on_or_off(line)?),
+        "catch-up" => Setting::CatchUp(on_or_off(line)?),
+        "lease" => lease(line)?,
+        "backoff" => Setting::Backoff(backoff(line)?),
+        "batch" => Setting::Batch(count(line, InputLimit::Batch, 10_000)?),
+        "window" => {
+            let messages = count(line, InputLimit::Window, 1_000)?;
+            Setting::Window(messages as u32)
+        }
+        "snapshots" if line.take_word("off") => Setting::Snapshots(None),
+        "snapshots" => {
+            let every = count(line, InputLimit::Snapshots, 100_000)?;
+            Setting::Snapshots(Some(every))
+        }
+        "trailing" => Setting::Trailing(number(line, SyntaxElement::EntryCount)?),
+        "chunk" => Setting::Chunk(count(line, InputLimit::Chunk, 65_536)?),
+        "read-timeout" => Setting::ReadTimeout(positive_time_us(line)?),
+        "apply" => Setting::Apply(time(line)?.0),
+        "load" => Setting::Load(time(line)?.0),
+        "poll-delay" => Setting::PollDelay(time(line)?.0),
+        "api-fuzzing" => Setting::ApiFuzzing(on_or_off(line)?),
+        "limit" => {
+            let limit = line.require_one_of(SyntaxElement::LimitName, &LIMIT_KEYWORDS)?;
+            let is_valid = |n: &u64| (1..1 << 32).contains(n);
+            let max = line.require(SyntaxElement::Maximum, |word| {
+                word.parse().ok().filter(is_valid)
+            })?;
+            Setting::Limit(limit, max)
+        }
+        _ => {
+            let words = PROTECTIONS.map(|it| (it.name(), it));
+            Setting::Protection(line.require_one_of(SyntaxElement::Protection, &words)?)
+        }
+    })
+}
+
+fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
+    line.require_one_of(SyntaxElement::OnOrOff, &[("on", true), ("off", false)])
+}
+
+fn count(line: &mut TokenCursor<'_>, limit: InputLimit, max: u64) -> Parsed<u64> {
+    let is_valid = |n: &u64| (1..=max).contains(n);
+    line.require((limit, max), |word| word.parse().ok().filter(is_valid))
+}
+
+fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
+    let words = [("drift", true), ("off", false)];
+    if line.require_one_of(SyntaxElement::Lease, &words)? {
+        return Ok(Setting::Lease(Some(percentage(line)?)));
+    }
+    Ok(Setting::Lease(None))
+}
+
+fn backoff(line: &mut TokenCursor<'_>) -> Parsed<Backoff> {
+    const WORDS: [(&str, u8); 4] = [
+        ("redraw", 0),
+        ("exponential", 1),
+        ("candidates", 2),
+        ("both", 3),
+    ];
+    let kind = line.require_one_of(SyntaxElement::Backoff, &WORDS)?;
+    if kind < 2 {
+        return Ok([Backoff::Redraw, Backoff::Exponential][usize::from(kind)]);
+    }
+    let range = checked(line, SyntaxElement::PositiveTimeRange, |line| {
+        Ok(Some(span(line)?).filter(|range| range.min_us > 0))
+    })?;
+    let (min_us, max_us) = (range.min_us, range.max_us);
+    Ok(if kind == 2 {
+        Backoff::CandidateRange { min_us, max_us }
+    } else {
+        Backoff::Both { min_us, max_us }
+    })
+}

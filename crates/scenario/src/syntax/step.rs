@@ -1,0 +1,319 @@
+//! Parses and prints steps: the lines that start with `at`, `when` or `then`.
+
+use std::fmt::{self, Display, Formatter};
+use std::sync::Arc;
+
+use raftworks_core::Index;
+use raftworks_sim::ClientId;
+use raftworks_sim::notation::{DisplayMicros, Quoted, VERBS, keyword_for};
+
+use super::Parsed;
+use super::action::{action, selector};
+use super::value::{is_name, number, positive_time_us, quoted_text, time};
+use crate::expected_input::SyntaxElement;
+use crate::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS};
+use crate::lexer::TokenCursor;
+use crate::validate::ReferenceKind;
+use crate::{
+    Bet, CaptionTopic, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger, TriggerKind,
+};
+
+const MIN_CHOICES: usize = 2;
+const MAX_CHOICES: usize = 5;
+const MAX_OUTLINES: usize = 2;
+
+pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
+    let then = line.take_word("then");
+    let when = if line.take_word("at") {
+        let from = time(line)?;
+        if line.take_word("every") {
+            let every_us = positive_time_us(line)?;
+            line.record_reference(ReferenceKind::Every(every_us));
+            Schedule::Every { from, every_us }
+        } else {
+            Schedule::At(from)
+        }
+    } else if line.take_word("when") {
+        Schedule::On(trigger(line, false)?)
+    } else {
+        Schedule::Now
+    };
+    let delay_us = if line.take_word("after") {
+        time(line)?.0
+    } else {
+        0
+    };
+    Ok(ScenarioStep {
+        line: line.number(),
+        then,
+        when,
+        delay_us,
+        directive: directive(line)?,
+    })
+}
+
+/// Parses a trigger. If `counted` is true, the event name may be plural, as in `2 elections`.
+pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigger> {
+    let plural = line.peek_word().unwrap_or_default();
+    let is_plural_of = |word: &str| match word.strip_suffix('y') {
+        Some(stem) => plural.strip_suffix("ies") == Some(stem),
+        None => plural.strip_suffix('s') == Some(word),
+    };
+    let mut known = TRIGGERS.iter().filter(|_| counted);
+    let mut kind = match known.find(|(word, _)| is_plural_of(word)) {
+        Some((_, kind)) => {
+            line.skip();
+            *kind
+        }
+        None => line.require_one_of(SyntaxElement::Trigger, &TRIGGERS)?,
+    };
+    if let TriggerKind::Commit(index) | TriggerKind::Apply(index) = &mut kind
+        && line
+            .peek_word()
+            .is_some_and(|word| word.parse::<u64>().is_ok())
+    {
+        *index = Index(number(line, SyntaxElement::Index)?);
+    }
+    if let TriggerKind::Reply(reply) = &mut kind {
+        *reply = line.take_one_of(&REPLIES);
+    }
+    let at = if line.take_word("by") {
+        Some(selector(line)?)
+    } else {
+        None
+    };
+    let client = if kind.concerns_clients() && line.take_word("for") {
+        line.require_word("client")?;
+        Some(client(line)?)
+    } else {
+        None
+    };
+    Ok(Trigger { kind, at, client })
+}
+
+/// Parses a client ID. Client 0 is the user.
+fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientId> {
+    let number = line.require(SyntaxElement::ClientNumber, |word| word.parse().ok())?;
+    line.record_reference(ReferenceKind::Client(ClientId(number)));
+    Ok(ClientId(number))
+}
+
+fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
+    match line.peek_word() {
+        Some("say") => {
+            line.skip();
+            caption(line)
+        }
+        Some("ask") => {
+            line.skip();
+            Ok(Directive::Ask(Arc::new(question(line)?)))
+        }
+        Some("takeaway") => {
+            line.skip();
+            Ok(Directive::Takeaway(Arc::from(quoted_text(line)?)))
+        }
+        Some("invite") => {
+            line.skip();
+            Ok(Directive::Invite(action(line)?))
+        }
+        Some("name") => {
+            line.skip();
+            let target = selector(line)?;
+            line.require_word("as")?;
+            let name = line.require(SyntaxElement::NewName, |word| {
+                is_name(word).then(|| word.to_owned())
+            })?;
+            line.record_reference(ReferenceKind::NewName);
+            Ok(Directive::Name { target, name })
+        }
+        Some(verb) if VERBS.contains(&verb) => Ok(Directive::Act(action(line)?)),
+        _ => {
+            let known = [&DIRECTIVES[..], &VERBS[..]].concat();
+            Err(line.expected_one_of(SyntaxElement::Directive, &known))
+        }
+    }
+}
+
+/// Parses the text and the optional clauses that follow `say`.
+fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
+    let text = Arc::from(quoted_text(line)?);
+    let about = about(line)?;
+    let mut outlines = Vec::new();
+    while outlines.len() < MAX_OUTLINES && line.take_word("outline") {
+        outlines.push(selector(line)?);
+    }
+    let bet = line.take_word("bet").then(|| bet(line)).transpose()?;
+    Ok(Directive::Say {
+        text,
+        about,
+        outlines,
+        bet: bet.map(Arc::new),
+    })
+}
+
+/// Parses the clauses that follow `bet`.
+fn bet(line: &mut TokenCursor<'_>) -> Parsed<Bet> {
+    let winners = selector(line)?;
+    let among = line
+        .take_word("among")
+        .then(|| selector(line))
+        .transpose()?;
+    let explanation = line.take_word("because").then(|| quoted_text(line));
+    Ok(Bet {
+        winners,
+        among,
+        explanation: explanation.transpose()?,
+    })
+}
+
+/// Parses an optional `about <topic>` clause.
+fn about(line: &mut TokenCursor<'_>) -> Parsed<Option<CaptionTopic>> {
+    if !line.take_word("about") {
+        return Ok(None);
+    }
+    line.require_one_of(SyntaxElement::Topic, &TOPICS).map(Some)
+}
+
+/// Parses a question, its choices and the explanation of the correct one.
+fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
+    let text = Arc::from(quoted_text(line)?);
+    let topic = about(line)?;
+    let mut choices = Vec::new();
+    let mut correct = None;
+    while choices.len() < MAX_CHOICES {
+        let enough = choices.len() >= MIN_CHOICES;
+        if enough && line.peek_word() == Some("because") {
+            break;
+        }
+        let is_correct = match correct {
+            None => line.require_one_of(
+                SyntaxElement::RightOrWrong,
+                &[("right", true), ("wrong", false)],
+            )?,
+            Some(_) if enough => {
+                line.suggest(["because"]);
+                line.require_one_of(SyntaxElement::Explanation, &[("wrong", false)])?
+            }
+            Some(_) => line.require_one_of(SyntaxElement::WrongChoice, &[("wrong", false)])?,
+        };
+        if is_correct {
+            correct = Some(choices.len());
+        }
+        choices.push(quoted_text(line)?);
+    }
+    let correct = correct.ok_or_else(|| line.expected(SyntaxElement::RightChoice))?;
+    line.require_word("because")?;
+    Ok(QuizQuestion {
+        text,
+        topic,
+        choices,
+        correct_index: correct,
+        explanation: quoted_text(line)?,
+    })
+}
+
+impl Display for Trigger {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (base, index) = match self.kind {
+            TriggerKind::Commit(index) => (TriggerKind::Commit(Index(0)), index),
+            TriggerKind::Apply(index) => (TriggerKind::Apply(Index(0)), index),
+            TriggerKind::Reply(_) => (TriggerKind::Reply(None), Index(0)),
+            other => (other, Index(0)),
+        };
+        f.write_str(keyword_for(&TRIGGERS, &base))?;
+        if index > Index(0) {
+            write!(f, " {index}")?;
+        }
+        if let TriggerKind::Reply(Some(reply)) = self.kind {
+            write!(f, " {}", keyword_for(&REPLIES, &reply))?;
+        }
+        if let Some(at) = &self.at {
+            write!(f, " by {at}")?;
+        }
+        match self.client {
+            Some(client) => write!(f, " for client {}", client.0),
+            None => Ok(()),
+        }
+    }
+}
+
+impl Display for ScenarioStep {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        // A step must start with `at`, `when` or `then`, so an immediate step always needs `then`.
+        if self.then || self.when == Schedule::Now {
+            f.write_str("then ")?;
+        }
+        match &self.when {
+            Schedule::At(time) => write!(f, "at {} ", DisplayMicros(time.0))?,
+            Schedule::Every { from, every_us } => {
+                write!(
+                    f,
+                    "at {} every {} ",
+                    DisplayMicros(from.0),
+                    DisplayMicros(*every_us)
+                )?;
+            }
+            Schedule::On(trigger) => write!(f, "when {trigger} ")?,
+            Schedule::Now => {}
+        }
+        if self.delay_us > 0 {
+            write!(f, "after {} ", DisplayMicros(self.delay_us))?;
+        }
+        match &self.directive {
+            Directive::Act(action) => action.fmt(f),
+            Directive::Invite(action) => write!(f, "invite {action}"),
+            Directive::Say {
+                text,
+                about,
+                outlines,
+                bet,
+            } => {
+                write!(f, "say {}", Quoted(text))?;
+                write_topic(f, *about)?;
+                for group in outlines {
+                    write!(f, " outline {group}")?;
+                }
+                bet.iter().try_for_each(|bet| write!(f, " {bet}"))
+            }
+            Directive::Ask(question) => question.fmt(f),
+            Directive::Takeaway(text) => write!(f, "takeaway {}", Quoted(text)),
+            Directive::Name { target, name } => write!(f, "name {target} as {name}"),
+        }
+    }
+}
+
+fn write_topic(f: &mut Formatter<'_>, topic: Option<CaptionTopic>) -> fmt::Result {
+    let word = topic.map(|topic| keyword_for(&TOPICS, &topic));
+    word.iter().try_for_each(|word| write!(f, " about {word}"))
+}
+
+/// Formats the bet as `bet … among … because "…"`.
+impl Display for Bet {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "bet {}", self.winners)?;
+        if let Some(among) = &self.among {
+            write!(f, " among {among}")?;
+        }
+        match &self.explanation {
+            Some(explanation) => write!(f, " because {}", Quoted(explanation)),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Formats the question as `ask "…" wrong "…" right "…" because "…"`.
+impl Display for QuizQuestion {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "ask {}", Quoted(&self.text))?;
+        write_topic(f, self.topic)?;
+        for (index, choice) in self.choices.iter().enumerate() {
+            let word = if index == self.correct_index {
+                "right"
+            } else {
+                "wrong"
+            };
+            write!(f, " {word} {}", Quoted(choice))?;
+        }
+        write!(f, " because {}", Quoted(&self.explanation))
+    }
+}

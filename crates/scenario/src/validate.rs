@@ -1,0 +1,222 @@
+//! Finds the errors in a parsed scenario that cannot be detected from one line alone.
+//!
+//! Checks that names are defined, that servers and clients exist, that heartbeats are shorter than
+//! election timeouts, that repeated attacks are bounded, and that expectation deadlines are within
+//! the run.
+
+use raftworks_core::{ServerId, Time};
+use raftworks_sim::notation::SELECTORS;
+use raftworks_sim::settings::MAX_SERVERS;
+use raftworks_sim::{Action, Attack, ClientId, Selector};
+
+use super::error::{ParseError, nearest, shorten};
+use super::expected_input::{Expected, InputLimit, SyntaxElement};
+use super::{Directive, Scenario, Schedule};
+
+/// Maximum number of messages per millisecond that a repeating attack may send.
+const MAX_MESSAGES_PER_MS: u64 = 100;
+
+/// A token whose validity depends on other lines.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Reference {
+    pub(super) line: u32,
+    pub(super) column: u32,
+    /// Source text of the token.
+    pub(super) found: String,
+    pub(super) kind: ReferenceKind,
+}
+
+/// The meaning of a [`Reference`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum ReferenceKind {
+    /// A use of a name for a group of servers.
+    Name,
+    /// The definition of such a name.
+    NewName,
+    /// A server ID.
+    Server(ServerId),
+    /// A client ID.
+    Client(ClientId),
+    /// The interval of a repeating step, in microseconds.
+    Every(u64),
+    /// The deadline of an expectation.
+    Deadline(Time),
+    /// The heartbeat interval of one server, or of all servers if `None`.
+    Heartbeat(Option<ServerId>),
+    /// The election timeout of one server, or of all servers if `None`.
+    ElectionTimeout(Option<ServerId>),
+}
+
+/// Returns an error for each invalid reference.
+///
+/// `unparsed` lists the first words of the lines that failed to parse. Checks that depend on those
+/// lines are skipped.
+pub(super) fn validate(
+    scenario: &Scenario,
+    references: &[Reference],
+    unparsed: &[&str],
+) -> impl Iterator<Item = ParseError> {
+    let names = references
+        .iter()
+        .filter(|m| m.kind == ReferenceKind::NewName);
+    let names: Vec<&str> = names.map(|reference| reference.found.as_str()).collect();
+    let last_timer = |server: Option<ServerId>| {
+        let server = [
+            ReferenceKind::Heartbeat(server),
+            ReferenceKind::ElectionTimeout(server),
+        ];
+        references.iter().rfind(|m| server.contains(&m.kind))
+    };
+    let parsed = |words: &[&str]| !words.iter().any(|word| unparsed.contains(word));
+    references.iter().filter_map(move |reference| {
+        let mismatch = match reference.kind {
+            ReferenceKind::Name => check_name(reference, &names),
+            ReferenceKind::Server(id) if parsed(&["servers"]) => {
+                check_server(reference.line, id, scenario)
+            }
+            ReferenceKind::Client(id) if parsed(&["client"]) => check_client(id, scenario),
+            ReferenceKind::Every(every_us) if parsed(&["servers"]) => {
+                check_attack_rate(reference.line, every_us, scenario)
+            }
+            ReferenceKind::Deadline(time) if parsed(&["until"]) => check_deadline(time, scenario),
+            ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server)
+                if parsed(&["heartbeat", "election-timeout"]) =>
+            {
+                let is_last = last_timer(server) == Some(reference);
+                let mismatch = || check_timers(reference, server, scenario);
+                is_last.then(mismatch).flatten()
+            }
+            _ => None,
+        };
+        let (expected, nearest) = mismatch?;
+        Some(ParseError {
+            line: reference.line,
+            column: reference.column,
+            found: Some(shorten(&reference.found)),
+            expected,
+            suggestion: nearest,
+        })
+    })
+}
+
+/// The expected input and a suggested correction, or `None` if the reference is valid.
+type Mismatch = Option<(Expected, Option<String>)>;
+
+fn check_name(reference: &Reference, names: &[&str]) -> Mismatch {
+    if names.contains(&reference.found.as_str()) {
+        return None;
+    }
+    let selectors = SELECTORS.iter().map(|&(word, _)| word);
+    let known: Vec<&str> = names.iter().copied().chain(selectors).collect();
+    let nearest = nearest(&reference.found, &known);
+    Some((SyntaxElement::NamedServers.into(), nearest))
+}
+
+/// Checks that a server exists. Steps and expectations may also name one that is added later.
+fn check_server(line: u32, id: ServerId, scenario: &Scenario) -> Mismatch {
+    let mut servers = scenario.cluster.servers;
+    let steps = scenario.steps.iter().map(|step| step.line);
+    let mut lines = steps.chain(scenario.expectations.iter().map(|it| it.line));
+    if id.0 > servers && lines.any(|other| other == line) {
+        servers = max_servers(scenario);
+    }
+    (id.0 > servers).then(|| ((InputLimit::Server, servers).into(), None))
+}
+
+/// Returns an upper bound on the number of servers, including those that steps add.
+fn max_servers(scenario: &Scenario) -> u64 {
+    let (mut servers, mut repeats) = (scenario.cluster.servers, false);
+    for step in &scenario.steps {
+        // A step that follows a repeating one with `then` repeats too.
+        repeats = matches!(step.when, Schedule::Every { .. }) || (repeats && step.then);
+        if step.directive.action() == Some(&Action::AddServer) {
+            servers = if repeats { MAX_SERVERS } else { servers + 1 };
+        }
+    }
+    servers.min(MAX_SERVERS)
+}
+
+fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
+    let clients = scenario.cluster.clients.len() as u64;
+    (u64::from(id.0) > clients).then(|| ((InputLimit::Client, clients).into(), None))
+}
+
+/// Rejects a repeating attack that would send enough messages to exhaust memory.
+fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Mismatch {
+    let step = scenario.steps.iter().find(|step| step.line == line)?;
+    let Some(Action::Attack(attack)) = step.directive.action() else {
+        return None;
+    };
+    let (Attack::Replay(message)
+    | Attack::Redirect { message, .. }
+    | Attack::Forge { message, .. }) = attack
+    else {
+        return None;
+    };
+    let servers = max_servers(scenario);
+    let matches = |selector| max_matches(selector, scenario, servers);
+    let messages = matches(&message.from) * matches(&message.to);
+    let min_interval_ms = messages.div_ceil(MAX_MESSAGES_PER_MS);
+    (every_us < min_interval_ms * 1_000 && messages > 1)
+        .then(|| ((InputLimit::AttackInterval, min_interval_ms).into(), None))
+}
+
+/// Returns an upper bound on the number of servers that `selector` matches, out of `servers`.
+fn max_matches(selector: &Selector, scenario: &Scenario, servers: u64) -> u64 {
+    let max = match selector {
+        Selector::Server(_)
+        | Selector::Leader
+        | Selector::Follower
+        | Selector::Newest
+        | Selector::Oldest => 1,
+        Selector::Several(all) => all
+            .iter()
+            .map(|selector| max_matches(selector, scenario, servers))
+            .sum(),
+        Selector::Named(name) => {
+            let bindings = scenario
+                .steps
+                .iter()
+                .filter_map(|step| match &step.directive {
+                    Directive::Name {
+                        target: selector,
+                        name: bound,
+                    } if bound == name => Some(selector),
+                    _ => None,
+                });
+            let sizes = bindings.map(|selector| match selector {
+                Selector::Named(_) | Selector::Several(_) => servers,
+                selector => max_matches(selector, scenario, servers),
+            });
+            sizes.max().unwrap_or(servers)
+        }
+        _ => servers,
+    };
+    max.min(servers)
+}
+
+fn check_deadline(time: Time, scenario: &Scenario) -> Mismatch {
+    let until = scenario.until;
+    (time > until).then_some((Expected::NotAfter(until), None))
+}
+
+/// Checks that the heartbeat interval is shorter than the minimum election timeout.
+///
+/// The error is reported on the later of the two lines. A per-server override is checked against
+/// the settings that the server inherits.
+fn check_timers(reference: &Reference, server: Option<ServerId>, scenario: &Scenario) -> Mismatch {
+    let cluster = &scenario.cluster;
+    let is_valid = match server.map(|id| cluster.server_config(id)) {
+        Some(config) => config.heartbeat_interval_us < config.election_timeout_min_us,
+        None => cluster.heartbeat_us < cluster.election_timeout.min_us,
+    };
+    if is_valid {
+        return None;
+    }
+    let expected = if matches!(reference.kind, ReferenceKind::Heartbeat(_)) {
+        SyntaxElement::ShortHeartbeat
+    } else {
+        SyntaxElement::LongTimeout
+    };
+    Some((expected.into(), None))
+}

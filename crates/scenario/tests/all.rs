@@ -1,0 +1,15 @@
+//! Integration tests, built as one binary so that they link once.
+
+mod chapters;
+mod document;
+mod editor_support;
+mod event_index;
+mod expectations;
+mod export;
+mod files;
+mod generate;
+mod inspection;
+mod interactive_steps;
+mod language;
+mod language_roundtrip;
+mod scenarios;

@@ -1,0 +1,119 @@
+//! Tests for exporting an interactive run as an equivalent scenario or as a Rust test.
+//!
+//! One exported test is included below, which proves that it compiles and passes.
+
+use std::sync::Arc;
+
+use raftworks_scenario::replay::export;
+use raftworks_scenario::{Run, Scenario, parse_action};
+use raftworks_sim::Time;
+
+include!("saved/run.rs.txt");
+
+const TEXT: &str = "\
+title \"Saved \\\"runs\\\"\"
+servers 3
+seed 9
+until 3s
+client pause 20ms..60ms timeout 250ms
+when leader say \"Somebody leads.\"
+at 1s crash leader
+then after 400ms restart down
+expect leader by 1s
+expect always leader from 1s to 2s
+expect converged at 3s
+";
+
+fn run() -> Run {
+    let scenario = Arc::new(Scenario::parse(TEXT).expect("a scenario"));
+    let mut run = Run::new(scenario, 12);
+    for (time_us, action) in [
+        (700_000, "cut 1 -> 2"),
+        (900_123, "write \"a key\"=7"),
+        (1_500_001, "timeout 2"),
+        (2_100_000, "heal"),
+    ] {
+        run.seek_time(Time(time_us));
+        run.act(Time(time_us), parse_action(action).expect("an action"));
+    }
+    run
+}
+
+/// Runs the scenario `text` to its end and returns the digest.
+fn digest_of(text: &str) -> String {
+    let scenario = Arc::new(Scenario::parse(text).expect("what is saved is read"));
+    let (seed, until) = (scenario.seed, scenario.until);
+    let mut run = Run::new(scenario, seed);
+    run.seek_time(until);
+    run.world().digest().to_string()
+}
+
+#[test]
+fn exported_scenario_reproduces_the_run() {
+    let mut run = run();
+    let saved = export::as_scenario(&run);
+    assert_eq!(saved.diverges_at, None, "{}", saved.text);
+    run.seek_time(Time(3_000_000));
+    assert_eq!(
+        digest_of(&saved.text),
+        run.world().digest().to_string(),
+        "{}",
+        saved.text
+    );
+    for line in [
+        "seed 12\n",
+        "at 900123us write \"a key\"=7\n",
+        "at 1500001us timeout 2\n",
+        "\nexpect leader by 1s\n",
+        "# Failed expectation: expect always leader from 1s to 2s\n",
+    ] {
+        assert!(
+            saved.text.contains(line),
+            "{line} is not in\n{}",
+            saved.text
+        );
+    }
+    assert!(!saved.text.contains("\nexpect always"), "{}", saved.text);
+}
+
+/// If the language cannot express the order of events, the exported text names the event at which
+/// it diverges.
+#[test]
+fn export_reports_where_it_diverges() {
+    let scenario = Arc::new(Scenario::parse(TEXT).expect("a scenario"));
+    let mut run = Run::new(scenario, 12);
+    // Act just after an event, at the same instant. A scenario step at that time would run before
+    // the event.
+    run.seek(300);
+    let now = run.world().now();
+    run.act(now, parse_action("crash 2").expect("an action"));
+    let saved = export::as_scenario(&run);
+    let event = saved.diverges_at.expect("it is another run");
+    assert!(event <= 300 && event > 280, "{event}");
+    assert!(saved.text.contains(&format!(
+        "# From event {event} on, this differs from the original run"
+    )));
+    Scenario::parse(&saved.text).expect("it is a scenario all the same");
+}
+
+/// The exported test must match the golden file included above.
+#[test]
+fn exported_test_matches_the_golden_file() {
+    let text = export::as_test(&run(), "2 of a kind: cut & heal!");
+    let text = format!(
+        "//! What `export::as_test` writes; `tests/export.rs` compares and includes it.\n\n{text}"
+    );
+    let text = text.replacen("//!", "//", 1);
+    expect_test::expect_file!["saved/run.rs.txt"].assert_eq(&text);
+}
+
+#[test]
+fn any_title_gives_a_valid_literal_and_test_name() {
+    let text = "title \"ends \\\"# here\"\nservers 1\nuntil 1s\n";
+    let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
+    let test = export::as_test(&Run::new(Arc::clone(&scenario), 1), "fn");
+    assert!(test.contains("fn run_fn()"), "{test}");
+    let literal = format!("let text = {:?};", scenario.to_string());
+    assert!(test.contains(&literal), "{test}");
+    assert!(export::as_test(&Run::new(scenario, 1), "\u{e4}\u{f6}").contains("fn run_saved()"));
+}
