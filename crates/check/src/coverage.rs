@@ -39,6 +39,11 @@ const DELIVERY_OUTCOMES: [&str; 12] = [
     "too-many",
 ];
 
+/// Positions in [`DELIVERY_OUTCOMES`]. The losses are in the order of [`loss_index`].
+const SENT: usize = 0;
+const DELIVERED: usize = 1;
+const FIRST_LOSS: usize = 2;
+
 const ROLES: [Role; 4] = [
     Role::Follower,
     Role::PreCandidate,
@@ -119,7 +124,7 @@ impl Coverage {
     /// Updates the counters for a completed event.
     pub(crate) fn record_event(&mut self, event: &Event) {
         for &message in &event.sent {
-            self.record_message(message, 0);
+            self.record_message(message, SENT);
         }
         for (_, note) in &event.notes {
             self.counts[DECISIONS_OFFSET + decision(note) as usize] += 1;
@@ -127,15 +132,16 @@ impl Coverage {
         for effect in &event.effects {
             self.counts[EFFECTS_OFFSET + effect_index(effect)] += 1;
         }
+        // The position of the event's label in `EVENTS`.
         let kind = match &event.kind {
             EventKind::Delivered { message, .. } => {
-                self.record_message(*message, 1);
+                self.record_message(*message, DELIVERED);
                 0
             }
             EventKind::Lost {
                 message, reason, ..
             } => {
-                self.record_message(*message, 2 + loss_index(*reason));
+                self.record_message(*message, FIRST_LOSS + loss_index(*reason));
                 1
             }
             EventKind::DeadlinePassed { .. } => 2,
@@ -157,9 +163,9 @@ impl Coverage {
     }
 
     fn record_message(&mut self, message: MessageId, outcome_index: usize) {
-        self.counts
-            [MESSAGES_OFFSET + message.kind as usize * DELIVERY_OUTCOMES.len() + outcome_index] +=
-            1;
+        debug_assert!(outcome_index < DELIVERY_OUTCOMES.len());
+        let row = MESSAGES_OFFSET + message.kind as usize * DELIVERY_OUTCOMES.len();
+        self.counts[row + outcome_index] += 1;
     }
 
     /// Counts a role change.

@@ -102,8 +102,11 @@ impl Downtime {
 
     /// Returns the start of the outage in progress, if there is one.
     pub fn unavailable_since(&self) -> Option<Time> {
-        let ongoing = self.outages.last().filter(|outage| outage.end.is_none());
-        ongoing.map(|outage| outage.start)
+        let last = self.outages.last()?;
+        if last.end.is_some() {
+            return None;
+        }
+        Some(last.start)
     }
 
     /// Returns the total downtime between `from` and `to`, in microseconds. An outage in progress
@@ -117,7 +120,10 @@ impl Downtime {
             let end = outage.end.map_or(to, |end| end.min(to));
             end.0.saturating_sub(outage.start.max(from).0)
         };
-        later.take_while(|it| it.start < to).map(overlap).sum()
+        later
+            .take_while(|outage| outage.start < to)
+            .map(overlap)
+            .sum()
     }
 
     /// Returns the last time at which a leader advanced its commit index, or the start of the run.
@@ -147,34 +153,27 @@ impl Downtime {
             EventKind::Acted { action, skipped: None, .. }
                 if !action.is_request() && *action != Action::TakeOver
         );
+        // The action may have added a server.
         if intervened {
             let servers = world.hosts().len();
             self.progress.resize(servers, LeaderProgress::default());
         }
+
         let mut epoch = 0_u64;
         for host in world.hosts() {
-            let node = host.node();
-            let state = node.term().0.wrapping_add(node.configuration_index().0);
-            epoch = epoch
-                .wrapping_mul(31)
-                .wrapping_add(state ^ u64::from(host.is_up()) << 63);
+            epoch = epoch.wrapping_mul(31).wrapping_add(quorum_state(host));
             if host.is_leader() {
                 self.observe_leader(world, host);
             }
         }
-        let is_commit = |(_, note): &(ServerId, Note)| {
-            matches!(
-                note,
-                Note::CommitAdvanced {
-                    reason: CommitReason::Majority,
-                    ..
-                }
-            )
-        };
-        if world.event().notes.iter().any(is_commit) {
+        // This comes after `observe_leader`, which needs the time of the previous commit.
+        let notes = &world.event().notes;
+        if notes.iter().any(|(_, note)| is_leader_commit(note)) {
             self.last_commit = now;
         }
-        let has_changed = std::mem::replace(&mut self.epoch, epoch) != epoch || intervened;
+
+        let has_changed = intervened || epoch != self.epoch;
+        self.epoch = epoch;
         if let Some((id, last_progress)) = self.serving {
             let leader = &world.hosts()[host_index(id)];
             self.observe_serving(world, leader, last_progress, has_changed);
@@ -184,19 +183,30 @@ impl Downtime {
         } else {
             self.leaderless_since.get_or_insert(now);
         }
-        // If the cluster has split in two, the members of one half do not speak for the other.
-        let is_sole = |leader: &ServerId| {
-            let is_rival = |host: &Host| host.id() != *leader && host.is_leader();
-            !world.hosts().iter().any(is_rival)
-                || QuorumAnalysis::new(world).authority().id() == *leader
-        };
-        let leader = self.serving.map(|(id, _)| id).filter(is_sole);
+
+        // Catching up is measured from the latest intervention or outage.
+        let leader = self.authoritative_leader(world);
         if intervened || leader.is_none() {
-            (self.catch_up_target, self.caught_up_at) = (None, None);
+            self.catch_up_target = None;
+            self.caught_up_at = None;
         }
         if let Some(leader) = leader {
-            self.observe_catch_up(world, &world.hosts()[host_index(leader)]);
+            self.observe_catch_up(world, leader);
         }
+    }
+
+    /// Returns the serving leader, if it speaks for the whole cluster.
+    fn authoritative_leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
+        let (id, _) = self.serving?;
+        // If the cluster has split in two, the members of one half do not speak for the other.
+        let has_rival = world
+            .hosts()
+            .iter()
+            .any(|host| host.id() != id && host.is_leader());
+        if has_rival && QuorumAnalysis::new(world).authority().id() != id {
+            return None;
+        }
+        Some(&world.hosts()[host_index(id)])
     }
 
     /// Starts an outage if the serving `leader` has stopped. `has_changed` says whether the event
@@ -208,7 +218,9 @@ impl Downtime {
         last_progress: Time,
         has_changed: bool,
     ) {
-        let (now, config) = (world.now(), leader.node().config());
+        let now = world.now();
+        let config = leader.node().config();
+        // A leader that has only just received work gets a full timeout to commit it.
         let waiting_since = last_progress.max(self.busy_since);
         if now > waiting_since.after_us(config.election_timeout_max_us) {
             return self.start_outage(last_progress, applied(leader));
@@ -223,15 +235,20 @@ impl Downtime {
         }
         if !is_open_for_writes(leader) || (has_changed && !is_able(world, leader)) {
             // A crash can remove entries from the leader's log that its followers still have.
-            let last = leader.is_leader().then(|| leader.node().log().last().index);
+            let last = if leader.is_leader() {
+                leader.node().log().last().index
+            } else {
+                Index(u64::MAX)
+            };
             let term = self.progress[host_index(leader.id())].term;
-            self.start_outage(now, (term, last.unwrap_or(Index(u64::MAX))));
+            self.start_outage(now, (term, last));
         }
     }
 
     /// Records the progress that `leader` has made since the previous event.
     fn observe_leader(&mut self, world: &World, leader: &Host) {
-        let (now, node) = (world.now(), leader.node());
+        let now = world.now();
+        let node = leader.node();
         let last = node.log().last();
         let has_work = last.term == node.term() && last.index > node.last_applied();
         let new = LeaderProgress {
@@ -245,33 +262,40 @@ impl Downtime {
         if old.is_idle && !new.is_idle && self.serving.is_some_and(|(id, _)| id == leader.id()) {
             self.busy_since = now;
         }
+
+        // Only an entry of the leader's own term shows that it can commit (§5.4.2).
         let has_applied = (new.term, new.applied) > (old.term, old.applied);
         let has_committed = (new.term, new.committed) > (old.term, old.committed)
             && node.log().term_at(new.committed) == Some(new.term);
         let has_progressed = has_committed
             || (has_applied && applied(leader).0 == new.term)
             || (new.is_idle && new.term == old.term && new.round > old.round);
+
+        if let Some((serving, _)) = self.serving {
+            // After a forced reconfiguration, two leaders can complete writes at the same time.
+            if has_progressed && (serving == leader.id() || is_able(world, leader)) {
+                self.serving = Some((leader.id(), now));
+            }
+            return;
+        }
+        if has_progressed && is_able(world, leader) {
+            return self.end_outage(leader.id(), now);
+        }
+
+        // A write has completed during this outage, but a new one would not.
+        let completed_new_write = has_applied && applied(leader) > self.last_submitted;
         let heartbeat_us = node.config().heartbeat_interval_us;
         let is_old = |since: Time| now > since.after_us(heartbeat_us);
         let is_late_commit = has_committed && self.unavailable_since().is_some_and(is_old);
-        match &mut self.serving {
-            Some((id, since)) if has_progressed && *id == leader.id() => *since = now,
-            // After a forced reconfiguration, two leaders can complete writes at the same time.
-            Some(serving) if has_progressed && is_able(world, leader) => {
-                *serving = (leader.id(), now);
-            }
-            None if has_progressed && is_able(world, leader) => self.end_outage(leader.id(), now),
-            // A write from this outage has completed, but a new one would not.
-            None if has_applied && applied(leader) > self.last_submitted => {
-                self.restart_outage(leader, now);
-            }
-            None if is_late_commit => self.restart_outage(leader, now),
-            _ => {}
+        if completed_new_write || is_late_commit {
+            self.restart_outage(leader, now);
         }
     }
 
     fn start_outage(&mut self, start: Time, last_submitted: (Term, Index)) {
-        (self.serving, self.last_submitted) = (None, last_submitted);
+        debug_assert!(self.unavailable_since().is_none(), "outages do not overlap");
+        self.serving = None;
+        self.last_submitted = last_submitted;
         self.outages.push(Outage { start, end: None });
     }
 
@@ -279,7 +303,7 @@ impl Downtime {
     fn restart_outage(&mut self, leader: &Host, now: Time) {
         let heartbeat_us = leader.node().config().heartbeat_interval_us;
         let last = self.outages.len() - 1;
-        // The outage so far was none if commits have continued throughout it.
+        // If commits have continued throughout the outage, it has not really begun yet.
         if let Some(outage) = self.outages.get_mut(last)
             && outage.start <= self.last_commit
             && now <= self.last_commit.after_us(heartbeat_us)
@@ -293,18 +317,26 @@ impl Downtime {
     }
 
     fn end_outage(&mut self, leader: ServerId, now: Time) {
+        debug_assert!(
+            self.unavailable_since().is_some(),
+            "an outage is in progress"
+        );
         self.serving = Some((leader, now));
         if let Some(outage) = self.outages.get_mut(self.outages.len() - 1) {
             outage.end = Some(now);
         }
     }
 
+    /// Measures catching up in rounds. A round ends when every running member has applied the
+    /// entries that were committed at its start.
     fn observe_catch_up(&mut self, world: &World, leader: &Host) {
-        let (now, node) = (world.now(), leader.node());
+        let now = world.now();
+        let node = leader.node();
         let (target, since) = *self
             .catch_up_target
             .get_or_insert((node.commit_index(), now));
-        // A forced reconfiguration can lock the leader out, and the member then applies its own log.
+        // A forced reconfiguration can lock the leader out, and the member then applies its own
+        // log.
         let has_seceded = |host: &Host| {
             host.node()
                 .configuration()
@@ -328,6 +360,24 @@ impl Downtime {
             }
         }
     }
+}
+
+/// Summarizes the state of `host` that quorums depend on: its term, its configuration, and whether
+/// it is up.
+fn quorum_state(host: &Host) -> u64 {
+    let node = host.node();
+    let state = node.term().0.wrapping_add(node.configuration_index().0);
+    state ^ (u64::from(host.is_up()) << 63)
+}
+
+fn is_leader_commit(note: &Note) -> bool {
+    matches!(
+        note,
+        Note::CommitAdvanced {
+            reason: CommitReason::Majority,
+            ..
+        }
+    )
 }
 
 /// Returns the term and index of the last entry that `host` has applied.

@@ -18,7 +18,7 @@ fn all_scenarios() -> Coverage {
     let files = std::fs::read_dir(folder).expect("the folder of scenarios");
     let mut all = Coverage::default();
     let paths = files.map(|file| file.expect("a file").path());
-    for path in paths.filter(|path| path.extension().is_some_and(|it| it == "raft")) {
+    for path in paths.filter(|path| path.extension() == Some("raft".as_ref())) {
         let text = std::fs::read_to_string(path).expect("text");
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
         all.merge(&run_to_end(&scenario).world().coverage());

@@ -113,7 +113,7 @@ fn failure_under_a_lasting_fault_shrinks() {
     let shrunk = Arc::new(Scenario::parse(&text).expect("a plain scenario"));
     let verdict = swarm::run_scenario(Arc::clone(&shrunk), shrunk.seed).liveness;
     assert_eq!(
-        verdict.and_then(|it| it.missed().map(|it| it.requirement)),
+        verdict.and_then(|verdict| Some(verdict.missed()?.requirement)),
         missed
     );
 }
@@ -128,7 +128,7 @@ fn fuzzer_checks_lasting_faults_in_many_seeds() {
             .and_then(|step| step.directive.action());
         let has_faults = !matches!(last, Some(Action::Settle | Action::SettleAll));
         let verdict = || swarm::run_scenario(Arc::new(scenario.clone()), seed).liveness;
-        has_faults && verdict().is_some_and(|it| it.guaranteed)
+        has_faults && verdict().is_some_and(|verdict| verdict.guaranteed)
     };
     let checked = (0..100).filter(is_checked).count();
     // The share is about a quarter. The margin allows for sampling error.

@@ -125,17 +125,18 @@ impl KeySearch {
             }
             SearchVerdict::Unknown { .. } => (LinearizabilityResult::Unknown, None),
         };
+        // An evicted write could explain any read.
         if !self.complete {
             result = LinearizabilityResult::Unknown;
         }
         let order = verdict.order();
-        let is_write = |index: &&usize| {
-            let call = self.calls.get(**index);
-            call.is_some_and(|call| {
-                !matches!(call.op, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
-            })
-        };
-        let conflict = stuck.and_then(|_| order.iter().rfind(is_write).and_then(number));
+        let mut conflict = None;
+        if stuck.is_some() {
+            let last_write = order
+                .iter()
+                .rfind(|&&index| !self.calls[index].op.is_read_only());
+            conflict = last_write.and_then(number);
+        }
         KeyAnalysis {
             result,
             order: order.iter().filter_map(number).collect(),
@@ -172,12 +173,14 @@ fn register_op(record: &OperationRecord, values: &mut ValueInterner) -> Option<R
         }
         _ => 0,
     };
+    // A read without a response constrains nothing, but a write without one may have taken effect.
+    let read = outcome.map(|_| RegisterOp::Read(found));
     let Invocation::Command(command) = &record.invocation else {
-        return outcome.map(|_| RegisterOp::Read(found));
+        return read;
     };
     match command.kind() {
         CommandKind::Set { value } => Some(RegisterOp::Write(values.intern(Some(value)))),
-        CommandKind::Get => outcome.map(|_| RegisterOp::Read(found)),
+        CommandKind::Get => read,
         CommandKind::CompareAndSet { expected, value } => {
             let expected = values.intern(expected.as_ref());
             let new = values.intern(Some(value));

@@ -236,14 +236,14 @@ impl History {
     /// Records the first application of a command. Returns `false` if the history has no matching
     /// invocation.
     pub(crate) fn record_effect(&mut self, command: &Command, effect: CommandEffect) -> bool {
-        let number = self.number_of(command.client(), command.sequence());
-        match number.and_then(|number| self.records.get_mut(number)) {
-            Some(record) => {
-                record.effect = Some(effect);
-                true
-            }
-            None => false,
-        }
+        let Some(number) = self.number_of(command.client(), command.sequence()) else {
+            return false;
+        };
+        let Some(record) = self.records.get_mut(number) else {
+            return false;
+        };
+        record.effect = Some(effect);
+        true
     }
 
     /// Forgets the effects of all entries after index `kept`.

@@ -10,7 +10,7 @@
 //! verdict.
 //!
 //! ```
-//! use crate::linearizability::{
+//! use raftworks_check::linearizability::{
 //!     LinearizabilitySearch, RegisterCall, RegisterOp, SearchVerdict,
 //! };
 //!
@@ -65,7 +65,7 @@ impl RegisterOp {
     }
 
     /// Returns whether the operation never changes the value.
-    fn is_read_only(self) -> bool {
+    pub(crate) fn is_read_only(self) -> bool {
         matches!(self, RegisterOp::Read(_) | RegisterOp::CasFailed(..))
     }
 

@@ -76,19 +76,10 @@ pub struct LinearizabilitySearch {
 impl LinearizabilitySearch {
     /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
     pub fn new(calls: &[RegisterCall]) -> Self {
-        // A read-only operation without a response constrains nothing.
-        let matters = |call: &RegisterCall| call.returned.is_some() || !call.op.is_read_only();
         let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(calls.len() * 2);
-        let (mut bits, mut completed_count, mut pending_count) =
-            (Vec::with_capacity(calls.len()), 0, 0);
         for (index, call) in calls.iter().enumerate() {
-            let count = match call.returned {
-                Some(_) => &mut completed_count,
-                None => &mut pending_count,
-            };
-            bits.push((call.returned.is_some(), *count));
-            *count += 1;
-            if !matters(call) {
+            // A read-only operation without a response constrains nothing.
+            if call.returned.is_none() && call.op.is_read_only() {
                 continue;
             }
             events.push((call.invoked, true, index));
@@ -98,13 +89,19 @@ impl LinearizabilitySearch {
         }
         // At equal times, responses sort before invocations.
         events.sort_unstable();
+        let completed_count = calls.iter().filter(|call| call.returned.is_some()).count();
+        let pending_count = calls.len() - completed_count;
         let mut search = LinearizabilitySearch {
             ops: calls.iter().map(|call| call.op).collect(),
             entries: Vec::with_capacity(events.len() + 1),
-            bits,
-            completed_bits: vec![0; (completed_count as usize).div_ceil(64)],
-            pending_bits: vec![0; (pending_count as usize).div_ceil(64)],
-            remaining: completed_count as usize,
+            // `assign_bits` numbers the operations once they are in order.
+            bits: calls
+                .iter()
+                .map(|call| (call.returned.is_some(), 0))
+                .collect(),
+            completed_bits: vec![0; completed_count.div_ceil(64)],
+            pending_bits: vec![0; pending_count.div_ceil(64)],
+            remaining: completed_count,
             cursor: 0,
             value: 0,
             stack: Vec::new(),
@@ -159,12 +156,10 @@ impl LinearizabilitySearch {
     /// Assigns bits in order of invocation, so that the bit sets tend to fill from the front.
     fn assign_bits(&mut self) {
         let mut counts = [0_u32; 2];
-        for entry in self
-            .entries
-            .iter()
-            .skip(1)
-            .filter(|entry| !entry.is_response)
-        {
+        for entry in &self.entries[1..] {
+            if entry.is_response {
+                continue;
+            }
             let (is_completed, bit) = &mut self.bits[entry.operation as usize];
             let count = &mut counts[usize::from(*is_completed)];
             *bit = *count;
@@ -179,9 +174,13 @@ impl LinearizabilitySearch {
             steps += 1;
             self.steps_done += 1;
             self.advance();
+            // Operations without a response need not be linearized at all.
             self.finished |= self.remaining == 0;
         }
-        self.finished.then(|| self.verdict())
+        if !self.finished {
+            return None;
+        }
+        Some(self.verdict())
     }
 
     /// Runs at most `budget` steps and returns the verdict so far.
@@ -222,8 +221,8 @@ impl LinearizabilitySearch {
     }
 
     fn order(&self) -> impl Iterator<Item = u32> + '_ {
-        let frame = self.stack.iter();
-        frame.map(|frame| self.entries[frame.entry as usize].operation)
+        let frames = self.stack.iter();
+        frames.map(|frame| self.entries[frame.entry as usize].operation)
     }
 
     fn first(&self) -> u32 {
@@ -239,32 +238,24 @@ impl LinearizabilitySearch {
             self.finished = true;
             return;
         }
-        let Some(&entry) = self
-            .entries
-            .get(self.cursor as usize)
-            .filter(|e| !e.is_response)
-        else {
-            // Reached the response of an operation that is not linearized yet, so this branch
-            // fails.
-            self.update_longest();
-            self.backtrack();
-            return;
-        };
-        let before = self.value;
-        let op = self.ops[entry.operation as usize];
-        let read_only = op.is_read_only();
-        let after = op.apply(before);
-        let is_pending = entry.response == NONE;
-        // An operation without a response need not be linearized if it changes nothing.
-        let after = after.filter(|&after| !(is_pending && after == before));
-        let after = after.filter(|&after| self.survives_pruning(op, !is_pending, after));
-        if let Some(after) = after {
-            if self.push(self.cursor, after, read_only) {
+        let entry = match self.entries.get(self.cursor as usize) {
+            Some(&entry) if !entry.is_response => entry,
+            // An operation that has returned must precede every later invocation. This one is not
+            // linearized yet, so the branch fails.
+            _ => {
+                self.update_longest();
+                self.backtrack();
                 return;
             }
-            if read_only {
-                // The read-only operation is valid here, and the resulting state has already been
-                // explored.
+        };
+        let op = self.ops[entry.operation as usize];
+        if let Some(after) = self.try_apply(op, entry.response != NONE) {
+            if self.push(self.cursor, after, op.is_read_only()) {
+                return;
+            }
+            // The resulting state has already failed, and postponing a read that is valid here
+            // cannot do better.
+            if op.is_read_only() {
                 self.backtrack();
                 return;
             }
@@ -272,10 +263,27 @@ impl LinearizabilitySearch {
         self.cursor = entry.next;
     }
 
+    /// Returns the register's value after `op`, or `None` if linearizing it now is impossible or
+    /// pointless.
+    fn try_apply(&self, op: RegisterOp, is_completed: bool) -> Option<RegisterValue> {
+        let after = op.apply(self.value)?;
+        if after == self.value {
+            // An operation without a response need not be linearized if it changes nothing.
+            return if is_completed { Some(after) } else { None };
+        }
+        // The diagnostic pass does not prune, so that it gets as far as possible.
+        let prunes = self.diagnostic_limit.is_none();
+        if prunes && !self.values.can_overwrite(self.value, op, is_completed) {
+            return None;
+        }
+        Some(after)
+    }
+
     /// Linearizes the operation that is invoked at `index`, which leaves the value `after`. Returns
     /// `false` and changes nothing if that state has been explored.
     fn push(&mut self, index: u32, after: RegisterValue, is_final: bool) -> bool {
         let entry = self.entries[index as usize];
+        debug_assert!(!entry.is_response, "only an invocation can be linearized");
         self.mark(entry.operation, true);
         let (completed, pending) = (&self.completed_bits, &self.pending_bits);
         if !self.visited.insert(completed, pending, after) {
@@ -295,14 +303,6 @@ impl LinearizabilitySearch {
         self.unlink(index);
         self.cursor = self.first();
         true
-    }
-
-    /// Returns whether `op` survives pruning: the value it overwrites is no longer needed, or can
-    /// be written again.
-    fn survives_pruning(&self, op: RegisterOp, is_completed: bool, after: RegisterValue) -> bool {
-        self.value == after
-            || self.diagnostic_limit.is_some()
-            || self.values.can_overwrite(self.value, op, is_completed)
     }
 
     /// Undoes operations up to and including the latest one that has an alternative.
@@ -325,8 +325,8 @@ impl LinearizabilitySearch {
             self.finished = true;
             return;
         }
-        // The search space is exhausted and the state is back to the initial one. Start the
-        // diagnostic pass.
+        // The search space is exhausted. Start the diagnostic pass.
+        debug_assert_eq!(self.value, 0, "backtracking has restored the initial state");
         self.diagnostic_limit = Some(
             self.steps_done
                 .saturating_mul(DIAGNOSTIC_STEP_FACTOR)
@@ -336,18 +336,23 @@ impl LinearizabilitySearch {
         self.cursor = self.first();
     }
 
+    /// Remembers the current partial linearization if it is the longest so far.
     fn update_longest(&mut self) {
-        let blocker = self.entries.get(self.cursor as usize);
-        if (self.stuck.is_none() || self.stack.len() > self.longest.len())
-            && let Some(blocker) = blocker
-        {
-            self.longest.truncate(self.shared);
-            let added = self.stack[self.shared..].iter();
-            let added = added.map(|frame| self.entries[frame.entry as usize].operation);
-            self.longest.extend(added);
-            self.shared = self.stack.len();
-            self.stuck = Some((blocker.operation, self.value));
+        if self.stuck.is_some() && self.stack.len() <= self.longest.len() {
+            return;
         }
+        let Some(blocker) = self.entries.get(self.cursor as usize) else {
+            return;
+        };
+        // Copying the whole stack each time would take quadratic time.
+        self.longest.truncate(self.shared);
+        for frame in &self.stack[self.shared..] {
+            self.longest
+                .push(self.entries[frame.entry as usize].operation);
+        }
+        debug_assert_eq!(self.longest.len(), self.stack.len());
+        self.shared = self.stack.len();
+        self.stuck = Some((blocker.operation, self.value));
     }
 
     fn mark(&mut self, operation: u32, linearized: bool) {
@@ -359,14 +364,12 @@ impl LinearizabilitySearch {
         };
         let bit = 1 << (number % 64);
         let word = &mut set[number as usize / 64];
-        *word = if linearized {
-            *word | bit
-        } else {
-            *word & !bit
-        };
+        debug_assert_ne!(*word & bit != 0, linearized, "every call flips the bit");
+        *word ^= bit;
     }
 
-    /// Unlinks an invocation and its response from the list.
+    /// Unlinks an invocation and its response from the list. They keep their own links, so that
+    /// `relink` can restore them.
     fn unlink(&mut self, index: u32) {
         for index in [index, self.entries[index as usize].response] {
             let Some(&ListNode { previous, next, .. }) = self.entries.get(index as usize) else {

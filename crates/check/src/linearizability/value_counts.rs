@@ -39,9 +39,14 @@ impl ValueCounts {
         op: RegisterOp,
         is_completed: bool,
     ) -> bool {
+        // No response depends on this value.
+        let Some(slot) = self.slot(value) else {
+            return true;
+        };
+        // A compare-and-set observes the value before it overwrites it.
         let is_reader = required_value(op, is_completed) == Some(value);
-        self.slot(value)
-            .is_none_or(|slot| self.readers[slot] == u32::from(is_reader) || self.writers[slot] > 0)
+        let has_other_readers = self.readers[slot] > u32::from(is_reader);
+        !has_other_readers || self.writers[slot] > 0
     }
 
     /// Removes a linearized operation from the counts.
@@ -70,5 +75,9 @@ impl ValueCounts {
 
 /// Returns the value that `op` observes in every linearization.
 fn required_value(op: RegisterOp, is_completed: bool) -> Option<RegisterValue> {
-    op.reads().filter(|_| is_completed)
+    // An operation without a response may never have taken effect.
+    if !is_completed {
+        return None;
+    }
+    op.reads()
 }

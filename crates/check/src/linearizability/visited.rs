@@ -40,9 +40,11 @@ impl VisitedStates {
         value: RegisterValue,
     ) -> bool {
         self.make_key(completed, pending, value);
+        // Keeping half of the slots empty makes probing short, and guarantees that it ends.
         if self.count * 2 >= self.table.len() {
             self.grow();
         }
+        debug_assert!(self.table.len().is_power_of_two());
         let mask = self.table.len() - 1;
         let mut slot = hash(&self.key) as usize & mask;
         loop {

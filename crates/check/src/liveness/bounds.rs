@@ -29,8 +29,8 @@ const MAX_BACKOFF_FACTOR: u64 = 64;
 pub struct LivenessBounds {
     /// Maximum time from healing until the whole healed quorum acknowledges a leader.
     pub leader_us: u64,
-    /// Time after which an acknowledged leader is established: every election that began earlier has
-    /// ended, so it must not be disrupted any more.
+    /// Time after which an acknowledged leader is established: every election that began earlier
+    /// has ended, so it must not be disrupted any more.
     pub established_us: u64,
     /// Minimum time for which that leader must remain leader.
     pub stable_leader_us: u64,
@@ -49,6 +49,7 @@ impl LivenessBounds {
         healed: &HealedQuorum,
         lag: &ReplicationLag,
     ) -> Option<LivenessBounds> {
+        // `follower_first_ppm` assumes that all servers draw their timeouts from the same ranges.
         if lag.asymmetric_candidates && !settings.options.overrides.is_empty() {
             return None;
         }
@@ -58,24 +59,8 @@ impl LivenessBounds {
         let settings = &worst_case(settings, &healed.servers)?;
         let timeout = settings.election_timeout;
         let hop_us = 2 * healed.max_latency_us;
-        let rivals = healed.servers.len() as u64 - 1;
-        let (spread_us, longest_us) = timeout_spread_and_max(settings);
-        let window_us = 2 * hop_us * (1 + u64::from(settings.options.pre_vote));
-        if rivals > 0 && spread_us <= rivals * window_us {
-            return None;
-        }
-        let failing_ppm = (rivals * window_us * MILLION)
-            .checked_div(spread_us)
-            .unwrap_or(0);
-        let failing_ppm = if lag.asymmetric_candidates {
-            failing_ppm.max(MILLION - follower_first_ppm(settings))
-        } else {
-            failing_ppm
-        };
-        if failing_ppm >= MILLION {
-            return None;
-        }
-        let rounds = rounds_for(failing_ppm);
+        let rounds = rounds_for(failing_round_ppm(settings, healed, lag)?);
+        let (_, longest_us) = timeout_spread_and_max(settings);
         let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
         // An old leader may first have to notice that it has lost its quorum, and a restarted
         // server must wait out its lease.
@@ -106,14 +91,45 @@ impl LivenessBounds {
     }
 }
 
+/// Returns the probability that one round of elections fails, in parts per million, or `None` if
+/// every round may fail.
+fn failing_round_ppm(
+    settings: &ClusterSettings,
+    healed: &HealedQuorum,
+    lag: &ReplicationLag,
+) -> Option<u64> {
+    let hop_us = 2 * healed.max_latency_us;
+    let rivals = healed.servers.len() as u64 - 1;
+    let (spread_us, _) = timeout_spread_and_max(settings);
+    // An election takes one round trip, and PreVote adds another.
+    let election_us = 2 * hop_us * (1 + u64::from(settings.options.pre_vote));
+
+    let mut failing_ppm = 0;
+    if rivals > 0 {
+        // Only the spread of the timeouts resolves a split vote (§5.2).
+        if spread_us <= rivals * election_us {
+            return None;
+        }
+        failing_ppm = rivals * election_us * MILLION / spread_us;
+    }
+    if lag.asymmetric_candidates {
+        failing_ppm = failing_ppm.max(MILLION - follower_first_ppm(settings));
+    }
+    if failing_ppm >= MILLION {
+        return None;
+    }
+    Some(failing_ppm)
+}
+
 /// Returns whether a snapshot always compacts the log before it reaches its limit.
 fn log_has_room(settings: &ClusterSettings) -> bool {
     let Some(limit) = settings.limit_override(ResourceLimit::LogEntries) else {
         return true;
     };
-    let options = &settings.options;
-    let longest = |every: u64| every.saturating_add(options.trailing);
-    options.snapshot_every.is_some_and(|it| longest(it) < limit)
+    let Some(interval) = settings.options.snapshot_every else {
+        return false;
+    };
+    interval.saturating_add(settings.options.trailing) < limit
 }
 
 /// Merges the per-server settings of the healed quorum into a worst case, with the longest election
@@ -132,6 +148,10 @@ fn worst_case(settings: &ClusterSettings, quorum: &[ServerId]) -> Option<Cluster
     let narrowest = all().map(spread).min()?;
     let heartbeat_us = all().map(|config| config.heartbeat_interval_us).max()?;
     let min_timeout_us = all().map(|config| config.election_timeout_min_us).min()?;
+    if heartbeat_us >= min_timeout_us {
+        return None;
+    }
+
     let mut worst_case = settings.clone();
     worst_case.election_timeout = DelayDistribution::between(longest - narrowest, longest);
     worst_case.heartbeat_us = heartbeat_us;
@@ -141,7 +161,7 @@ fn worst_case(settings: &ClusterSettings, quorum: &[ServerId]) -> Option<Cluster
         apply_us: latencies().map(|latency| latency.apply_us).max()?,
         load_us: latencies().map(|latency| latency.load_us).max()?,
     };
-    (heartbeat_us < min_timeout_us).then_some(worst_case)
+    Some(worst_case)
 }
 
 /// Replication lag of the slowest server in the healed quorum.
@@ -182,19 +202,21 @@ fn follower_first_ppm(settings: &ClusterSettings) -> u64 {
         Backoff::Redraw | Backoff::Exponential => (timeout.min_us, timeout.max_us),
     };
     let width = (high - low).max(1);
-    let sum: u64 = (0..SAMPLES)
-        .map(|sample| {
-            let spread = timeout.max_us - timeout.min_us;
-            let follower_us = timeout.min_us + spread * (2 * sample + 1) / (2 * SAMPLES);
-            high.saturating_sub(follower_us).min(width) * MILLION / width
-        })
-        .sum();
-    sum / SAMPLES
+    let spread = timeout.max_us - timeout.min_us;
+    // Integrate over the follower's timeout by the midpoint rule.
+    let mut sum_ppm = 0;
+    for sample in 0..SAMPLES {
+        let follower_us = timeout.min_us + spread * (2 * sample + 1) / (2 * SAMPLES);
+        let longer_us = high.saturating_sub(follower_us).min(width);
+        sum_ppm += longer_us * MILLION / width;
+    }
+    sum_ppm / SAMPLES
 }
 
 /// Returns the number of rounds needed for the probability that all of them fail to drop to one in
 /// a billion.
 fn rounds_for(failing_ppm: u64) -> u64 {
+    assert!(failing_ppm < MILLION, "some round must be able to succeed");
     let mut all_fail = PROBABILITY_SCALE;
     let mut rounds = 0;
     while all_fail > FALSE_ALARM_PROBABILITY {

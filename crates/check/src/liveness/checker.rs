@@ -34,12 +34,14 @@ struct AcknowledgedLeader {
 pub struct LivenessChecker {
     guarantee: Guarantee,
     bounds: Option<LivenessBounds>,
-    /// Time from which the election deadline counts, and the number of times it has started over.
-    election_start: (Time, u32),
+    /// Time from which the election deadline counts.
+    election_start: Time,
+    /// Number of times that the election deadline has started over.
+    restarts: u32,
     tenure: Option<AcknowledgedLeader>,
-    /// Time from which client requests count, and the number of operations each client must
-    /// complete to be sure that one was sent after that time.
-    client_targets: Option<(Time, Vec<u64>)>,
+    /// Number of operations that each client must complete to be sure that one was sent during the
+    /// tenure.
+    client_targets: Vec<u64>,
     met_at: [Option<Time>; REQUIREMENTS.len()],
     /// Hash of the cluster state at the start of each election, and the number of times it
     /// occurred.
@@ -54,7 +56,9 @@ impl LivenessChecker {
     pub fn new(world: &World) -> Option<LivenessChecker> {
         let healed = world.healed_quorum()?;
         let guarantee = Guarantee::of(world, healed);
-        let bounds = guarantee.as_ref().and_then(|it| bounds_for(world, it));
+        let bounds = guarantee
+            .as_ref()
+            .and_then(|guarantee| bounds_for(world, guarantee));
         let mut liveness = LivenessChecker {
             guarantee: guarantee.unwrap_or_else(|| Guarantee {
                 healthy: healed.clone(),
@@ -62,9 +66,10 @@ impl LivenessChecker {
                 keeps_leader: false,
             }),
             bounds,
-            election_start: (world.now(), 0),
+            election_start: world.now(),
+            restarts: 0,
             tenure: None,
-            client_targets: None,
+            client_targets: Vec::new(),
             met_at: [None; REQUIREMENTS.len()],
             election_states: Vec::new(),
             latest_term: Term(0),
@@ -103,12 +108,13 @@ impl LivenessChecker {
         };
         let now = world.now();
         if let Err(failure) = self.track_leader(world, bounds) {
+            // The leader may have been stable for long enough before it was disrupted.
             self.met_at[LivenessRequirement::StableLeader as usize] = None;
             return self.fail(world, LivenessRequirement::StableLeader, failure);
         }
         let Some(tenure) = self.tenure else {
             self.record_election_state(world);
-            if now > self.election_start.0.after_us(bounds.leader_us) {
+            if now > self.election_start.after_us(bounds.leader_us) {
                 let failure = self.no_leader_failure(world, bounds.leader_us);
                 self.fail(world, LivenessRequirement::Leader, failure);
             }
@@ -123,79 +129,76 @@ impl LivenessChecker {
         if self.is_unmet(LivenessRequirement::Convergence) && self.converged(world, tenure) {
             self.mark_met(LivenessRequirement::Convergence, now);
         }
-        let leader = world.host(tenure.leader);
-        let configuration = leader.map(|host| host.node().configuration());
-        if !configuration.is_some_and(|it| it.is_joint() && it.leave() == Leave::Automatic) {
+        if !world.host(tenure.leader).is_some_and(must_leave_joint) {
             self.mark_met(LivenessRequirement::LeavesJoint, now);
         }
-        self.conclude(world, tenure, bounds);
+
+        // The operations are tried last, because they need a cluster that has recovered.
+        let has_recovered = REQUIREMENTS.into_iter().all(|requirement| {
+            requirement == LivenessRequirement::Operations || !self.is_unmet(requirement)
+        });
+        if has_recovered {
+            self.check_operations(world, tenure);
+        } else if let Some((requirement, failure)) = self.overdue(world, tenure, bounds) {
+            self.fail(world, requirement, failure);
+        }
     }
 
-    /// Decides the verdict if every requirement is met or one is overdue.
-    fn conclude(&mut self, world: &World, tenure: AcknowledgedLeader, bounds: LivenessBounds) {
-        let now = world.now();
-        let mut observed = REQUIREMENTS
-            .into_iter()
-            .filter(|&it| it != LivenessRequirement::Operations);
-        if !observed.any(|requirement| self.is_unmet(requirement)) {
-            return self.check_operations(world, tenure);
-        }
-        let late = |from: Time, us: u64| now > from.after_us(us);
-        let asked = self
-            .client_targets
-            .as_ref()
-            .map_or(tenure.since, |(since, _)| *since);
+    /// Returns the first requirement that is unmet although its deadline has passed.
+    fn overdue(
+        &self,
+        world: &World,
+        tenure: AcknowledgedLeader,
+        bounds: LivenessBounds,
+    ) -> Option<(LivenessRequirement, LivenessFailure)> {
+        use LivenessRequirement::{Convergence, LeavesJoint, Responses, StableLeader};
+        let is_overdue = |requirement, limit_us| {
+            self.is_unmet(requirement) && world.now() > tenure.since.after_us(limit_us)
+        };
+
+        // A client first finishes its pending request, then pauses, then sends the one that counts.
         let clients = world.settings().clients.iter();
-        let think_time_us = clients
-            .map(|client| client.think_time.max_us)
-            .max()
-            .unwrap_or(0);
-        if self.is_unmet(LivenessRequirement::Responses)
-            && late(asked, bounds.response_us * 2 + think_time_us)
-        {
-            let within_us = bounds.response_us;
-            self.fail(
-                world,
-                LivenessRequirement::Responses,
-                LivenessFailure::Responses {
-                    since: asked,
-                    within_us,
-                },
-            );
-        } else if self.is_unmet(LivenessRequirement::Convergence)
-            && late(tenure.since, bounds.convergence_us)
-        {
-            let leader = world.host(tenure.leader).into_iter();
-            let hosts = leader.flat_map(|leader| self.guarantee.followers(world, leader));
-            let applied = hosts.map(|host| (host.id(), host.node().last_applied()));
+        let think_time_us = clients.map(|client| client.think_time.max_us).max();
+        let responses_us = 2 * bounds.response_us + think_time_us.unwrap_or(0);
+        if is_overdue(Responses, responses_us) {
+            let failure = LivenessFailure::Responses {
+                since: tenure.since,
+                within_us: bounds.response_us,
+            };
+            return Some((Responses, failure));
+        }
+
+        let leader = world.host(tenure.leader)?;
+        if is_overdue(Convergence, bounds.convergence_us) {
+            let followers = self.guarantee.followers(world, leader);
+            let applied = followers.map(|host| (host.id(), host.node().last_applied()));
             let failure = LivenessFailure::Convergence {
                 last: tenure.last,
                 applied: applied.collect(),
             };
-            self.fail(world, LivenessRequirement::Convergence, failure);
-        } else if self.is_unmet(LivenessRequirement::LeavesJoint)
-            && late(tenure.since, bounds.convergence_us + bounds.response_us)
-        {
-            let failure = LivenessFailure::LeavesJoint(tenure.leader);
-            self.fail(world, LivenessRequirement::LeavesJoint, failure);
-        } else if self.is_unmet(LivenessRequirement::StableLeader)
-            && late(tenure.since, 2 * bounds.stable_leader_us)
-            && let Some(target) = world
-                .host(tenure.leader)
-                .and_then(|it| it.node().transfer_target())
+            return Some((Convergence, failure));
+        }
+        // The leader must commit the joint configuration before it can append the new one (§6).
+        if is_overdue(LeavesJoint, bounds.convergence_us + bounds.response_us) {
+            return Some((LeavesJoint, LivenessFailure::LeavesJoint(tenure.leader)));
+        }
+        // Only a transfer delays stability, and the leader must give it up (dissertation §3.10).
+        if is_overdue(StableLeader, 2 * bounds.stable_leader_us)
+            && let Some(target) = leader.node().transfer_target()
         {
             let failure = LivenessFailure::Operation(super::Operation::AbortTransfer(target));
-            self.fail(world, LivenessRequirement::StableLeader, failure);
+            return Some((StableLeader, failure));
         }
+        None
     }
 
     /// Checks the last requirement, if the cluster is sure to keep its leader in the meantime.
     fn check_operations(&mut self, world: &World, tenure: AcknowledgedLeader) {
-        let leader = world
-            .host(tenure.leader)
-            .filter(|it| self.must_stay_leader(it));
-        // The followers' lag may have changed since the check began.
-        if let Some((leader, bounds)) = leader.zip(bounds_for(world, &self.guarantee)) {
+        // The followers' lag may have changed since the check began, so compute the limits again.
+        if let Some(leader) = world.host(tenure.leader)
+            && self.must_stay_leader(leader)
+            && let Some(bounds) = bounds_for(world, &self.guarantee)
+        {
             let limit_us = bounds.convergence_us + bounds.stable_leader_us;
             if let Err(failure) = operations::check(world, &self.guarantee, leader, limit_us) {
                 return self.fail(world, LivenessRequirement::Operations, failure);
@@ -207,13 +210,16 @@ impl LivenessChecker {
 
     /// Returns whether an established leader has no legitimate reason to step down.
     fn must_stay_leader(&self, leader: &Host) -> bool {
+        if !self.guarantee.keeps_leader {
+            return false;
+        }
+        // A leader that is not among the new voters steps down once the change is committed (§6).
         let members = leader.node().configuration().members();
-        let id = leader.id();
-        self.guarantee.keeps_leader && members.is_some_and(|it| it.voters().contains(&id))
+        members.is_some_and(|members| members.voters().contains(&leader.id()))
     }
 
-    /// Tracks the leader that the healthy servers acknowledge. Until it is established, a leader may
-    /// be lost again, as long as a new one emerges before the deadline.
+    /// Tracks the leader that the healthy servers acknowledge. Until it is established, a leader
+    /// may be lost again, as long as a new one emerges before the deadline.
     fn track_leader(
         &mut self,
         world: &World,
@@ -223,75 +229,88 @@ impl LivenessChecker {
         let mut hosts = world.hosts().iter();
         let current = hosts.find(|host| self.guarantee.acknowledges(world, host));
         if let Some(tenure) = &mut self.tenure {
-            let continues =
-                |it: &&Host| (it.id(), it.node().term()) == (tenure.leader, tenure.term);
-            if let Some(leader) = current.filter(continues) {
+            if let Some(leader) = current
+                && leader.id() == tenure.leader
+                && leader.node().term() == tenure.term
+            {
+                // A transfer is a legitimate way to lose office, so its duration does not count.
                 if leader.node().transfer_target().is_some() {
                     tenure.undisturbed_since = now;
                 }
                 return Ok(());
             }
-            let (id, since) = (tenure.leader, tenure.undisturbed_since);
-            let is_established = now >= since.after_us(bounds.established_us);
-            if is_established && world.host(id).is_some_and(|it| self.must_stay_leader(it)) {
-                return Err(LivenessFailure::Disrupted(id));
+            let is_established = now >= tenure.undisturbed_since.after_us(bounds.established_us);
+            if is_established
+                && let Some(lost) = world.host(tenure.leader)
+                && self.must_stay_leader(lost)
+            {
+                return Err(LivenessFailure::Disrupted(lost.id()));
             }
-            let restarts = self.election_start.1;
-            if !self.is_unmet(LivenessRequirement::StableLeader) && restarts < MAX_RESTARTS {
-                self.election_start = (now, restarts + 1);
-            }
-            self.tenure = None;
-            self.met_at = [None; REQUIREMENTS.len()];
-            self.client_targets = None;
+            self.end_tenure(now);
         }
         if let Some(leader) = current {
-            self.tenure = Some(AcknowledgedLeader {
-                leader: leader.id(),
-                term: leader.node().term(),
-                since: now,
-                undisturbed_since: now,
-                last: leader.node().log().last().index,
-            });
-            self.mark_met(LivenessRequirement::Leader, now);
-            let target = |client: &Client| {
-                let in_flight = client.in_flight().len() as u64;
-                client.completed() + in_flight + 1
-            };
-            self.client_targets = Some((now, world.clients().iter().map(target).collect()));
+            self.begin_tenure(world, leader);
         }
         Ok(())
+    }
+
+    fn begin_tenure(&mut self, world: &World, leader: &Host) {
+        assert!(self.tenure.is_none(), "the previous tenure has ended");
+        let now = world.now();
+        self.tenure = Some(AcknowledgedLeader {
+            leader: leader.id(),
+            term: leader.node().term(),
+            since: now,
+            undisturbed_since: now,
+            last: leader.node().log().last().index,
+        });
+        self.mark_met(LivenessRequirement::Leader, now);
+        // The operations in flight were sent earlier, so only the one after them counts.
+        let target = |client: &Client| client.completed() + client.in_flight().len() as u64 + 1;
+        self.client_targets = world.clients().iter().map(target).collect();
+    }
+
+    /// Forgets a leader that was lost legitimately. Its successor must meet every requirement.
+    fn end_tenure(&mut self, now: Time) {
+        // A series of short-lived leaders must not postpone the deadline indefinitely.
+        let was_stable = !self.is_unmet(LivenessRequirement::StableLeader);
+        if was_stable && self.restarts < MAX_RESTARTS {
+            self.election_start = now;
+            self.restarts += 1;
+        }
+        self.tenure = None;
+        self.met_at = [None; REQUIREMENTS.len()];
     }
 
     /// Returns whether every automatic client has completed an operation that it sent after the
     /// leader was acknowledged.
     fn clients_progressed(&self, world: &World) -> bool {
-        let Some((_, target)) = &self.client_targets else {
-            return false;
-        };
-        let mut pairs = world.clients().iter().zip(target);
+        debug_assert!(self.tenure.is_some(), "the targets belong to a tenure");
+        let mut pairs = world.clients().iter().zip(&self.client_targets);
         pairs.all(|(client, &target)| client.id() == ClientId::USER || client.completed() >= target)
     }
 
+    /// Returns whether the followers have applied the log that the tenure began with, and agree on
+    /// the resulting state.
     fn converged(&self, world: &World, tenure: AcknowledgedLeader) -> bool {
-        let leader = world.host(tenure.leader).into_iter();
-        let members = leader.flat_map(|leader| self.guarantee.followers(world, leader));
-        let hosts: Vec<&Host> = members.collect();
-        let states = hosts.iter().map(|host| {
-            let mut digest = Digest::new();
-            for byte in host.store().image(true) {
-                digest.add(u64::from(byte));
-            }
-            (host.node().last_applied(), digest.value())
-        });
-        let reached = hosts
-            .iter()
-            .all(|host| host.node().last_applied() >= tenure.last);
-        if !reached {
+        let leader = world.host(tenure.leader).expect("hosts are never removed");
+        let followers = self.guarantee.followers(world, leader);
+        let lags = |host: &Host| host.node().last_applied() < tenure.last;
+        if followers.clone().any(lags) {
             return false;
         }
-        let states: Vec<(Index, u64)> = states.collect();
-        let differ = |a: &(Index, u64), b: &(Index, u64)| a.0 == b.0 && a.1 != b.1;
-        !states.iter().any(|a| states.iter().any(|b| differ(a, b)))
+        // The clients keep writing, so only servers at the same index can be compared.
+        let mut states: Vec<(Index, u64)> = Vec::new();
+        for host in followers {
+            let applied = host.node().last_applied();
+            let digest = store_digest(host);
+            let differs = |&(index, other): &(Index, u64)| index == applied && other != digest;
+            if states.iter().any(differs) {
+                return false;
+            }
+            states.push((applied, digest));
+        }
+        true
     }
 
     fn is_unmet(&self, requirement: LivenessRequirement) -> bool {
@@ -312,17 +331,19 @@ impl LivenessChecker {
         self.decide(Some((requirement, failure)));
     }
 
+    /// Ends the check. The verdict lists the requirements that were met, and the one in `failure`.
     fn decide(&mut self, mut failure: Option<(LivenessRequirement, LivenessFailure)>) {
+        assert!(self.verdict.is_none(), "the verdict is final");
         let guaranteed = self.bounds.is_some();
-        let checked = REQUIREMENTS.iter().zip(self.met_at).filter(|_| guaranteed);
+        let required: &[LivenessRequirement] = if guaranteed { &REQUIREMENTS } else { &[] };
         let mut results: Vec<RequirementResult> = Vec::new();
-        for (&requirement, met_at) in checked {
-            let late = failure.take_if(|(late, _)| *late == requirement);
-            if met_at.is_some() || late.is_some() {
+        for (&requirement, met_at) in required.iter().zip(self.met_at) {
+            let missed = failure.take_if(|(missed, _)| *missed == requirement);
+            if met_at.is_some() || missed.is_some() {
                 results.push(RequirementResult {
                     requirement,
                     met_at,
-                    failure: late.map(|(_, failure)| failure),
+                    failure: missed.map(|(_, failure)| failure),
                 });
             }
         }
@@ -368,22 +389,36 @@ impl LivenessChecker {
     }
 
     fn no_leader_failure(&self, world: &World, within_us: u64) -> LivenessFailure {
-        let returns = self.election_states.iter().map(|(_, times)| *times).max();
-        let hosts = self
-            .guarantee
-            .healthy
-            .servers
-            .iter()
-            .filter_map(|&id| world.host(id));
+        let occurrences = self.election_states.iter().map(|(_, times)| *times).max();
+        let returns = match occurrences {
+            // The first occurrence of a state is not a return to it.
+            Some(times) if times > LIVELOCK_RETURNS => Some(times - 1),
+            _ => None,
+        };
+        let healthy = &self.guarantee.healthy.servers;
+        let hosts = healthy.iter().filter_map(|&id| world.host(id));
         let roles = hosts.map(|host| (host.id(), host.node().role(), host.node().term()));
         LivenessFailure::Leader {
             within_us,
-            returns: returns
-                .filter(|times| *times > LIVELOCK_RETURNS)
-                .map(|times| times - 1),
+            returns,
             roles: roles.collect(),
         }
     }
+}
+
+/// Returns whether `leader` is in a joint configuration that it must leave without being asked.
+fn must_leave_joint(leader: &Host) -> bool {
+    let configuration = leader.node().configuration();
+    configuration.is_joint() && configuration.leave() == Leave::Automatic
+}
+
+/// Hashes the state machine of `host`, including its client sessions.
+fn store_digest(host: &Host) -> u64 {
+    let mut digest = Digest::new();
+    for byte in host.store().image(true) {
+        digest.add(u64::from(byte));
+    }
+    digest.value()
 }
 
 /// Computes the time limits for the cluster's current state.
@@ -401,14 +436,16 @@ fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
         .iter()
         .chain(&guarantee.stuck_disks);
     let hosts = || ids.clone().filter_map(|&id| world.host(id));
-    let latest = hosts().max_by_key(|host| host.node().commit_index());
-    let removed = |host: &Host| {
-        let excluded =
-            latest.is_some_and(|excluded| !excluded.node().configuration().contains(host.id()));
-        excluded && host.node().may_campaign() && !host.node().config().pre_vote
+    // A removed server may never learn of its removal, so ask the best-informed server.
+    let Some(latest) = hosts().max_by_key(|host| host.node().commit_index()) else {
+        return false;
+    };
+    let is_disruptive = |host: &Host| {
+        let is_removed = !latest.node().configuration().contains(host.id());
+        is_removed && host.node().may_campaign() && !host.node().config().pre_vote
     };
     let is_disruptable = |host: &Host| !host.node().config().leader_stickiness;
-    hosts().any(removed) && hosts().any(is_disruptable)
+    hosts().any(is_disruptive) && hosts().any(is_disruptable)
 }
 
 fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {

@@ -11,8 +11,9 @@
 //! - A removed server keeps disrupting the others (dissertation §4.2.3).
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
-use raftworks_sim::{Client, DiskState, Host, Invocation, PendingOperation, World};
+use raftworks_sim::{Client, Host, Invocation, PendingOperation, SimNode, World};
 
+use super::guarantee::has_healthy_disk;
 use super::{LivenessFailure, LivenessRequirement, LivenessVerdict, RequirementResult};
 
 /// The number of maximum election timeouts that a cluster gets to elect a leader.
@@ -44,7 +45,11 @@ impl ExternalLiveness {
             since: world.now(),
             limit_us: limit_us(world),
             healthy,
-            sequences: world.clients().iter().map(|it| it.sequence).collect(),
+            sequences: world
+                .clients()
+                .iter()
+                .map(|client| client.sequence)
+                .collect(),
             led_at: None,
             written: None,
             highest_term: Term(0),
@@ -83,34 +88,52 @@ impl ExternalLiveness {
                 ]);
             }
         }
-        if now > self.since.after_us(self.limit_us) {
-            let is_excused = self.is_recent(self.disrupted_at) || !self.is_guaranteed(world);
-            let missed = (!is_excused).then(|| self.missed_requirement(world));
-            self.decide(missed.into_iter().collect());
+        if now <= self.since.after_us(self.limit_us) {
+            return;
         }
+        // A membership change may have ended the guarantee since the check began.
+        if self.is_recent(self.disrupted_at) || !self.is_guaranteed(world) {
+            return self.decide(Vec::new());
+        }
+        let (requirement, failure) = self.missed_requirement(world);
+        self.decide(vec![RequirementResult {
+            requirement,
+            met_at: None,
+            failure: Some(failure),
+        }]);
     }
 
     fn hosts<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Host> {
         self.healthy.iter().filter_map(|&id| world.host(id))
     }
 
+    /// Returns whether Raft promises progress, and the check is able to see it.
     fn is_guaranteed(&self, world: &World) -> bool {
-        let reports_status = world.capabilities().is_some_and(|it| it.reports_status);
+        let capabilities = world.capabilities();
+        if !capabilities.is_some_and(|capabilities| capabilities.reports_status) {
+            return false;
+        }
+        // With a narrow range of timeouts, split votes can repeat indefinitely (§5.2).
         let is_randomized = self.hosts(world).all(|host| {
             let config = host.node().config();
             2 * config.election_timeout_max_us >= 3 * config.election_timeout_min_us
         });
-        let is_whole = self.healthy.len() == world.hosts().len();
-        reports_status && is_randomized && (is_whole || self.is_agreed_quorum(world))
+        if !is_randomized {
+            return false;
+        }
+        self.healthy.len() == world.hosts().len() || self.is_agreed_quorum(world)
     }
 
+    /// Returns whether the healthy servers all use one configuration, and are a quorum of it.
     fn is_agreed_quorum(&self, world: &World) -> bool {
+        // A server that is still joining has no configuration to disagree with.
         let configurations = self.hosts(world).map(|host| host.node().configuration());
-        let mut joined = configurations.filter(|it| it.members().is_some());
-        joined.next().is_some_and(|first| {
-            first.missing(|id| self.healthy.contains(&id)).is_empty()
-                && joined.all(|other| other == first)
-        })
+        let mut joined = configurations.filter(|configuration| configuration.members().is_some());
+        let Some(first) = joined.next() else {
+            return false;
+        };
+        let is_quorum = first.missing(|id| self.healthy.contains(&id)).is_empty();
+        is_quorum && joined.all(|other| other == first)
     }
 
     /// Returns the healthy leader whose term a quorum of healthy servers shares.
@@ -122,8 +145,10 @@ impl ExternalLiveness {
             self.hosts(world)
                 .any(|host| host.id() == id && host.node().term() == leader.node().term())
         };
-        let missing = leader.node().configuration().missing(follows);
-        missing.is_empty().then_some(leader)
+        if !leader.node().configuration().missing(follows).is_empty() {
+            return None;
+        }
+        Some(leader)
     }
 
     /// Returns whether a write from before the start is pending. Reads do not count, because a
@@ -160,7 +185,9 @@ impl ExternalLiveness {
         let Some(candidate) = self.hosts(world).find(is_new_candidate) else {
             return;
         };
-        let (id, term) = (candidate.id(), candidate.node().term());
+        let id = candidate.id();
+        let term = candidate.node().term();
+        // A server that is more than one term behind has not been adopting the candidate's terms.
         let is_disrupted = self.hosts(world).map(Host::node).any(|other| {
             let configuration = other.configuration();
             other.term().0 + 1 >= term.0
@@ -178,34 +205,28 @@ impl ExternalLiveness {
         time > Some(self.since.after_us(self.limit_us / 2))
     }
 
-    fn missed_requirement(&self, world: &World) -> RequirementResult {
-        let (requirement, failure) = match self.written {
-            _ if !self.is_recent(self.led_at) => {
-                let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
-                let failure = LivenessFailure::Leader {
-                    within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
-                    returns: None,
-                    roles: self.hosts(world).map(role).collect(),
-                };
-                (LivenessRequirement::Leader, failure)
-            }
-            None => {
-                let (since, within_us) = (self.since, self.limit_us);
-                let failure = LivenessFailure::Responses { since, within_us };
-                (LivenessRequirement::Responses, failure)
-            }
-            Some((_, last)) => {
-                let applied = |host: &Host| (host.id(), host.node().last_applied());
-                let applied = self.hosts(world).map(applied).collect();
-                let failure = LivenessFailure::Convergence { last, applied };
-                (LivenessRequirement::Convergence, failure)
-            }
-        };
-        RequirementResult {
-            requirement,
-            met_at: None,
-            failure: Some(failure),
+    fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
+        // Blame the earliest stage of recovery, because the later ones depend on it.
+        if !self.is_recent(self.led_at) {
+            let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
+            let failure = LivenessFailure::Leader {
+                within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
+                returns: None,
+                roles: self.hosts(world).map(role).collect(),
+            };
+            return (LivenessRequirement::Leader, failure);
         }
+        let Some((_, last)) = self.written else {
+            let failure = LivenessFailure::Responses {
+                since: self.since,
+                within_us: self.limit_us,
+            };
+            return (LivenessRequirement::Responses, failure);
+        };
+        let applied = |host: &Host| (host.id(), host.node().last_applied());
+        let applied = self.hosts(world).map(applied).collect();
+        let failure = LivenessFailure::Convergence { last, applied };
+        (LivenessRequirement::Convergence, failure)
     }
 
     /// Ends the check. Without any results, nothing was required.
@@ -235,18 +256,16 @@ fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
         let can_send = |&from: &ServerId| world.link(from, to).is_none_or(|link| !link.cut);
         running().map(Host::id).filter(can_send).collect()
     };
-    let is_healthy = |id: ServerId| {
-        let disk = world.host(id).map(Host::disk);
-        healed.contains(&id)
-            && disk.is_some_and(|it| it.state() == DiskState::Healthy && it.latency().is_none())
+    let is_healthy = |id| healed.contains(&id) && world.host(id).is_some_and(has_healthy_disk);
+    // If every member hears from exactly the group, it is both fully connected and closed.
+    let qualifies = |group: &Vec<ServerId>| {
+        group
+            .iter()
+            .all(|&id| is_healthy(id) && senders_to(id) == *group)
     };
     let groups = running().map(|host| senders_to(host.id()));
     groups
-        .filter(|group| {
-            group
-                .iter()
-                .all(|&id| is_healthy(id) && senders_to(id) == *group)
-        })
+        .filter(qualifies)
         .max_by_key(Vec::len)
         .unwrap_or_default()
 }
@@ -255,22 +274,22 @@ fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
 /// and a leader that probes and then sends only one entry per heartbeat.
 fn limit_us(world: &World) -> u64 {
     let nodes = || world.hosts().iter().map(Host::node);
-    let timeout_us = nodes().map(|it| it.config().election_timeout_max_us).max();
-    let heartbeat_us = nodes().map(|it| it.config().heartbeat_interval_us).max();
-    let reported = nodes().filter_map(|node| node.external());
-    let entries = reported
-        .map(|it| it.status.last_index.max(it.commit.0))
-        .max();
+    let configs = || nodes().map(SimNode::config);
+
+    let timeout_us = configs().map(|config| config.election_timeout_max_us).max();
+    let elections_us = ELECTION_ROUNDS * timeout_us.unwrap_or(0);
+
     let clients = world.clients().iter();
-    let retry_us = clients.map(|it| it.settings().timeout_us).max();
-    let allowances = [
-        (Some(ELECTION_ROUNDS), timeout_us),
-        (Some(2 * world.hosts().len() as u64), retry_us),
-        // The number of entries is the node's own claim, so it must not make the check endless.
-        (entries.map(|count| 2 * count.min(10_000)), heartbeat_us),
-    ];
-    let allowances = allowances.into_iter();
-    allowances
-        .filter_map(|(count, us)| Some(count? * us?))
-        .sum()
+    let retry_us = clients.map(|client| client.settings().timeout_us).max();
+    let retries_us = 2 * world.hosts().len() as u64 * retry_us.unwrap_or(0);
+
+    // The number of entries is the node's own claim, so it must not make the check endless.
+    let reported = nodes().filter_map(SimNode::external);
+    let entries = reported
+        .map(|node| node.status.last_index.max(node.commit.0))
+        .max();
+    let heartbeat_us = configs().map(|config| config.heartbeat_interval_us).max();
+    let catch_up_us = 2 * entries.unwrap_or(0).min(10_000) * heartbeat_us.unwrap_or(0);
+
+    elections_us + retries_us + catch_up_us
 }

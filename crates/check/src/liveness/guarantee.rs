@@ -1,18 +1,19 @@
 //! Decides whether a cluster's options guarantee progress under the faults that currently exist.
 //!
-//! After `settle all`, every link is either fast or cut, and every server is either fast, stopped or
-//! has a faulty disk. Progress is guaranteed in two cases:
+//! After `settle all`, every link is either fast or cut, and every server is either fast, stopped
+//! or has a faulty disk. Progress is guaranteed in two cases:
 //!
-//! - **Clean partition.** A group of running servers is fully connected, no other server can send to
-//!   it, and its members with healthy disks form a quorum. Any other member must be a follower
+//! - **Clean partition.** A group of running servers is fully connected, no other server can send
+//!   to it, and its members with healthy disks form a quorum. Any other member must be a follower
 //!   with a stuck disk, which can never become leader because it cannot persist its vote.
-//! - **Partial connectivity.** Some quorum is fully connected, and every running server has a healthy
-//!   disk, PreVote and CheckQuorum. The other links are arbitrary (dissertation §6.2 and §9.6).
+//! - **Partial connectivity.** Some quorum is fully connected, and every running server has a
+//!   healthy disk, PreVote and CheckQuorum. The other links are arbitrary (dissertation §6.2 and
+//!   §9.6).
 //!
 //! For example, if only the link between servers 1 and 3 of three is cut, servers 1 and 2 are a
 //! fully connected quorum. Server 3 can still send to server 2, so the second case applies.
 
-use raftworks_core::{Members, Role, ServerId};
+use raftworks_core::{Index, Members, Role, ServerId};
 use raftworks_sim::{DiskState, HealedQuorum, Host, ResourceLimit, World};
 
 /// Number of servers whose subsets are searched for a fully connected quorum. Further servers are
@@ -31,21 +32,25 @@ pub(super) struct Guarantee {
 }
 
 impl Guarantee {
-    /// Returns the guarantee in the recovery phase that `healed` started, or `None` if there is none.
+    /// Returns the guarantee in the recovery phase that `healed` started, or `None` if there is
+    /// none.
     pub(super) fn of(world: &World, healed: &HealedQuorum) -> Option<Guarantee> {
         let running = world.hosts().iter().filter(|host| host.is_running());
         let running: Vec<ServerId> = running.map(Host::id).collect();
         let (servers, stuck_disks) = if healed.whole_cluster {
             let active = world.active_configurations();
-            clean_partition(world, &running, &active).or_else(|| {
-                tolerates_partial_connectivity(world, &running, &active)
-                    .then(|| (running.clone(), Vec::new()))
-            })?
+            match clean_partition(world, &running, &active) {
+                Some(group) => group,
+                None if tolerates_partial_connectivity(world, &running, &active) => {
+                    (running.clone(), Vec::new())
+                }
+                None => return None,
+            }
         } else {
             (healed.servers.clone(), Vec::new())
         };
-        // A server that was not healed may send a higher term arbitrarily late, and a rate limit may
-        // drop heartbeats.
+        // A server that was not healed may send a higher term arbitrarily late, and a rate limit
+        // may drop heartbeats.
         let rate_limit = world
             .settings()
             .limit_override(ResourceLimit::MessagesPerSecond);
@@ -80,13 +85,17 @@ impl Guarantee {
         if !leader.is_leader() || !self.healthy.servers.contains(&leader.id()) {
             return false;
         }
-        let configuration = leader.node().configuration();
-        let follows = |host: &Host| is_following(host, leader);
         let mut followers = self.followers(world, leader);
-        let reaches = |id| followers.clone().any(|host| host.id() == id);
-        let commits = configuration.quorum_index(|id| raftworks_core::Index(reaches(id).into()));
-        commits.0 > 0 && followers.all(follows)
+        let is_follower = |id| followers.clone().any(|host| host.id() == id);
+        can_commit_with(leader, is_follower) && followers.all(|host| is_following(host, leader))
     }
+}
+
+/// Returns whether the servers that satisfy `counts` are a commit quorum for `leader`.
+pub(super) fn can_commit_with(leader: &Host, counts: impl Fn(ServerId) -> bool) -> bool {
+    // Pretend that exactly those servers store entry 1, and ask whether it is committed.
+    let match_index = |id| Index(counts(id).into());
+    leader.node().configuration().quorum_index(match_index) > Index::ZERO
 }
 
 /// Returns whether `host` is in the term of `leader` and recognizes it.
@@ -122,22 +131,25 @@ fn clean_partition(
     running: &[ServerId],
     active: &[Members],
 ) -> Option<(Vec<ServerId>, Vec<ServerId>)> {
-    running.iter().find_map(|&member| {
+    for &member in running {
+        // The only closed and fully connected group around a server is the set of its senders.
         let mut group = running.to_vec();
         group.retain(|&id| can_send(world, id, member));
         if !is_fully_connected(world, &group) || !is_closed(world, &group, running) {
-            return None;
+            continue;
         }
         let (healthy, faulty): (Vec<ServerId>, Vec<ServerId>) = group
             .iter()
             .partition(|&&id| world.host(id).is_some_and(has_healthy_disk));
-        let mut hosts = faulty.iter().filter_map(|&id| world.host(id));
-        let is_tolerated = hosts.all(is_stuck_follower);
-        (is_tolerated && world.can_make_progress(&healthy, active)).then_some((healthy, faulty))
-    })
+        let mut faulty_hosts = faulty.iter().filter_map(|&id| world.host(id));
+        if faulty_hosts.all(is_stuck_follower) && world.can_make_progress(&healthy, active) {
+            return Some((healthy, faulty));
+        }
+    }
+    None
 }
 
-fn has_healthy_disk(host: &Host) -> bool {
+pub(super) fn has_healthy_disk(host: &Host) -> bool {
     host.disk().state() == DiskState::Healthy && host.disk().latency().is_none()
 }
 
@@ -148,23 +160,38 @@ fn is_stuck_follower(host: &Host) -> bool {
 }
 
 fn tolerates_partial_connectivity(world: &World, running: &[ServerId], active: &[Members]) -> bool {
+    // PreVote keeps a poorly connected server from deposing the leader, and CheckQuorum makes a
+    // poorly connected leader give way.
     let mut hosts = running.iter().filter_map(|&id| world.host(id));
     let is_protected = hosts.all(|host| {
         let config = host.node().config();
         config.pre_vote && config.check_quorum && has_healthy_disk(host)
     });
+    if !is_protected {
+        return false;
+    }
     // Otherwise a server could keep winning elections without ever reaching a commit quorum.
     let winners_commit = active.iter().all(|members| {
         let quorums = members.quorums();
         quorums.commit <= quorums.election
     });
-    let mut exclusions = 0..1_u32 << running.len().min(MAX_SEARCHED_SERVERS);
-    is_protected
-        && winners_commit
-        && exclusions.any(|excluded| {
-            let is_included = |bit| excluded.checked_shr(bit).is_none_or(|bits| bits & 1 == 0);
-            let group = running.iter().zip(0..).filter(|(_, bit)| is_included(*bit));
-            let group: Vec<ServerId> = group.map(|(&id, _)| id).collect();
-            is_fully_connected(world, &group) && world.can_make_progress(&group, active)
-        })
+    winners_commit && has_connected_quorum(world, running, active)
+}
+
+/// Searches the subsets of `running` for one that is fully connected and can make progress.
+fn has_connected_quorum(world: &World, running: &[ServerId], active: &[Members]) -> bool {
+    let searched = running.len().min(MAX_SEARCHED_SERVERS);
+    // Bit `i` of `excluded` leaves out `running[i]`.
+    for excluded in 0..1_u32 << searched {
+        let mut group = Vec::new();
+        for (i, &id) in running.iter().enumerate() {
+            if i >= searched || excluded & (1 << i) == 0 {
+                group.push(id);
+            }
+        }
+        if is_fully_connected(world, &group) && world.can_make_progress(&group, active) {
+            return true;
+        }
+    }
+    false
 }

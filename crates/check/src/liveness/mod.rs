@@ -1,11 +1,12 @@
 //! Checks that a cluster makes progress again once a quorum of its servers is free of faults.
 //!
 //! A run has two phases. In the first, any fault may occur. Then
-//! [`Action::Settle`](raftworks_sim::Action::Settle) permanently heals a quorum of servers, which must meet
-//! each [`LivenessRequirement`] within [`LivenessBounds`] derived from the cluster's settings.
+//! [`Action::Settle`](raftworks_sim::Action::Settle) permanently heals a quorum of servers, which
+//! must meet each [`LivenessRequirement`] within [`LivenessBounds`] derived from the cluster's
+//! settings.
 //!
-//! [`Action::SettleAll`](raftworks_sim::Action::SettleAll) heals every server instead. Faults that are
-//! injected after it may last, as long as the options promise to tolerate them.
+//! [`Action::SettleAll`](raftworks_sim::Action::SettleAll) heals every server instead. Faults that
+//! are injected after it may last, as long as the options promise to tolerate them.
 //!
 //! The guarantee covers only the healthy servers, and it relies on randomized election timeouts. If
 //! the settings do not guarantee recovery, nothing is required.

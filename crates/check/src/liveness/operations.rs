@@ -1,13 +1,13 @@
 //! Checks that a recovered cluster is fully usable, by operating a copy of it.
 //!
-//! Busy clients hide many faults: their next request repairs a lost message, and their retries route
-//! around a server that is stuck. The copy therefore stops its clients. It must then keep its leader,
-//! bring every follower up to date, and complete each [`Operation`] at the first attempt.
+//! Busy clients hide many faults: their next request repairs a lost message, and their retries
+//! route around a server that is stuck. The copy therefore stops its clients. It must then keep its
+//! leader, bring every follower up to date, and complete each [`Operation`] at the first attempt.
 //!
 //! The resource limits of the copy are lowered to one. An idle cluster uses none of its budgets, so
 //! this is harmless unless a budget has leaked.
 
-use raftworks_core::{Index, Quorums, ServerId, Term};
+use raftworks_core::{Quorums, ServerId, Term};
 use raftworks_sim::host::host_index;
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::{
@@ -15,7 +15,7 @@ use raftworks_sim::{
     ResourceLimit, Selector, Setting, World,
 };
 
-use super::guarantee::{Guarantee, can_send, is_following, is_fully_connected};
+use super::guarantee::{Guarantee, can_commit_with, can_send, is_following, is_fully_connected};
 use super::{LivenessFailure, Operation};
 
 /// Limits on resources that an idle cluster does not use.
@@ -35,7 +35,8 @@ const KEY: &str = "probe";
 
 type Outcome = Result<(), LivenessFailure>;
 
-/// Operates a copy of `world`, in which `leader` is established. Allows `limit_us` for each operation.
+/// Operates a copy of `world`, in which `leader` is established. Allows `limit_us` for each
+/// operation.
 pub(super) fn check(world: &World, guarantee: &Guarantee, leader: &Host, limit_us: u64) -> Outcome {
     let mut operator = Operator {
         world: world.clone(),
@@ -106,7 +107,7 @@ impl Operator<'_> {
                 let last = leader.log().last().index;
                 let progress = leader.follower(id);
                 operator.host(id).node().last_applied() == last
-                    && progress.is_none_or(|it| it.match_index == last)
+                    && progress.is_none_or(|progress| progress.match_index == last)
             })?;
         }
         Ok(())
@@ -124,50 +125,43 @@ impl Operator<'_> {
 
     /// Reads from every follower, and with the leader's lease.
     fn read(&mut self) -> Outcome {
+        let uses_lease = self.has_continuous_lease();
+        for id in self.followers() {
+            self.read_from(id, ReadMode::Index)?;
+        }
+        if uses_lease {
+            self.read_from(self.leader, ReadMode::Lease)?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether heartbeats renew the leader's lease before it expires (dissertation §6.4.1).
+    fn has_continuous_lease(&self) -> bool {
         let config = self.leader().node().config();
         let million = u64::from(MILLION);
         let lease_us =
             config.election_timeout_min_us * million / (million + config.max_clock_drift_ppm);
         let renewal_us = config.heartbeat_interval_us + 4 * self.guarantee.healthy.max_latency_us;
-        let lease =
-            (config.lease_reads && renewal_us < lease_us).then_some((self.leader, ReadMode::Lease));
-        let readers = self.followers();
-        for (id, mode) in readers
-            .into_iter()
-            .map(|id| (id, ReadMode::Index))
-            .chain(lease)
-        {
-            let (key, to) = (KEY.to_owned(), Some(id.into()));
-            // A redirect does not count: the server must serve the read itself.
-            let is_served =
-                |effect: &Effect| matches!(effect, Effect::ReadAnswered { by, .. } if *by == id);
-            self.request(
-                Operation::Read(id),
-                Action::Read { key, mode, to },
-                is_served,
-            )?;
-        }
-        Ok(())
+        config.lease_reads && renewal_us < lease_us
+    }
+
+    fn read_from(&mut self, id: ServerId, mode: ReadMode) -> Outcome {
+        let read = Action::Read {
+            key: KEY.to_owned(),
+            mode,
+            to: Some(id.into()),
+        };
+        // A redirect does not count: the server must serve the read itself.
+        let is_served =
+            |effect: &Effect| matches!(effect, Effect::ReadAnswered { by, .. } if *by == id);
+        self.request(Operation::Read(id), read, is_served)
     }
 
     /// Expires the election timer of a follower with PreVote, which must not depose the leader even
     /// though its log is up to date.
     fn time_out_follower(&mut self) -> Outcome {
-        let (followers, configuration) = (self.followers(), self.leader().node().configuration());
-        let is_outvoted = |&id: &ServerId| {
-            let supports = |other| Index((other != id && followers.contains(&other)).into());
-            // A server that has timed out no longer ignores the higher term of a removed server.
-            let has_higher_term = |host: &Host| {
-                host.is_running()
-                    && host.node().term() > self.term
-                    && can_send(&self.world, host.id(), id)
-            };
-            id != self.leader
-                && !self.world.hosts().iter().any(has_higher_term)
-                && self.host(id).node().config().pre_vote
-                && configuration.quorum_index(supports) > Index::ZERO
-        };
-        let Some(id) = self.choose(followers.iter().copied().filter(is_outvoted)) else {
+        let followers = self.followers().into_iter();
+        let Some(id) = self.choose(followers.filter(|&id| self.is_timeout_harmless(id))) else {
             return Ok(());
         };
         self.act(Action::TimeOut(id.into()));
@@ -177,44 +171,71 @@ impl Operator<'_> {
         self.check_leader()
     }
 
+    /// Returns whether the leader must survive an election timeout of server `id`.
+    fn is_timeout_harmless(&self, id: ServerId) -> bool {
+        // Without PreVote, the server increments its term and deposes the leader
+        // (dissertation §9.6).
+        if id == self.leader || !self.host(id).node().config().pre_vote {
+            return false;
+        }
+        // A server that has timed out no longer ignores the higher term of a removed server.
+        let has_higher_term = |host: &Host| {
+            host.is_running()
+                && host.node().term() > self.term
+                && can_send(&self.world, host.id(), id)
+        };
+        if self.world.hosts().iter().any(has_higher_term) {
+            return false;
+        }
+        let followers = self.followers();
+        can_commit_with(self.leader(), |other| {
+            other != id && followers.contains(&other)
+        })
+    }
+
     /// Promotes a learner or demotes a voter, and then reverts that by joint consensus.
     fn change_members(&mut self) -> Outcome {
         let configuration = self.leader().node().configuration();
         let Some(members) = configuration.members().cloned() else {
             return Ok(());
         };
-        let followers = self.followers();
-        if configuration.is_joint() {
-            // Leaving would depose a leader that is not among the new voters.
-            let stays = members.voters().contains(&self.leader);
-            return if stays {
-                self.change(MemberChange::Leave)
-            } else {
-                Ok(())
-            };
-        }
         let voters = members.voters();
+        if configuration.is_joint() {
+            // Leaving would depose a leader that is not among the new voters (§6).
+            if !voters.contains(&self.leader) {
+                return Ok(());
+            }
+            return self.change(MemberChange::Leave);
+        }
+        // A single-server change resets flexible quorums, which the leader may have to refuse.
+        if members.quorums() != Quorums::majority(voters.len()) {
+            return Ok(());
+        }
+
+        let followers = self.followers();
         let available = voters.iter().filter(|id| followers.contains(id)).count();
         let can_toggle = |&id: &ServerId| {
             let is_follower = followers.contains(&id);
-            let keeps_quorum = if voters.contains(&id) {
-                2 * (available - usize::from(is_follower)) >= voters.len()
-            } else {
-                is_follower
-            };
-            id != self.leader && keeps_quorum
+            if id == self.leader {
+                return false;
+            }
+            // A learner must catch up before it is promoted (dissertation §4.2.1).
+            if !voters.contains(&id) {
+                return is_follower;
+            }
+            // The available voters must remain a majority of the smaller configuration.
+            2 * (available - usize::from(is_follower)) >= voters.len()
         };
-        // A single-server change resets flexible quorums, which the leader may have to refuse.
-        let has_majorities = members.quorums() == Quorums::majority(voters.len());
-        let candidates = configuration.all().into_iter().filter(can_toggle);
-        let Some(id) = self.choose(candidates).filter(|_| has_majorities) else {
+        let Some(id) = self.choose(configuration.all().into_iter().filter(can_toggle)) else {
             return Ok(());
         };
-        self.change(if voters.contains(&id) {
-            MemberChange::AddLearner(id.into())
+        if voters.contains(&id) {
+            self.change(MemberChange::AddLearner(id.into()))?;
         } else {
-            MemberChange::AddVoter(id.into())
-        })?;
+            self.change(MemberChange::AddVoter(id.into()))?;
+        }
+
+        // An unavailable server cannot catch up to become a voter again.
         if !followers.contains(&id) {
             return Ok(());
         }
@@ -249,16 +270,10 @@ impl Operator<'_> {
 
     /// Picks a voter that cannot receive the leader's messages.
     fn unreachable_voter(&self) -> Option<ServerId> {
-        let voters = self
-            .leader()
-            .node()
-            .configuration()
-            .voters()
-            .iter()
-            .copied();
-        self.choose(
-            voters.filter(|&id| !self.host(id).is_up() || !can_send(&self.world, self.leader, id)),
-        )
+        let voters = self.leader().node().configuration().voters();
+        let is_unreachable =
+            |&id: &ServerId| !self.host(id).is_up() || !can_send(&self.world, self.leader, id);
+        self.choose(voters.iter().copied().filter(is_unreachable))
     }
 
     /// Starts a transfer to an unreachable voter, and waits for the leader to give up.
@@ -276,21 +291,7 @@ impl Operator<'_> {
 
     /// Transfers leadership to a follower, if nothing can interfere with its election.
     fn transfer(&mut self) -> Outcome {
-        let (followers, leader) = (self.followers(), self.leader());
-        let configuration = leader.node().configuration();
-        let may_interfere = |host: &Host| {
-            let reaches = |&to: &ServerId| can_send(&self.world, host.id(), to);
-            host.is_running() && !is_following(host, leader) && followers.iter().any(reaches)
-        };
-        let is_undisturbed = !self.world.hosts().iter().any(may_interfere)
-            && is_fully_connected(&self.world, &followers)
-            && configuration.is_quorum(|id| followers.contains(&id))
-            && !configuration.is_joint();
-        let can_lead = |&id: &ServerId| {
-            id != self.leader && configuration.is_voter(id) && self.host(id).node().may_campaign()
-        };
-        let targets = followers.iter().copied().filter(can_lead);
-        let Some(target) = self.choose(targets).filter(|_| is_undisturbed) else {
+        let Some(target) = self.transfer_target() else {
             return Ok(());
         };
         self.start_transfer(target);
@@ -300,14 +301,41 @@ impl Operator<'_> {
                 return Err(LivenessFailure::Operation(Operation::Transfer(target)));
             }
         }
-        (self.leader, self.term) = (target, self.host(target).node().term());
+        self.leader = target;
+        self.term = self.host(target).node().term();
         self.catch_up()?;
         self.write()?;
         self.read()
     }
 
+    /// Picks a follower that is sure to win the election that a transfer starts.
+    fn transfer_target(&self) -> Option<ServerId> {
+        let followers = self.followers();
+        let leader = self.leader();
+        let configuration = leader.node().configuration();
+        // A server that does not follow the leader could compete in that election.
+        let may_interfere = |host: &Host| {
+            let reaches = |&to: &ServerId| can_send(&self.world, host.id(), to);
+            host.is_running() && !is_following(host, leader) && followers.iter().any(reaches)
+        };
+        if self.world.hosts().iter().any(may_interfere) || configuration.is_joint() {
+            return None;
+        }
+        // So far, the followers only had to reach the leader and to form a commit quorum.
+        if !is_fully_connected(&self.world, &followers)
+            || !configuration.is_quorum(|id| followers.contains(&id))
+        {
+            return None;
+        }
+        let can_lead = |&id: &ServerId| {
+            id != self.leader && configuration.is_voter(id) && self.host(id).node().may_campaign()
+        };
+        self.choose(followers.iter().copied().filter(can_lead))
+    }
+
     fn start_transfer(&mut self, target: ServerId) {
-        let (to, by) = (target.into(), Some(Selector::Server(self.leader)));
+        let to = target.into();
+        let by = Some(Selector::Server(self.leader));
         self.act(Action::Transfer { to, by });
     }
 
@@ -320,7 +348,8 @@ impl Operator<'_> {
         is_served: impl Fn(&Effect) -> bool,
     ) -> Outcome {
         let completed = |world: &World| world.clients()[ClientId::USER.0 as usize].completed();
-        let (before, mut served) = (completed(&self.world), false);
+        let before = completed(&self.world);
+        let mut served = false;
         self.act(request);
         self.wait_for(operation, |operator| {
             served |= operator.world.event().effects.iter().any(&is_served);
@@ -328,7 +357,8 @@ impl Operator<'_> {
         })
     }
 
-    /// Runs the copy until `is_done` holds. Fails if that takes too long or the leader is disrupted.
+    /// Runs the copy until `is_done` holds. Fails if that takes too long or the leader is
+    /// disrupted.
     fn wait_for(
         &mut self,
         operation: Operation,

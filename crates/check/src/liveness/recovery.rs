@@ -38,6 +38,7 @@ impl RecoveryMonitor {
     /// Inspects the cluster after an event.
     #[inline]
     pub fn observe(&mut self, world: &World) {
+        // A failed verdict is final, so later actions must not restart the check.
         let kind = world.last_event().map(|event| &event.kind);
         if let Some(EventKind::Acted {
             action,

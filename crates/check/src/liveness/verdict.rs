@@ -132,11 +132,11 @@ impl fmt::Display for LivenessFailure {
                     )?;
                 }
                 let mut separator = "; ";
-                roles.iter().try_for_each(|(id, role, term)| {
+                for (id, role, term) in roles {
                     write!(f, "{separator}server {id} is {role} in term {term}")?;
                     separator = ", ";
-                    Ok(())
-                })
+                }
+                Ok(())
             }
             LivenessFailure::Responses { since, within_us } => {
                 write!(
@@ -152,11 +152,11 @@ impl fmt::Display for LivenessFailure {
                     write!(f, ", or the state machines differ")?;
                 }
                 let mut separator = ": ";
-                applied.iter().try_for_each(|(id, index)| {
+                for (id, index) in applied {
                     write!(f, "{separator}server {id} applied {index}")?;
                     separator = ", ";
-                    Ok(())
-                })
+                }
+                Ok(())
             }
             LivenessFailure::LeavesJoint(leader) => {
                 write!(f, "server {leader} is still in joint consensus")

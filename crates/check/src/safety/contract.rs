@@ -4,11 +4,12 @@
 //! Queries are compared with what the host knows, such as the contents of its disk. Calls that
 //! could change the server are made on a copy.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raftworks_core::{
-    Body, Change, CommitStatus, Config, Configuration, Entry, Index, Message, Mode, Output,
-    Payload, Position, ProposalStatus, ReadId, ReadStatus, Round, Saved, Server, ServerId,
+    Body, Change, CommitStatus, Config, Configuration, Entry, Index, Message, Mode, Observer,
+    Output, Payload, Position, ProposalStatus, ReadId, ReadStatus, Round, Saved, Server, ServerId,
     Snapshot, Term, Time, Write, WriteId,
 };
 use raftworks_sim::host::WriteStep;
@@ -62,7 +63,10 @@ impl Checker {
             .iter()
             .filter(|&&step| step != WriteStep::Append)
             .count();
-        for done in (0..=steps.len()).filter(|&done| done <= others + 2 || done == steps.len()) {
+        for done in 0..=steps.len() {
+            if done > others + 2 && done < steps.len() {
+                continue;
+            }
             let mut disk = host.disk().clone();
             disk.tear(&steps[..done]);
             self.check_contract(host.id(), "Saved::apply", finish_like_saved(&mut disk));
@@ -103,27 +107,46 @@ fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool 
     let Ok(mut server) = Server::<Command>::new(config, initial, saved.clone(), 0, Time(0)) else {
         return false;
     };
-    let (covered, last) = (disk.covered().index, disk.last());
-    let mut uncovered = (covered.next().0..=last.index.0).map(Index);
-    let stored = saved.partial.as_ref().map(|(it, bytes)| (it, *bytes));
-    let recovered = server.term() == saved.hard_state.term
-        && server.voted_for() == saved.hard_state.voted_for
-        && server.log().last() == last
-        && saved.last() == last
-        && uncovered.all(|index| server.log().get(index) == disk.entry(index))
-        && server.commit_index() == covered.max(disk.applied())
-        && server.last_applied() == disk.applied()
-        && server
-            .incoming_snapshot()
-            .is_none_or(|it| Some(it) == stored);
-    let mut batches = [(0, 0), (0, 2), (1, 1)].into_iter();
-    let resumes =
-        batches.all(|chunks| acknowledges_after_writing(server.clone(), saved.clone(), chunks));
+    if !has_state_of(&server, disk, &saved) {
+        return false;
+    }
+    // Snapshot chunks need writes of their own, which must not release the acknowledgement early.
+    for chunks in [(0, 0), (0, 2), (1, 1)] {
+        if !acknowledges_after_writing(server.clone(), saved.clone(), chunks) {
+            return false;
+        }
+    }
+
+    // If the disk has a stale log, the server's first write must delete it.
     if let Some(Output::Write(write)) = server.poll() {
         saved.apply(&write, server.entries_of(&write).cloned());
     }
-    let end = saved.entries.last().map(Entry::position);
-    recovered && resumes && end.map_or(last.index == covered, |end| end == last)
+    match saved.entries.last() {
+        Some(entry) => entry.position() == disk.last(),
+        None => disk.last().index == disk.covered().index,
+    }
+}
+
+/// Returns whether a server that has just started from `saved` has the state that is on `disk`.
+fn has_state_of(server: &Server<Command>, disk: &Disk, saved: &Saved<Command>) -> bool {
+    let covered = disk.covered().index;
+    let last = disk.last();
+    let mut uncovered = (covered.next().0..=last.index.0).map(Index);
+    let has_log = server.log().last() == last
+        && saved.last() == last
+        && uncovered.all(|index| server.log().get(index) == disk.entry(index));
+    // The server may discard a partial snapshot, but must not invent one.
+    let stored = saved
+        .partial
+        .as_ref()
+        .map(|(snapshot, bytes)| (snapshot, *bytes));
+    let incoming = server.incoming_snapshot();
+    has_log
+        && server.term() == saved.hard_state.term
+        && server.voted_for() == saved.hard_state.voted_for
+        && server.commit_index() == covered.max(disk.applied())
+        && server.last_applied() == disk.applied()
+        && (incoming.is_none() || incoming == stored)
 }
 
 /// Sends an entry to a server that has started from `saved` and has not been polled, with the given
@@ -134,18 +157,69 @@ fn acknowledges_after_writing(
     mut saved: Saved<Command>,
     (before, after): (u64, u64),
 ) -> bool {
-    let (previous, term) = (server.log().last(), Term(server.term().0 + 1));
+    let previous = server.log().last();
+    let term = Term(server.term().0 + 1);
+    let position = Position {
+        term,
+        index: previous.index.next(),
+    };
+    let from = ServerId(u64::MAX);
+    let to = server.id();
+    for body in entry_between_chunks(from, previous, term, (before, after)) {
+        let message = Message {
+            from,
+            to,
+            term,
+            body,
+        };
+        if server.receive(Time(0), message).is_err() {
+            return false;
+        }
+    }
+
+    let mut writes = VecDeque::new();
+    loop {
+        match server.poll() {
+            Some(Output::Write(write)) => writes.push_back(write),
+            Some(Output::Send(Message {
+                body: Body::AppendEntriesAccepted { .. },
+                ..
+            })) => return saved.hard_state.term == term && saved.last() == position,
+            Some(_) => {}
+            // Complete a write only when the server is idle, so that it has every chance to
+            // acknowledge too early.
+            None => {
+                let Some(write) = writes.pop_front() else {
+                    return false;
+                };
+                saved.apply(&write, server.entries_of(&write).cloned());
+                if server.written(Time(0), write.id).is_err() {
+                    return false;
+                }
+            }
+        }
+    }
+}
+
+/// Returns requests of `leader` that append an entry of `term` after `previous`, with the given
+/// numbers of snapshot chunks before and after it.
+fn entry_between_chunks(
+    leader: ServerId,
+    previous: Position,
+    term: Term,
+    (before, after): (u64, u64),
+) -> Vec<Body<Command>> {
+    let round = Round(1);
     let entry = Entry {
         index: previous.index.next(),
         term,
         payload: Payload::Noop,
     };
-    let position = entry.position();
-    let (from, to, round) = (ServerId(u64::MAX), server.id(), Round(1));
     let snapshot = Arc::new(Snapshot {
-        last: position,
-        configuration: Arc::new(Configuration::new(vec![from]).expect("one voter is valid")),
-        taken_by: from,
+        last: entry.position(),
+        configuration: Arc::new(Configuration::new(vec![leader]).expect("one voter is valid")),
+        taken_by: leader,
+        // The last byte is never sent, so that the snapshot is not installed.
         size_bytes: before + after + 1,
     });
     let chunk = |offset| Body::InstallSnapshot {
@@ -155,47 +229,15 @@ fn acknowledges_after_writing(
         done: false,
         round,
     };
-    let append = Body::AppendEntries {
+    let mut requests: Vec<_> = (0..before).map(chunk).collect();
+    requests.push(Body::AppendEntries {
         previous,
         entries: vec![entry],
         commit: Index::ZERO,
         round,
-    };
-    let later = (before..before + after).map(chunk);
-    let mut batch = (0..before).map(chunk).chain([append]).chain(later);
-    let mut is_running = batch.all(|body| {
-        server
-            .receive(
-                Time(0),
-                Message {
-                    from,
-                    to,
-                    term,
-                    body,
-                },
-            )
-            .is_ok()
     });
-    let mut writes = Vec::new();
-    while is_running {
-        match server.poll() {
-            Some(Output::Write(write)) => writes.push(write),
-            Some(Output::Send(Message {
-                body: Body::AppendEntriesAccepted { .. },
-                ..
-            })) => {
-                return saved.hard_state.term == term && saved.last() == position;
-            }
-            Some(_) => {}
-            None if writes.is_empty() => break,
-            None => {
-                let write = writes.remove(0);
-                saved.apply(&write, server.entries_of(&write).cloned());
-                is_running = server.written(Time(0), write.id).is_ok();
-            }
-        }
-    }
-    false
+    requests.extend((before..before + after).map(chunk));
+    requests
 }
 
 /// Returns whether every output has been handled.
@@ -211,7 +253,8 @@ fn oldest_unreported(host: &Host) -> Option<WriteId> {
 
 /// Returns the indexes around which the status of an entry changes.
 fn boundaries(host: &Host) -> impl Iterator<Item = Index> {
-    let (node, log) = (host.node().core(), host.node().log());
+    let node = host.node().core();
+    let log = node.log();
     let edges = [
         log.base().index,
         node.commit_index(),
@@ -219,17 +262,20 @@ fn boundaries(host: &Host) -> impl Iterator<Item = Index> {
         log.last().index,
     ];
     let near = |index: Index| [index.previous(), index, index.next()];
-    edges.into_iter().flat_map(near).filter(|it| it.0 > 0)
+    edges
+        .into_iter()
+        .flat_map(near)
+        .filter(|&index| index > Index::ZERO)
 }
 
 fn stable_index_is_on_disk(host: &Host) -> bool {
-    let (stable, log) = (host.node().stable_index(), host.node().log());
+    let stable = host.node().stable_index();
+    let log = host.node().log();
     let matches = |entry: &Entry<_>| log.term_at(stable).is_none_or(|term| term == entry.term);
     let on_disk =
         stable <= host.disk().covered().index || host.disk().entry(stable).is_some_and(matches);
     // Every completion counts, in whatever order it was reported.
-    let is_idle = is_drained(host) && host.disk().pending().next().is_none();
-    let is_idle = is_idle && host.unreported_write().is_none();
+    let is_idle = is_drained(host) && oldest_unreported(host).is_none();
     on_disk && (!is_idle || stable == log.last().index)
 }
 
@@ -267,7 +313,9 @@ fn commit_status_matches_progress(host: &Host) -> bool {
 }
 
 fn proposal_status_matches_log(host: &Host) -> bool {
-    let (log, commit) = (host.node().log(), host.node().commit_index());
+    let server = host.node().core().server();
+    let log = server.log();
+    let commit = server.commit_index();
     let committed_term = log.term_at(commit).unwrap_or_default();
     boundaries(host).all(|index| {
         let actual = log.term_at(index);
@@ -276,12 +324,7 @@ fn proposal_status_matches_log(host: &Host) -> bool {
             let is_in_log = actual == Some(term);
             // Terms never decrease along a log.
             let is_ruled_out = index <= commit || term < committed_term;
-            match host
-                .node()
-                .core()
-                .server()
-                .proposal_status(Position { term, index })
-            {
+            match server.proposal_status(Position { term, index }) {
                 ProposalStatus::Compacted => index < log.base().index,
                 ProposalStatus::Committed => is_in_log && index <= commit,
                 ProposalStatus::Pending => is_in_log && index > commit,
@@ -304,21 +347,25 @@ fn waiting_reads_match_requests(host: &Host) -> bool {
         ReadStatus::NeedsQuorum { .. } => server.is_leader(),
         ReadStatus::NeedsApply { index, applied } => index > applied || !is_drained(host),
     };
-    waiting.iter().all(|&read| requested().any(|it| it == read))
+    waiting
+        .iter()
+        .all(|&read| requested().any(|other| other == read))
         && (!is_drained(host) || waiting.len() == host.pending_reads().len())
         && server.pending_reads() >= waiting.len()
         && requested().all(status_fits)
 }
 
 fn first_index_starts_the_term(host: &Host) -> bool {
-    let (server, log) = (host.node().core().server(), host.node().log());
-    server
-        .first_index_of_term()
-        .map_or(!server.is_leader(), |first| {
-            let before = log.term_at(first.previous());
-            log.term_at(first).is_none_or(|term| term == server.term())
-                && before.is_none_or(|term| term < server.term())
-        })
+    let server = host.node().core().server();
+    let Some(first) = server.first_index_of_term() else {
+        return !server.is_leader();
+    };
+    // Either entry may have been compacted.
+    let log = server.log();
+    log.term_at(first).is_none_or(|term| term == server.term())
+        && log
+            .term_at(first.previous())
+            .is_none_or(|term| term < server.term())
 }
 
 fn deadline_covers_every_timer(host: &Host) -> bool {
@@ -348,12 +395,12 @@ fn removal_is_committed(host: &Host) -> bool {
 
 fn next_to_apply_continues(host: &Host) -> bool {
     let node = host.node().core();
-    let (applied, ready) = (
-        node.last_applied(),
-        node.commit_index().min(node.stable_index()),
-    );
+    let applied = node.last_applied();
+    let ready = node.commit_index().min(node.stable_index());
     let may_wait = !is_drained(host) || host.is_applying();
-    let is_restoring = node.snapshot().is_some_and(|it| it.last.index > applied);
+    let is_restoring = node
+        .snapshot()
+        .is_some_and(|snapshot| snapshot.last.index > applied);
     match node.next_to_apply() {
         Some(Output::Apply { first, last }) => may_wait && first == applied.next() && last == ready,
         Some(Output::Restore(snapshot)) => may_wait && host.disk().image(&snapshot).is_some(),
@@ -364,22 +411,34 @@ fn next_to_apply_continues(host: &Host) -> bool {
 
 fn snapshots_in_use_are_complete(host: &Host) -> bool {
     let server = host.node().core().server();
-    let sent = server.followers().iter().filter_map(|it| it.snapshot());
-    let transfers = sent.chain(server.incoming_snapshot()).map(|(it, _)| it);
+    let sent = server
+        .followers()
+        .iter()
+        .filter_map(|progress| progress.snapshot());
+    let transfers = sent
+        .chain(server.incoming_snapshot())
+        .map(|(snapshot, _)| snapshot);
     let mut needed = transfers.chain(server.snapshot());
-    needed.all(|snapshot| server.snapshots_in_use().any(|it| it == snapshot))
+    needed.all(|snapshot| server.snapshots_in_use().any(|used| used == snapshot))
+}
+
+/// Returns a copy of the host's server, and the latest time that was passed to it.
+fn copy_of(host: &Host) -> (Server<Command, impl Observer>, Time) {
+    let node = host.node().core();
+    (node.server().clone(), node.latest_time())
 }
 
 fn early_advance_is_harmless(host: &Host) -> bool {
-    let mut server = host.node().core().server().clone();
-    let Some(deadline) = server
-        .deadline()
-        .filter(|&it| it > host.node().core().latest_time())
-    else {
+    let (mut server, now) = copy_of(host);
+    let Some(deadline) = server.deadline() else {
         return true;
     };
+    if deadline <= now {
+        return true;
+    }
     let before = (server.role(), server.term(), server.pending_reads());
     server.advance(Time(deadline.0 - 1));
+    // A clock can also jump back.
     server.advance(Time(0));
     before == (server.role(), server.term(), server.pending_reads())
         && server.deadline() == Some(deadline)
@@ -387,7 +446,8 @@ fn early_advance_is_harmless(host: &Host) -> bool {
 }
 
 fn unload_visits_applied_commands(host: &Host) -> bool {
-    let (node, mut server) = (host.node().core(), host.node().core().server().clone());
+    let node = host.node().core();
+    let mut server = node.server().clone();
     let last = node.last_applied().min(node.stable_index());
     let first = Index(last.0.saturating_sub(8));
     let mut visited = Vec::new();
@@ -401,10 +461,7 @@ fn unload_visits_applied_commands(host: &Host) -> bool {
 }
 
 fn refuses_unissued_writes(host: &Host) -> bool {
-    let (mut server, now) = (
-        host.node().core().server().clone(),
-        host.node().core().latest_time(),
-    );
+    let (mut server, now) = copy_of(host);
     let next = host.disk().pending().last().map(|write| write.id.next());
     let mut unissued = [WriteId(0), next.unwrap_or(WriteId(u64::MAX))].into_iter();
     unissued.all(|id| server.written(now, id).is_err() && server.written_up_to(now, id).is_err())
@@ -412,7 +469,9 @@ fn refuses_unissued_writes(host: &Host) -> bool {
 
 fn refuses_invalid_snapshots(host: &Host) -> bool {
     let mut server = host.node().core().server().clone();
-    let covered = server.snapshot().map_or(Index::ZERO, |it| it.last.index);
+    let covered = server
+        .snapshot()
+        .map_or(Index::ZERO, |snapshot| snapshot.last.index);
     let mut invalid = [covered, server.last_applied().next()].into_iter();
     invalid.all(|index| server.snapshot_taken(index, 1).is_err())
 }
@@ -436,15 +495,27 @@ fn refuses_invalid_settings(host: &Host) -> bool {
 }
 
 fn refuses_malformed_messages(host: &Host) -> bool {
-    let (node, mut server) = (host.node().core(), host.node().core().server().clone());
-    let (last, commit) = (node.log().last(), node.commit_index());
-    let (next_term, round) = (Term(node.term().0 + 1), Round(1));
+    let (mut server, now) = copy_of(host);
+    let before = (server.term(), server.log().last());
+    malformed_messages(host).into_iter().all(|message| {
+        server.receive(now, message).is_err() && (server.term(), server.log().last()) == before
+    })
+}
+
+/// Returns messages for the host's server that no correct server would send.
+fn malformed_messages(host: &Host) -> Vec<Message<Command>> {
+    let node = host.node().core();
+    let last = node.log().last();
+    let commit = node.commit_index();
+    let next_term = Term(node.term().0 + 1);
+    let round = Round(1);
+    // The current leader, so that only the contents are at fault, or else any other server.
+    let from = match node.leader() {
+        Some(leader) if leader != host.id() => leader,
+        _ => ServerId(host.id().0 + 1),
+    };
     let message = |term, body| Message {
-        // The current leader, so that only the contents are at fault, or else any other server.
-        from: node
-            .leader()
-            .filter(|&id| id != host.id())
-            .unwrap_or(ServerId(host.id().0 + 1)),
+        from,
         to: host.id(),
         term,
         body,
@@ -476,17 +547,14 @@ fn refuses_malformed_messages(host: &Host) -> bool {
         size_bytes: 2,
     });
     let chunk = |offset, done| {
-        let (snapshot, data) = (Arc::clone(&snapshot), vec![0]);
-        message(
-            next_term,
-            Body::InstallSnapshot {
-                snapshot,
-                offset,
-                data,
-                done,
-                round,
-            },
-        )
+        let body = Body::InstallSnapshot {
+            snapshot: Arc::clone(&snapshot),
+            offset,
+            data: vec![0],
+            done,
+            round,
+        };
+        message(next_term, body)
     };
     let mut malformed = vec![
         Message {
@@ -501,77 +569,68 @@ fn refuses_malformed_messages(host: &Host) -> bool {
             term: Term(0),
             ..valid
         },
+        // An entry that leaves a gap, and one from a later term than its leader's.
         append(last, last.index.plus(2), next_term),
         append(last, last.index.next(), Term(next_term.0 + 1)),
+        // A snapshot that ends too early, and a chunk beyond its end.
         chunk(0, true),
         chunk(2, false),
     ];
-    if let Some(term) = node
-        .log()
-        .term_at(commit.previous())
-        .filter(|_| commit.0 > 0)
+    // No leader overwrites a committed entry (§5.4).
+    if commit > Index::ZERO
+        && let Some(term) = node.log().term_at(commit.previous())
     {
         let index = commit.previous();
         malformed.push(append(Position { term, index }, commit, next_term));
     }
+    // No follower has more entries than its leader, and a term has only one leader (§5.2).
     if node.is_leader() {
         let match_index = last.index.next();
         let body = Body::AppendEntriesAccepted { match_index, round };
         malformed.push(message(node.term(), body));
         malformed.push(message(node.term(), Body::TimeoutNow));
     }
-    malformed.into_iter().all(|message| {
-        server.receive(node.latest_time(), message).is_err()
-            && (server.term(), server.log().last()) == (node.term(), last)
-    })
+    malformed
 }
 
 fn refuses_invalid_changes(host: &Host) -> bool {
-    let (mut server, outsider) = (host.node().core().server().clone(), ServerId(u64::MAX));
+    let (mut server, now) = copy_of(host);
+    let outsider = ServerId(u64::MAX);
+    // A leader must refuse a change without effect, and any other server even a valid one.
     let change = if server.is_leader() {
         Change::Remove(outsider)
     } else {
         Change::AddLearner(outsider)
     };
-    server
-        .change_configuration(host.node().core().latest_time(), change)
-        .is_err()
+    server.change_configuration(now, change).is_err()
 }
 
 fn set_address_changes_nothing_else(host: &Host) -> bool {
-    let (mut server, address) = (
-        host.node().core().server().clone(),
-        Arc::<str>::from("host:1"),
-    );
+    let (mut server, now) = copy_of(host);
+    let address = Arc::<str>::from("host:1");
     let change = Change::SetAddress(host.id(), Arc::clone(&address));
-    let accepted = server
-        .change_configuration(host.node().core().latest_time(), change)
-        .is_ok();
-    let (old, new) = (host.node().configuration(), server.configuration());
-    let expected = old
-        .members()
-        .map(|it| it.clone().with_address(host.id(), Arc::clone(&address)));
-    !accepted || (new.members() == expected.as_ref() && new.address(host.id()) == Some(&address))
+    if server.change_configuration(now, change).is_err() {
+        return true;
+    }
+    let old = host.node().configuration().members().cloned();
+    let expected = old.map(|members| members.with_address(host.id(), Arc::clone(&address)));
+    let new = server.configuration();
+    new.members() == expected.as_ref() && new.address(host.id()) == Some(&address)
 }
 
 fn refuses_invalid_transfers(host: &Host) -> bool {
-    let (mut server, configuration) = (
-        host.node().core().server().clone(),
-        host.node().configuration(),
-    );
+    let (mut server, now) = copy_of(host);
+    let configuration = host.node().configuration();
     let mut targets = configuration.all();
     targets.retain(|&id| !configuration.is_voter(id));
     targets.extend([host.id(), ServerId(u64::MAX)]);
-    let mut targets = targets.into_iter();
-    targets.all(|id| {
-        server
-            .transfer_leadership(host.node().core().latest_time(), id)
-            .is_err()
-    })
+    targets
+        .into_iter()
+        .all(|id| server.transfer_leadership(now, id).is_err())
 }
 
 fn readmits_only_regressed_followers(host: &Host) -> bool {
     let mut server = host.node().core().server().clone();
     let mut followers = host.node().followers();
-    followers.all(|it| server.readmit(it.id) == (it.mode == Mode::Regressed))
+    followers.all(|follower| server.readmit(follower.id) == (follower.mode == Mode::Regressed))
 }

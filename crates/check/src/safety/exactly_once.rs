@@ -1,5 +1,5 @@
 //! Checks that each client command takes effect only once, and that a retry gets the same response
-//! as the original. This is the exactly-once property, number I21 in the simulator's list.
+//! as the original. This is the exactly-once property, I21.
 
 use raftworks_core::Index;
 use raftworks_sim::chunked_vec::ChunkedVec;

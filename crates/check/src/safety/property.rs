@@ -1,4 +1,4 @@
-//! The properties (invariants) that the simulator checks during every run.
+//! The properties (invariants) that are checked during every run.
 //!
 //! A test keeps the book's list of properties in sync with the table in this file.
 

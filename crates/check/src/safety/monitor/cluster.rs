@@ -73,9 +73,11 @@ impl Checker {
 fn earlier_lease_is_valid(hosts: &[Host], elected: &Host, now: Time) -> bool {
     let timeout_us = |host: &Host| host.node().config().election_timeout_min_us;
     hosts.iter().any(|holder| {
-        holder.is_leader()
-            && holder.node().term() < elected.node().term()
-            && holder.node().lease_until() > Some(now)
+        if !holder.is_leader() || holder.node().term() >= elected.node().term() {
+            return false;
+        }
+        // A server with a shorter timeout rightly votes again before the lease has expired.
+        holder.node().lease_until() > Some(now)
             && hosts
                 .iter()
                 .all(|host| timeout_us(host) >= timeout_us(holder))

@@ -1,7 +1,7 @@
 //! Derives the term, vote, role and timer that a server must have after each input, and compares
 //! them with the ones that it has.
 
-use raftworks_core::{Backoff, Body, Index, Message, Position, Role, ServerId, Term, Time};
+use raftworks_core::{Backoff, Body, Config, Index, Message, Position, Role, ServerId, Term, Time};
 use raftworks_sim::Command;
 use raftworks_sim::host::CoreNode;
 
@@ -57,27 +57,30 @@ impl Elections {
 impl Monitor {
     pub(super) fn check_elections(&mut self, step: &Step<'_>) {
         let (before, after) = (&step.before, &step.after);
-        let (mut term, mut granted_to) = (before.term, None);
-        if let Input::Message(message) = &step.input {
-            if let Rpc::VoteRequest(request) = &message.rpc {
-                (term, granted_to) = self.decide_vote(step, message, request);
-            } else {
-                term = term.max(message.term);
-            }
-        }
-        let waits = self.elections.writing_vote && matches!(step.input, Input::Timer);
-        let times_out = step.timer_fires(self.now) && !before.leads() && !waits;
-        let campaigns = self.must_campaign(step, times_out);
-        self.check(
-            Promise::Campaign,
-            campaigns == (after.term > term && after.role == Role::Candidate),
-        );
-        self.check(
-            Promise::Term,
-            after.term.0 == term.0.saturating_add(campaigns.into()),
-        );
+        let (term, granted_to) = match &step.input {
+            Input::Message(message) => match &message.rpc {
+                Rpc::VoteRequest(request) => self.decide_vote(step, message, request),
+                // Any other message makes the server adopt a higher term (§5.1).
+                _ => (before.term.max(message.term), None),
+            },
+            _ => (before.term, None),
+        };
 
-        let kept_vote = before.vote.filter(|_| term == before.term);
+        // A slow write of the vote extends the election instead of starting another.
+        let awaits_write = self.elections.writing_vote && matches!(step.input, Input::Timer);
+        let times_out = step.timer_fires(self.now) && !before.leads() && !awaits_write;
+        let campaigns = self.must_campaign(step, times_out);
+        let has_campaigned = after.term > term && after.role == Role::Candidate;
+        self.check(Promise::Campaign, has_campaigned == campaigns);
+        let expected_term = term.0.saturating_add(campaigns.into());
+        self.check(Promise::Term, after.term.0 == expected_term);
+
+        // A vote lasts for exactly one term, and a candidate votes for itself (§5.2).
+        let kept_vote = if term == before.term {
+            before.vote
+        } else {
+            None
+        };
         let vote = if campaigns {
             Some(self.config.id)
         } else {
@@ -89,6 +92,7 @@ impl Monitor {
         let (role, leader) = match before.role {
             _ if campaigns => (Role::Candidate, None),
             _ if contact.is_some() || term > before.term => (Role::Follower, contact),
+            // A timeout that starts no election starts a PreVote round (dissertation §9.6).
             _ if times_out => (Role::PreCandidate, None),
             // I5 checks the winner's votes, and `check_step_down` a leader's reason.
             Role::Candidate if after.leads() => (Role::Leader, Some(self.config.id)),
@@ -97,20 +101,31 @@ impl Monitor {
         };
         self.check(Promise::Role, (after.role, after.leader) == (role, leader));
 
+        // A refused vote or a pre-vote does not restart the timer (Figure 2).
         let restarts = campaigns || contact.is_some() || granted_to.is_some();
         self.check_timer(step, restarts);
 
-        let undecided = contact.is_none() && vote.is_some() && !self.vote_is_durable();
-        let elections = &mut self.elections;
-        elections.writing_vote =
-            undecided && (elections.writing_vote || campaigns || vote != kept_vote);
-        if contact.is_some() {
-            elections.leader_contact = self.now;
-        }
-        if contact.is_some() || after.leads() && !before.leads() {
-            elections.vote_requested = false;
-        }
+        let is_new_vote = campaigns || vote != kept_vote;
+        self.record_election_history(step, vote, is_new_vote);
         self.check_eligibility(step);
+    }
+
+    /// Updates the history after a step that must leave the server with `vote`.
+    fn record_election_history(&mut self, step: &Step<'_>, vote: Option<ServerId>, is_new: bool) {
+        if step.leader_contact().is_some() {
+            self.elections.leader_contact = self.now;
+            self.elections.vote_requested = false;
+            self.elections.writing_vote = false;
+            return;
+        }
+        if vote.is_none() || self.vote_is_durable() {
+            self.elections.writing_vote = false;
+        } else if is_new {
+            self.elections.writing_vote = true;
+        }
+        if step.after.leads() && !step.before.leads() {
+            self.elections.vote_requested = false;
+        }
     }
 
     /// Decides a request for a vote or pre-vote. Returns the term that the server must be in
@@ -122,47 +137,54 @@ impl Monitor {
         request: &VoteRequest,
     ) -> (Term, Option<ServerId>) {
         let before = &step.before;
-        let applies =
-            request.proposed.is_some() || self.config.leader_stickiness && !request.transfer;
-        let protects = applies && self.protects_leader(step, message.from);
-        let term = if protects {
-            before.term
-        } else {
-            before.term.max(message.term)
-        };
+        let response = ResponseKind::Vote(request.proposed);
+        let is_pre_vote = request.proposed.is_some();
+        self.elections.vote_requested = true;
+
+        // A refusal that protects the leader leaves even the term unchanged. A transfer is exempt,
+        // because the leader itself has asked for the election (dissertation §4.2.3).
+        let is_sticky = is_pre_vote || (self.config.leader_stickiness && !request.transfer);
+        if is_sticky && self.protects_leader(step, message.from) {
+            self.expect_response(message.from, response, false);
+            return (before.term, None);
+        }
+
+        let term = before.term.max(message.term);
         let is_new_term = term > before.term;
-        let available = match request.proposed {
+        let is_available = match request.proposed {
+            // A pre-vote is not binding, so any number of candidates can have one.
             Some(proposed) => proposed > term,
+            // There is one vote per term, but the same candidate may ask again (§5.2).
             None => {
                 message.term == term
                     && (is_new_term || before.vote.is_none_or(|id| id == message.from))
             }
         };
+        // The later last term wins, and then the longer log (§5.4.1).
         let rank = |last: Position| (last.term, last.index);
-        let grants = !protects
-            && available
-            && (is_new_term || !before.leads())
-            && rank(request.last) >= rank(before.last);
-        // A candidate whose older log diverges may count this learner as a voter, and then the
-        // learner may be the only server that can win.
-        let (node, id) = (step.node, self.config.id);
-        if !protects
-            && available
-            && rank(request.last) < rank(before.last)
-            && !node.log().contains(request.last)
-            && node.configuration().contains(id)
-        {
-            self.check(
-                Promise::Eligibility,
-                step.after.may_campaign || !self.config.campaigns,
-            );
+        let is_up_to_date = rank(request.last) >= rank(before.last);
+        if is_available && !is_up_to_date {
+            self.check_learner_eligibility(step, request.last);
         }
-        self.elections.vote_requested = true;
-        self.expect_response(message.from, ResponseKind::Vote(request.proposed), grants);
-        (
-            term,
-            (grants && request.proposed.is_none()).then_some(message.from),
-        )
+
+        let still_leads = before.leads() && !is_new_term;
+        let grants = is_available && is_up_to_date && !still_leads;
+        self.expect_response(message.from, response, grants);
+        if !grants || is_pre_vote {
+            return (term, None);
+        }
+        (term, Some(message.from))
+    }
+
+    /// Checks that a member may campaign once it has refused a candidate for its older log.
+    fn check_learner_eligibility(&mut self, step: &Step<'_>, candidate_last: Position) {
+        // A candidate whose log diverges may count this learner as a voter, and then the learner
+        // may be the only server that can win.
+        let diverges = !step.node.log().contains(candidate_last);
+        if diverges && step.node.configuration().contains(self.config.id) {
+            let holds = step.after.may_campaign || !self.config.campaigns;
+            self.check(Promise::Eligibility, holds);
+        }
     }
 
     /// Returns whether the server must ignore `candidate`, because a leader is alive or may hold a
@@ -171,67 +193,85 @@ impl Monitor {
         let timeout_us = self.config.election_timeout_min_us;
         let is_recent = |time: Time| self.now < time.after_us(timeout_us);
         let leases = self.config.lease_reads;
-        match step.before.leader {
-            None => leases && is_recent(self.elections.leader_contact),
-            Some(_) if leases && is_recent(self.elections.started_at) => true,
-            Some(_) if step.before.leads() => self.heard_from_quorum(timeout_us),
-            Some(leader) => leader != candidate && is_recent(self.elections.leader_contact),
+        let Some(leader) = step.before.leader else {
+            // A higher term makes the server forget the leader, but not its promise to it.
+            return leases && is_recent(self.elections.leader_contact);
+        };
+        // The server may have supported another leader's lease before it restarted.
+        if leases && is_recent(self.elections.started_at) {
+            return true;
         }
+        if step.before.leads() {
+            return self.heard_from_quorum(timeout_us);
+        }
+        // A leader that requests votes has already stepped down.
+        leader != candidate && is_recent(self.elections.leader_contact)
     }
 
     /// Returns whether the input must start an election.
     fn must_campaign(&mut self, step: &Step<'_>, times_out: bool) -> bool {
         let before = &step.before;
         if matches!(step.input, Input::Campaign | Input::TimeOut) {
-            let promised_until = self
-                .elections
-                .leader_contact
-                .after_us(self.config.election_timeout_min_us);
-            let promised =
-                self.config.lease_reads && before.term > Term(0) && self.now < promised_until;
-            let allowed = before.may_campaign && !before.leads() && !promised;
-            self.check(Promise::Campaign, step.accepted() == allowed);
+            self.check_forced_election(step);
         }
-        let elections = &mut self.elections;
         let mut transfer = false;
         let campaigns = match step.input {
             Input::Campaign => step.accepted(),
-            Input::Message(Received {
-                from, term, rpc, ..
-            }) if term == before.term => match rpc {
+            Input::Message(message) if message.term == before.term => match message.rpc {
+                // The target of a transfer skips PreVote (dissertation §3.10).
                 Rpc::TimeoutNow => {
                     transfer = true;
-                    before.leader == Some(from) && before.may_campaign
+                    before.leader == Some(message.from) && before.may_campaign
                 }
-                Rpc::PreVote {
-                    term: proposed,
-                    granted,
-                } if before.role == Role::PreCandidate
-                    && proposed.0.checked_sub(1) == Some(term.0) =>
-                {
-                    if granted {
-                        elections.pre_votes |= server_bit(from) & !elections.answered;
-                    }
-                    elections.answered |= server_bit(from);
-                    self.quorums.is_election_quorum(elections.pre_votes)
+                Rpc::PreVote { term, granted } => {
+                    let is_for_next_term = term.0.checked_sub(1) == Some(before.term.0);
+                    before.role == Role::PreCandidate
+                        && is_for_next_term
+                        && self.count_pre_vote(message.from, granted)
                 }
                 _ => false,
             },
             _ if times_out => {
-                (elections.answered, elections.pre_votes) = (0, server_bit(self.config.id));
-                !self.config.pre_vote || self.quorums.is_election_quorum(elections.pre_votes)
+                self.elections.answered = 0;
+                self.elections.pre_votes = server_bit(self.config.id);
+                // A sole voter wins its PreVote round at once.
+                !self.config.pre_vote || self.quorums.is_election_quorum(self.elections.pre_votes)
             }
             _ => false,
         };
         if campaigns {
-            elections.candidacy = (step.after.term, before.last, transfer);
+            self.elections.candidacy = (step.after.term, before.last, transfer);
         }
         campaigns
+    }
+
+    /// Checks that the server accepts an operator's call for an election exactly when it may.
+    fn check_forced_election(&mut self, step: &Step<'_>) {
+        let before = &step.before;
+        // Campaigning would break the promise that a lease rests on. Term 0 has no leader.
+        let timeout_us = self.config.election_timeout_min_us;
+        let promised = self.config.lease_reads
+            && before.term > Term(0)
+            && self.now < self.elections.leader_contact.after_us(timeout_us);
+        let allowed = before.may_campaign && !before.leads() && !promised;
+        self.check(Promise::Campaign, step.accepted() == allowed);
+    }
+
+    /// Counts a reply in the current PreVote round, and returns whether the round is won.
+    fn count_pre_vote(&mut self, voter: ServerId, granted: bool) -> bool {
+        let elections = &mut self.elections;
+        // Only a voter's first reply counts.
+        if granted && elections.answered & server_bit(voter) == 0 {
+            elections.pre_votes |= server_bit(voter);
+        }
+        elections.answered |= server_bit(voter);
+        self.quorums.is_election_quorum(elections.pre_votes)
     }
 
     pub(super) fn check_vote_request(&mut self, message: &Message<Command>) {
         let candidacy = self.elections.candidacy;
         let truthful = match message.body {
+            // A request from an earlier election may still have been waiting to be sent.
             Body::RequestVote { last, transfer, .. } => {
                 message.term < candidacy.0 || (message.term, last, transfer) == candidacy
             }
@@ -243,47 +283,40 @@ impl Monitor {
 
     /// Checks that the timer restarts when it must, and otherwise keeps running.
     fn check_timer(&mut self, step: &Step<'_>, restarts: bool) {
-        let (before, after, config) = (&step.before, &step.after, &self.config);
-        let usual = (
-            config.election_timeout_min_us,
-            config.election_timeout_max_us,
-        );
-        let (min_us, max_us) = match (after.role, config.backoff) {
-            (Role::Leader, _) => (config.heartbeat_interval_us, config.heartbeat_interval_us),
-            (Role::Candidate, Backoff::CandidateRange { min_us, max_us }) => (min_us, max_us),
-            (Role::Candidate, Backoff::Both { min_us, max_us }) => {
-                (min_us, max_us.saturating_mul(MAX_BACKOFF))
-            }
-            (Role::Candidate, Backoff::Exponential) => {
-                (usual.0, usual.1.saturating_mul(MAX_BACKOFF))
-            }
-            _ => usual,
+        let (before, after) = (&step.before, &step.after);
+        let (min_us, max_us) = timeout_range_us(&self.config, after.role);
+        let (mut earliest, mut latest) = self.elections.timer;
+        if restarts || step.timer_fires(self.now) || before.leads() != after.leads() {
+            earliest = self.now.after_us(min_us);
+            latest = self.now.after_us(max_us);
+        } else if self.may_restart_timer(step) {
+            earliest = earliest.min(self.now.after_us(min_us));
+            latest = latest.max(self.now.after_us(max_us));
+        }
+
+        let Some(at) = after.timer else {
+            self.elections.timer = (earliest, latest);
+            return self.check(Promise::Timer, !after.may_campaign && !after.leads());
         };
-        let restarted = (self.now.after_us(min_us), self.now.after_us(max_us));
-        // A leader announces a committed configuration at once, a non-voter may delay its
-        // election in favor of a candidate, and a slow write of the vote extends an election.
-        let may_restart = match step.input {
+        // The server has drawn its timeout, so the timer must keep this value until it restarts.
+        self.elections.timer = (at, at);
+        let on_time = (earliest..=latest).contains(&at);
+        self.check(Promise::Timer, on_time && wakes_by(step.node, at));
+    }
+
+    /// Returns whether the server is free to restart its timer in this step.
+    fn may_restart_timer(&self, step: &Step<'_>) -> bool {
+        match step.input {
+            // A non-voter may delay its election in favor of a candidate.
             Input::Message(Received {
                 rpc: Rpc::VoteRequest(_),
                 ..
-            }) => !step.node.configuration().is_voter(config.id),
+            }) => !step.node.configuration().is_voter(self.config.id),
+            // A slow write of the vote extends an election.
             Input::Written(..) if self.elections.writing_vote => self.vote_is_durable(),
-            _ => after.leads() && after.commit > before.commit,
-        };
-        let (earliest, latest) = &mut self.elections.timer;
-        if restarts || step.timer_fires(self.now) || before.leads() != after.leads() {
-            (*earliest, *latest) = restarted;
-        } else if may_restart {
-            (*earliest, *latest) = (restarted.0.min(*earliest), restarted.1.max(*latest));
+            // A leader announces a committed configuration at once.
+            _ => step.after.leads() && step.after.commit > step.before.commit,
         }
-        let on_time = match after.timer {
-            Some(at) => {
-                (std::mem::replace(earliest, at)..=std::mem::replace(latest, at)).contains(&at)
-            }
-            None => !after.may_campaign && !after.leads(),
-        };
-        let wakes_up = after.timer.is_none_or(|at| wakes_by(step.node, at));
-        self.check(Promise::Timer, on_time && wakes_up);
     }
 
     /// Checks that voters may campaign, and that other servers do so only while
@@ -293,15 +326,32 @@ impl Monitor {
         let is_voter = step.node.configuration().is_voter(self.config.id);
         let committed = after.configuration <= after.commit;
         if committed {
-            self.elections.voter_at = is_voter.then_some(after.commit);
+            self.elections.voter_at = if is_voter { Some(after.commit) } else { None };
         }
+        // A server that is allowed but not needed may decide either way.
+        let is_allowed = is_voter || !committed || self.elections.vote_requested;
+        let is_needed = is_voter || self.elections.voter_at == Some(after.commit);
         let holds = if after.may_campaign {
-            self.config.campaigns && (is_voter || !committed || self.elections.vote_requested)
+            self.config.campaigns && is_allowed
         } else {
-            let needed = is_voter || self.elections.voter_at == Some(after.commit);
-            !(needed && self.config.campaigns)
+            !(self.config.campaigns && is_needed)
         };
         self.check(Promise::Eligibility, holds);
+    }
+}
+
+/// Returns the shortest and longest time for which a server in `role` may set its timer.
+fn timeout_range_us(config: &Config, role: Role) -> (u64, u64) {
+    let min_us = config.election_timeout_min_us;
+    let max_us = config.election_timeout_max_us;
+    match (role, config.backoff) {
+        (Role::Leader, _) => (config.heartbeat_interval_us, config.heartbeat_interval_us),
+        (Role::Candidate, Backoff::CandidateRange { min_us, max_us }) => (min_us, max_us),
+        (Role::Candidate, Backoff::Both { min_us, max_us }) => {
+            (min_us, max_us.saturating_mul(MAX_BACKOFF))
+        }
+        (Role::Candidate, Backoff::Exponential) => (min_us, max_us.saturating_mul(MAX_BACKOFF)),
+        _ => (min_us, max_us),
     }
 }
 

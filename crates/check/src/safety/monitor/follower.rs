@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use raftworks_core::{Body, Index, Message, Position, Round, ServerId, Term};
 use raftworks_sim::Command;
 
-use super::input::{Input, Rpc};
+use super::input::{Append, Chunk, Input, Received, Rpc};
 use super::storage::STUCK_TIMEOUTS;
 use super::{Monitor, Promise, Step};
 
@@ -49,90 +49,128 @@ pub(super) struct Responses {
 impl Monitor {
     /// Checks the log and commit index, except for changes that the server makes as leader.
     pub(super) fn check_log(&mut self, step: &Step<'_>) {
-        let (before, after) = (&step.before, &step.after);
-        let (mut last, mut commit) = (before.last, before.commit);
-        if let Input::Message(message) = &step.input {
-            let is_current = message.term >= before.term;
+        let (last, commit) = match &step.input {
+            Input::Message(message) => match &message.rpc {
+                Rpc::Append(append) => self.on_append(step, message, append),
+                Rpc::Chunk(chunk) => self.on_chunk(step, message, chunk),
+                _ => (step.before.last, step.before.commit),
+            },
+            _ => (step.before.last, step.before.commit),
+        };
+        if !step.after.leads() && !step.led_this_term() {
+            self.check(Promise::Log, step.after.last == last);
+            self.check(Promise::FollowerCommit, step.after.commit == commit);
+        }
+    }
+
+    /// Records the responses to `append`. Returns the last entry and commit index that it leads to.
+    fn on_append(
+        &mut self,
+        step: &Step<'_>,
+        message: &Received,
+        append: &Append,
+    ) -> (Position, Index) {
+        let before = &step.before;
+        let is_current = message.term >= before.term;
+        // The sender is deposed (§5.1), or the consistency check has failed (§5.3).
+        if !is_current || !append.matches {
             // Rounds restart in each term, so a round from an earlier term must not be echoed.
-            let echo = |round| if is_current { round } else { Round(0) };
-            match message.rpc {
-                Rpc::Append(append) if is_current && append.matches => {
-                    commit = commit.max(append.commit.min(append.last.index));
-                    if let Some(first) = append.first_new {
-                        last = append.last;
-                        self.storage.log_changed(first);
-                    }
-                    let kind = ResponseKind::Accepted(append.last.index, append.round);
-                    self.expect_response(message.from, kind, false);
-                    let stable = step.node.stable_index().min(append.last.index);
-                    if self.must_reassure_leader()
-                        && (stable < append.last.index || !self.vote_is_durable())
-                    {
-                        let kind = ResponseKind::Accepted(stable, append.round);
-                        self.expect_response(message.from, kind, false);
-                    }
-                }
-                Rpc::Append(append) => {
-                    let kind = ResponseKind::Rejected(append.previous, echo(append.round));
-                    self.expect_response(message.from, kind, false);
-                }
-                Rpc::Chunk(chunk) if is_current => {
-                    let covered = chunk.snapshot.last;
-                    if let Some((received, installed)) = self.check_chunk(step.node, &chunk, commit)
-                    {
-                        if installed && covered.index > commit {
-                            commit = covered.index;
-                            last = if chunk.in_log { last } else { covered };
-                            self.storage.snapshot_installed(step.node, chunk.in_log);
-                        }
-                        let kind = ResponseKind::Chunk(covered, chunk.round, received, installed);
-                        self.expect_response(message.from, kind, false);
-                    }
-                }
-                Rpc::Chunk(chunk) => {
-                    let kind = ResponseKind::Chunk(chunk.snapshot.last, Round(0), 0, false);
-                    self.expect_response(message.from, kind, false);
-                }
-                _ => {}
-            }
+            let round = if is_current { append.round } else { Round(0) };
+            let rejected = ResponseKind::Rejected(append.previous, round);
+            self.expect_response(message.from, rejected, false);
+            return (before.last, before.commit);
         }
-        if !after.leads() && !step.led_this_term() {
-            self.check(Promise::Log, after.last == last);
-            self.check(Promise::FollowerCommit, after.commit == commit);
+
+        // A request without new entries may be a delayed one, so it must not truncate the log.
+        let mut last = before.last;
+        if let Some(first) = append.first_new {
+            last = append.last;
+            self.storage.log_changed(first);
         }
+        let accepted = ResponseKind::Accepted(append.last.index, append.round);
+        self.expect_response(message.from, accepted, false);
+
+        // That response waits for the disk, so a slow follower sends a second one meanwhile.
+        let stable = step.node.stable_index().min(append.last.index);
+        if self.must_reassure_leader() && (stable < append.last.index || !self.vote_is_durable()) {
+            let interim = ResponseKind::Accepted(stable, append.round);
+            self.expect_response(message.from, interim, false);
+        }
+
+        // The request vouches only for the entries up to its last one (Figure 2).
+        let commit = before.commit.max(append.commit.min(append.last.index));
+        (last, commit)
+    }
+
+    /// Records the response to `chunk`. Returns the last entry and commit index that it leads to.
+    fn on_chunk(
+        &mut self,
+        step: &Step<'_>,
+        message: &Received,
+        chunk: &Chunk,
+    ) -> (Position, Index) {
+        let before = &step.before;
+        let covered = chunk.snapshot.last;
+        let unchanged = (before.last, before.commit);
+        if message.term < before.term {
+            let refusal = ResponseKind::Chunk(covered, Round(0), 0, false);
+            self.expect_response(message.from, refusal, false);
+            return unchanged;
+        }
+        // A server whose disk is too busy does not respond.
+        let Some((received, installed)) = self.check_chunk(step.node, chunk, before.commit) else {
+            return unchanged;
+        };
+        let response = ResponseKind::Chunk(covered, chunk.round, received, installed);
+        self.expect_response(message.from, response, false);
+        if !installed || covered.index <= before.commit {
+            return unchanged;
+        }
+
+        // The entries after the snapshot survive only if the log has its last entry (§7).
+        self.storage.snapshot_installed(step.node, chunk.in_log);
+        let last = if chunk.in_log { before.last } else { covered };
+        (last, covered.index)
     }
 
     /// Returns whether a slow write calls for acknowledging the durable part of the log meanwhile.
     fn must_reassure_leader(&self) -> bool {
         let config = &self.config;
-        let slow_us = config.election_timeout_min_us
-            ..config
-                .election_timeout_max_us
-                .saturating_mul(STUCK_TIMEOUTS);
-        let is_slow = |since: raftworks_core::Time| slow_us.contains(&(self.now.0 - since.0));
-        config.check_quorum && self.storage.oldest_write().is_some_and(is_slow)
+        // Only CheckQuorum makes a leader step down for lack of responses.
+        if !config.check_quorum {
+            return false;
+        }
+        let Some(since) = self.storage.oldest_write() else {
+            return false;
+        };
+        let stuck_us = config
+            .election_timeout_max_us
+            .saturating_mul(STUCK_TIMEOUTS);
+        (config.election_timeout_min_us..stuck_us).contains(&(self.now.0 - since.0))
     }
 
     /// Records that the server owes a response in its current term.
     pub(super) fn expect_response(&mut self, to: ServerId, kind: ResponseKind, granted: bool) {
-        let (responses, term) = (&mut self.responses, self.state.term);
-        responses.overflowed |= responses.owed.len() >= MAX_HELD_RESPONSES;
-        if responses.overflowed {
+        let responses = &mut self.responses;
+        if responses.overflowed || responses.owed.len() >= MAX_HELD_RESPONSES {
+            responses.overflowed = true;
             responses.owed.clear();
-        } else {
-            responses.owed.push_back(Response {
-                to,
-                term,
-                kind,
-                granted,
-                snapshot_changes: self.snapshots.count(),
-            });
+            return;
         }
+        responses.owed.push_back(Response {
+            to,
+            term: self.state.term,
+            kind,
+            granted,
+            snapshot_changes: self.snapshots.count(),
+        });
     }
 
     pub(super) fn check_response(&mut self, message: &Message<Command>) {
+        if self.responses.overflowed {
+            return;
+        }
         let (kind, granted) = match message.body {
-            _ if self.responses.overflowed => return,
             Body::RequestVoteReply { granted } => (ResponseKind::Vote(None), granted),
             Body::RequestPreVoteReply { term, granted } => {
                 (ResponseKind::Vote(Some(term)), granted)
@@ -153,17 +191,20 @@ impl Monitor {
         };
         let owed = &mut self.responses.owed;
         let sent = (message.to, message.term, kind);
-        let position = owed.iter().position(|it| (it.to, it.term, it.kind) == sent);
-        match position.and_then(|position| owed.remove(position)) {
-            Some(owed) if matches!(kind, ResponseKind::Vote(_)) => {
-                self.check(Promise::Vote, granted == owed.granted);
-            }
+        let position = owed
+            .iter()
+            .position(|response| (response.to, response.term, response.kind) == sent);
+        let Some(expected) = position.and_then(|position| owed.remove(position)) else {
+            return self.check(Promise::Response, false);
+        };
+        match kind {
+            ResponseKind::Vote(_) => self.check(Promise::Vote, granted == expected.granted),
             // `check_acknowledgement` covers the acknowledgement of a complete snapshot.
-            Some(owed) if matches!(kind, ResponseKind::Chunk(_, _, 1.., false)) => {
-                let is_durable = self.snapshots.durable >= owed.snapshot_changes;
+            ResponseKind::Chunk(_, _, 1.., false) => {
+                let is_durable = self.snapshots.durable >= expected.snapshot_changes;
                 self.check(Promise::SnapshotDurable, is_durable);
             }
-            owed => self.check(Promise::Response, owed.is_some()),
+            _ => self.check(Promise::Response, true),
         }
     }
 
@@ -171,7 +212,10 @@ impl Monitor {
     pub(super) fn check_all_answered(&mut self) {
         let owed = &mut self.responses.owed;
         // A server drops its held responses when it enters a new term.
-        while owed.front().is_some_and(|it| it.term < self.state.term) {
+        while owed
+            .front()
+            .is_some_and(|response| response.term < self.state.term)
+        {
             owed.pop_front();
         }
         if !owed.is_empty() && self.storage.oldest_write().is_none() {

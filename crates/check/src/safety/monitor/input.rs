@@ -72,8 +72,8 @@ pub(super) enum Outcome {
     Stored(Index),
     /// The follower lacks the entry at this index.
     Lacks(Index),
-    /// The follower has only `received` bytes of a snapshot. If the leader is sending that snapshot,
-    /// `known` is the number of bytes that were acknowledged before.
+    /// The follower has only `received` bytes of a snapshot. If the leader is sending that
+    /// snapshot, `known` is the number of bytes that were acknowledged before.
     Partial { received: u64, known: Option<u64> },
 }
 
@@ -210,9 +210,10 @@ impl Rpc {
                 round,
                 ..
             } => {
-                let sent = node.outgoing_snapshot(message.from);
-                let sent = sent.filter(|it| it.0.last == last);
-                let known = sent.map(|it| it.1);
+                let known = match node.outgoing_snapshot(message.from) {
+                    Some((snapshot, bytes)) if snapshot.last == last => Some(bytes),
+                    _ => None,
+                };
                 Rpc::Response(round, Outcome::Partial { received, known })
             }
             Body::TimeoutNow => Rpc::TimeoutNow,

@@ -10,7 +10,7 @@ use raftworks_sim::host::{CoreNode, NodeReply};
 use raftworks_sim::{AdminRefusal, Command};
 
 use super::elections::wakes_by;
-use super::input::{Input, Outcome, Received, Rpc, locked_out};
+use super::input::{Input, Outcome, Rpc, locked_out};
 use super::snapshots::Transfer;
 use super::{Monitor, Promise, Step};
 use crate::safety::quorum::{ServerSet, server_bit};
@@ -35,6 +35,49 @@ pub(super) struct Follower {
     in_flight: VecDeque<(Index, u64)>,
     regressed: bool,
     pub(super) transfer: Transfer,
+}
+
+impl Follower {
+    /// Creates the record of a follower that must catch up to index `target`.
+    fn new(id: ServerId, target: Index, now: Time) -> Follower {
+        Follower {
+            id,
+            acknowledged: Index::ZERO,
+            round: Round(0),
+            round_sent_at: None,
+            heard_at: now,
+            round_after_ack: None,
+            catch_up: Some((target, now)),
+            in_flight: VecDeque::new(),
+            regressed: false,
+            transfer: Transfer::default(),
+        }
+    }
+
+    /// Records that the follower has stored `index`, while the leader's log ends at `last`.
+    fn on_stored(&mut self, index: Index, last: Index, now: Time, timeout_us: u64) {
+        // Acknowledgements can arrive out of order.
+        if index > self.acknowledged {
+            self.acknowledged = index;
+            self.round_after_ack = None;
+        }
+        self.in_flight.retain(|&(end, _)| end > index);
+
+        // A follower has caught up once it has the whole log, or once a round takes less than an
+        // election timeout (dissertation §4.2.1).
+        if let Some((target, since)) = self.catch_up
+            && target <= self.acknowledged
+        {
+            let is_done = self.acknowledged >= last || now < since.after_us(timeout_us);
+            self.catch_up = if is_done { None } else { Some((last, now)) };
+        }
+    }
+
+    /// Returns whether rejecting `index` in `round` proves that the follower has lost data.
+    fn has_lost(&self, index: Index, round: Round) -> bool {
+        // A rejection from an earlier round may have been overtaken by the acknowledgement.
+        index <= self.acknowledged && self.round_after_ack.is_some_and(|first| round > first)
+    }
 }
 
 /// The record of a server's latest term as leader.
@@ -65,6 +108,27 @@ impl Leadership {
         self.rounds.back().map_or(Round(0), |&(round, _)| round)
     }
 
+    /// Returns the time at which `round` was first sent, or else the next round that is kept.
+    fn round_sent_at(&self, round: Round) -> Option<Time> {
+        let later = self
+            .rounds
+            .iter()
+            .rev()
+            .take_while(|&&(sent, _)| sent >= round);
+        later.last().map(|&(_, at)| at)
+    }
+
+    /// Records that a request of `round` is being sent.
+    fn record_round(&mut self, round: Round, now: Time) {
+        if round <= self.last_round() {
+            return;
+        }
+        if self.rounds.len() == MAX_ROUNDS {
+            self.rounds.pop_front();
+        }
+        self.rounds.push_back((round, now));
+    }
+
     pub(super) fn follower(&mut self, id: ServerId) -> Option<&mut Follower> {
         self.followers.iter_mut().find(|follower| follower.id == id)
     }
@@ -72,9 +136,11 @@ impl Leadership {
 
 /// Returns the longest lease that `config` allows (dissertation 6.4.1).
 fn lease_us(config: &Config) -> u64 {
-    let timeout_us = config.election_timeout_min_us * u64::from(config.lease_reads);
+    if !config.lease_reads {
+        return 0;
+    }
     let drift = 1_000_000 + u128::from(config.max_clock_drift_ppm);
-    (u128::from(timeout_us) * 1_000_000 / drift) as u64
+    (u128::from(config.election_timeout_min_us) * 1_000_000 / drift) as u64
 }
 
 fn size_bytes<'a>(entries: impl Iterator<Item = &'a Entry<Command>>) -> u64 {
@@ -93,23 +159,32 @@ impl Monitor {
 
     /// Returns whether the server has concluded that a follower lost data.
     pub(in crate::safety) fn saw_regression(&self) -> bool {
-        self.leadership.followers.iter().any(|it| it.regressed)
+        self.leadership
+            .followers
+            .iter()
+            .any(|follower| follower.regressed)
     }
 
     pub(super) fn reconfigure(&mut self, config: &Config) {
-        if config.check().is_ok() {
-            if lease_us(config) > lease_us(&self.config) {
-                self.leadership.lease_from = self.now;
-            }
-            self.leadership.outbox_is_stale = true;
-            self.config = config.clone();
+        // The server refuses invalid settings and keeps its old ones.
+        if config.check().is_err() {
+            return;
         }
+        if lease_us(config) > lease_us(&self.config) {
+            self.leadership.lease_from = self.now;
+        }
+        self.leadership.outbox_is_stale = true;
+        self.config = config.clone();
     }
 
     /// Returns the followers that satisfy `has`, and the leader if `own` is set.
     fn servers(&self, own: bool, has: impl Fn(&Follower) -> bool) -> ServerSet {
         let own = if own { server_bit(self.config.id) } else { 0 };
-        let followers = self.leadership.followers.iter().filter(|it| has(it));
+        let followers = self
+            .leadership
+            .followers
+            .iter()
+            .filter(|follower| has(follower));
         followers.fold(own, |set, follower| set | server_bit(follower.id))
     }
 
@@ -125,63 +200,57 @@ impl Monitor {
     }
 
     pub(super) fn heard_from_quorum(&self, within_us: u64) -> bool {
-        let heard = self.servers(true, |it| self.now < it.heard_at.after_us(within_us));
+        let heard = self.servers(true, |follower| {
+            self.now < follower.heard_at.after_us(within_us)
+        });
         self.quorums.is_commit_quorum(heard)
     }
 
     /// Returns whether the follower `id` has responded within the maximum election timeout.
     pub(super) fn is_responsive(&self, id: ServerId) -> bool {
         let timeout_us = self.config.election_timeout_max_us;
-        self.servers(false, |it| {
-            it.id == id && self.now < it.heard_at.after_us(timeout_us)
-        }) != 0
+        let mut followers = self.leadership.followers.iter();
+        followers
+            .any(|follower| follower.id == id && self.now < follower.heard_at.after_us(timeout_us))
     }
 
     pub(super) fn record_acknowledgement(&mut self, step: &Step<'_>) {
-        let Some(&Received {
-            from,
-            rpc: Rpc::Response(round, outcome),
-            ..
-        }) = step.current_message().filter(|_| step.led_this_term())
-        else {
+        // A response from another term says nothing about the follower's current log.
+        if !step.led_this_term() {
+            return;
+        }
+        let Some(message) = step.current_message() else {
             return;
         };
-        let rounds = &self.leadership.rounds;
-        let sent = rounds.iter().rev().take_while(|it| it.0 >= round).last();
-        let sent_at = sent.map(|&(_, at)| at);
-        let Some(follower) = self.leadership.follower(from) else {
+        let Rpc::Response(round, outcome) = message.rpc else {
+            return;
+        };
+        let sent_at = self.leadership.round_sent_at(round);
+        let Some(follower) = self.leadership.follower(message.from) else {
             return;
         };
         follower.heard_at = self.now;
         if round > follower.round {
-            (follower.round, follower.round_sent_at) = (round, sent_at);
+            follower.round = round;
+            follower.round_sent_at = sent_at;
         }
-        let is_recent = |at: Time| self.now < at.after_us(self.config.election_timeout_min_us);
         match outcome {
+            // A follower that has lost data does not count until it is readmitted.
             Outcome::Stored(index) if !follower.regressed => {
-                if index > follower.acknowledged {
-                    (follower.acknowledged, follower.round_after_ack) = (index, None);
-                }
-                let (stored, last) = (follower.acknowledged, step.before.last.index);
-                if let Some((_, since)) = follower.catch_up.filter(|it| it.0 <= stored) {
-                    follower.catch_up =
-                        (stored < last && !is_recent(since)).then_some((last, self.now));
-                }
-                follower.in_flight.retain(|&(last, _)| last > index);
+                let timeout_us = self.config.election_timeout_min_us;
+                follower.on_stored(index, step.before.last.index, self.now, timeout_us);
             }
-            Outcome::Lacks(index)
-                if index <= follower.acknowledged
-                    && follower
-                        .round_after_ack
-                        .is_some_and(|after_ack| round > after_ack) =>
-            {
-                let mode = step.node.follower(from).map(|it| it.mode);
+            Outcome::Lacks(index) if follower.has_lost(index, round) => {
+                let mode = step
+                    .node
+                    .follower(message.from)
+                    .map(|progress| progress.mode);
                 self.check(Promise::Regression, mode == Some(Mode::Regressed));
             }
             Outcome::Partial {
                 received,
                 known: Some(known),
-            } => self.check_chunk_ack(step.node, from, round, known, received),
+            } => self.check_chunk_ack(step.node, message.from, round, known, received),
             _ => {}
         }
     }
@@ -205,6 +274,7 @@ impl Monitor {
         } else {
             return;
         }
+        // A leader can still append and commit in the step in which it steps down.
         self.check_own_entries(step);
         self.check_commit(step);
         if after.leads() {
@@ -227,16 +297,19 @@ impl Monitor {
             && size_bytes <= config.max_command_bytes
             && entries_after(before.commit) < config.max_uncommitted_entries
             && entries_after(before.base) < config.max_log_entries
+            // With no bytes pending, even a command above the limit is accepted.
             && (bytes == 0 || bytes + size_bytes <= config.max_uncommitted_bytes);
         let accepted = *step.reply == NodeReply::Proposed(step.after.last);
-        self.leadership.uncommitted_bytes += if accepted { size_bytes } else { 0 };
+        if accepted {
+            self.leadership.uncommitted_bytes += size_bytes;
+        }
         self.check(Promise::Admission, accepted == allowed);
     }
 
     /// Returns whether CheckQuorum requires the leader to step down in this step.
     ///
-    /// This uses the quorums after the step. A transfer that expires in the same step does so first,
-    /// and the leader may then leave a joint configuration.
+    /// This uses the quorums after the step. A transfer that expires in the same step does so
+    /// first, and the leader may then leave a joint configuration.
     fn has_lost_quorum(&self, step: &Step<'_>) -> bool {
         self.config.check_quorum
             && step.before.leads()
@@ -245,12 +318,15 @@ impl Monitor {
     }
 
     fn check_step_down(&mut self, step: &Step<'_>) {
-        let (after, config) = (&step.after, &self.config);
+        let after = &step.after;
         let lost_quorum = self.has_lost_quorum(step);
-        let is_voter = step.node.configuration().is_voter(config.id);
+        // A removed leader steps down once the change is committed (dissertation §4.2.2).
+        let is_voter = step.node.configuration().is_voter(self.config.id);
         let removed = after.configuration <= after.commit && !is_voter;
         let holds = if after.leads() {
-            !lost_quorum && (!removed || after.commit < self.leadership.first_index)
+            // A server that was elected as a non-voter may stay until its first commit.
+            let has_committed = after.commit >= self.leadership.first_index;
+            !(lost_quorum || (removed && has_committed))
         } else {
             lost_quorum || removed
         };
@@ -260,37 +336,47 @@ impl Monitor {
     /// Checks that a leader appends one entry for each reason to do so, and no others.
     fn check_own_entries(&mut self, step: &Step<'_>) {
         let (before, after) = (&step.before, &step.after);
+        // A new leader appends a no-op entry (§8).
+        let is_new = !before.leads();
+        let proposes = matches!(step.reply, NodeReply::Proposed(_));
         let changes = matches!(step.input, Input::ChangeMembership { .. }) && step.accepted();
-        // Stepping down also ends a transfer, but too late to append anything.
-        let expires =
-            matches!(step.input, Input::Timer) && self.leadership.transfer_deadline <= self.now;
-        let leaves = before.leaves_joint
-            && (before.transfer.is_none() || expires)
-            && before.configuration.max(self.leadership.first_index) <= after.commit
-            && after.transfer.is_none();
-        let appends =
-            !before.leads() || changes || leaves || matches!(step.reply, NodeReply::Proposed(_));
+        let appends = is_new || proposes || changes || self.must_leave_joint(step);
         if appends {
             self.storage.log_changed(before.last.index.next());
         }
         let last = before.last.index.0.saturating_add(appends.into());
-        self.check(
-            Promise::Log,
-            (after.last.term, after.last.index.0) == (after.term, last),
-        );
+        let holds = after.last.term == after.term && after.last.index.0 == last;
+        self.check(Promise::Log, holds);
         if let Input::ChangeMembership { locked_out } = step.input {
             self.check_change(step, locked_out);
         }
     }
 
+    /// Returns whether the leader must append the configuration that ends joint consensus (§6).
+    fn must_leave_joint(&self, step: &Step<'_>) -> bool {
+        let (before, after) = (&step.before, &step.after);
+        if !before.leaves_joint || after.transfer.is_some() {
+            return false;
+        }
+        // Stepping down also ends a transfer, but too late to append anything.
+        let expires =
+            matches!(step.input, Input::Timer) && self.leadership.transfer_deadline <= self.now;
+        if before.transfer.is_some() && !expires {
+            return false;
+        }
+        before.configuration.max(self.leadership.first_index) <= after.commit
+    }
+
     /// Checks that the leader accepts a membership change only if it is safe, and that the reason
     /// for a refusal is true.
     fn check_change(&mut self, step: &Step<'_>, locked_out_before: ServerSet) {
-        let (before, node) = (&step.before, step.node);
+        let before = &step.before;
+        // Changes happen one at a time (dissertation §4.1). Until the leader has committed an entry
+        // of its own term, it may be unaware of a change that an earlier leader started.
         let is_free = before.configuration.max(self.leadership.first_index) <= before.commit
             && before.transfer.is_none();
-        let ready = self.servers(true, |it| {
-            it.catch_up.is_none() || !self.config.require_catch_up
+        let ready = self.servers(true, |follower| {
+            follower.catch_up.is_none() || !self.config.require_catch_up
         });
         let holds = match step.reply {
             NodeReply::Accepted => {
@@ -298,7 +384,7 @@ impl Monitor {
                 is_free
                     && (added & !ready == 0 || !self.config.require_catch_up)
                     && !step.quorums_before.has_overlap_hazard(&self.quorums)
-                    && locked_out_before == locked_out(node)
+                    && locked_out_before == locked_out(step.node)
             }
             NodeReply::Refused(AdminRefusal::Change(refusal)) => match refusal {
                 ChangeRefusal::NothingCommittedYet { .. }
@@ -314,20 +400,28 @@ impl Monitor {
 
     /// Checks that the commit index is the highest index of this term that a quorum has stored.
     fn check_commit(&mut self, step: &Step<'_>) {
-        let (before, after, stable) = (&step.before, &step.after, step.node.stable_index());
+        let (before, after) = (&step.before, &step.after);
+        let stable = step.node.stable_index();
         let first = self.leadership.first_index;
+
+        // The commit index must not be too high. Replicas are counted only for entries of the
+        // current term (§5.4.2), and the leader's own copy only once it is durable.
         if after.commit > before.commit {
             let index = after.commit;
-            let stored = self.has_quorum(step, stable >= index, |it| it.acknowledged >= index);
+            let stored = self.has_quorum(step, stable >= index, |follower| {
+                follower.acknowledged >= index
+            });
             self.check(Promise::LeaderCommit, stored && index >= first);
             let leadership = &mut self.leadership;
             let committed = size_bytes(step.node.log().range(before.commit.next(), index));
             leadership.uncommitted_bytes = leadership.uncommitted_bytes.saturating_sub(committed);
             leadership.outbox_is_stale |= before.commit < after.configuration;
         }
+
+        // Nor must it be too low: the next entry that could be committed must lack a quorum.
         let next = after.commit.next().max(first);
         if after.leads() && next <= after.last.index {
-            let stored = self.servers(stable >= next, |it| it.acknowledged >= next);
+            let stored = self.servers(stable >= next, |follower| follower.acknowledged >= next);
             self.check(
                 Promise::LeaderCommit,
                 !self.quorums.is_commit_quorum(stored),
@@ -339,61 +433,74 @@ impl Monitor {
         let Some(until) = step.after.lease else {
             return;
         };
+        // A transfer's vote requests bypass leader stickiness, and a `TimeoutNow` that was sent can
+        // arrive at any later time in this term.
         let transferred = step.after.transfer.is_some() || self.leadership.targets_asked != 0;
         self.check(Promise::LeaseTransfer, !transferred);
-        if step.after.lease > step.before.lease {
-            let start = Time(until.0.saturating_sub(lease_us(&self.config)));
-            let granted = self.has_quorum(step, true, |it| it.round_sent_at >= Some(start));
-            // A failed transfer reveals the lease from before it, which has expired by then. An
-            // earlier configuration may have granted it.
-            let granted = granted || (step.before.transfer.is_some() && until <= self.now);
-            let in_range = (self.leadership.lease_from..=self.now).contains(&start);
-            self.check(
-                Promise::LeaseLength,
-                self.config.lease_reads && granted && in_range,
-            );
+        if step.after.lease <= step.before.lease {
+            return;
+        }
+
+        // A lease counts from the sending of the requests that a quorum has answered, not from the
+        // arrival of the responses (dissertation §6.4.1).
+        let start = Time(until.0.saturating_sub(lease_us(&self.config)));
+        let granted = self.has_quorum(step, true, |follower| follower.round_sent_at >= Some(start));
+        // A failed transfer reveals the lease from before it, which has expired by then. An earlier
+        // configuration may have granted it.
+        let is_leftover = step.before.transfer.is_some() && until <= self.now;
+        let in_range = (self.leadership.lease_from..=self.now).contains(&start);
+        let holds = self.config.lease_reads && (granted || is_leftover) && in_range;
+        self.check(Promise::LeaseLength, holds);
+    }
+
+    /// Checks that the leader replicates to every member, and records the heartbeats that it owes.
+    fn check_followers(&mut self, step: &Step<'_>) {
+        let (before, after) = (&step.before, &step.after);
+        let tracked = self.check_progress(step);
+
+        // Heartbeats are due upon election and whenever the timer fires (§5.2).
+        if !before.leads() || step.timer_fires(self.now) {
+            self.leadership.heartbeats_due = tracked & !server_bit(self.config.id);
+        }
+        self.leadership.heartbeats_due &= tracked;
+
+        // The followers change only when a configuration is appended or committed.
+        let commits_configuration =
+            before.commit < after.configuration && after.configuration <= after.commit;
+        if !before.leads() || before.configuration != after.configuration || commits_configuration {
+            let mut members = step.node.configuration().all().into_iter();
+            let tracks_all = members.all(|id| tracked & server_bit(id) != 0);
+            self.check(Promise::Heartbeat, tracks_all);
         }
     }
 
-    /// Follows changes to the set of followers, and checks their match indexes.
-    fn check_followers(&mut self, step: &Step<'_>) {
-        let (before, after) = (&step.before, &step.after);
+    /// Follows changes to the set of followers, and checks their match indexes. Returns the leader
+    /// and its followers.
+    fn check_progress(&mut self, step: &Step<'_>) -> ServerSet {
+        // The first catch-up round of a new leader does not include its no-op entry.
+        let target = if step.before.leads() {
+            step.after.last.index
+        } else {
+            step.before.last.index
+        };
         let followers = &mut self.leadership.followers;
-        let (mut count, mut tracked, mut matches) = (0, server_bit(self.config.id), true);
+        let mut tracked = server_bit(self.config.id);
+        let mut matches = true;
+        // The first `count` records are in the node's order. Any left over belong to servers that
+        // it no longer tracks.
+        let mut count = 0;
         for progress in step.node.followers() {
-            if let Some(offset) = followers[count..]
+            match followers[count..]
                 .iter()
-                .position(|it| it.id == progress.id)
+                .position(|follower| follower.id == progress.id)
             {
-                // A swap copies even if both positions are equal, which they almost always are.
-                if offset > 0 {
-                    followers.swap(count, count + offset);
-                }
-            } else {
-                followers.insert(
-                    count,
-                    Follower {
-                        id: progress.id,
-                        acknowledged: Index::ZERO,
-                        round: Round(0),
-                        round_sent_at: None,
-                        heard_at: self.now,
-                        round_after_ack: None,
-                        catch_up: Some((
-                            if before.leads() {
-                                after.last.index
-                            } else {
-                                before.last.index
-                            },
-                            self.now,
-                        )),
-                        in_flight: VecDeque::new(),
-                        regressed: false,
-                        transfer: Transfer::default(),
-                    },
-                );
+                // This is the usual case, and a swap would copy even with equal positions.
+                Some(0) => {}
+                Some(offset) => followers.swap(count, count + offset),
+                None => followers.insert(count, Follower::new(progress.id, target, self.now)),
             }
             let follower = &mut followers[count];
+            debug_assert_eq!(follower.id, progress.id);
             follower.regressed = progress.mode == Mode::Regressed;
             follower.transfer.is_running = progress.mode == Mode::Snapshot;
             if follower.regressed {
@@ -408,33 +515,20 @@ impl Monitor {
         }
         followers.truncate(count);
         self.check(Promise::MatchIndex, matches);
-
-        if !before.leads() || step.timer_fires(self.now) {
-            self.leadership.heartbeats_due = tracked & !server_bit(self.config.id);
-        }
-        self.leadership.heartbeats_due &= tracked;
-        if !before.leads()
-            || before.configuration != after.configuration
-            || before.commit < after.configuration && after.configuration <= after.commit
-        {
-            let members = step.node.configuration().all();
-            self.check(
-                Promise::Heartbeat,
-                members.into_iter().all(|id| tracked & server_bit(id) != 0),
-            );
-        }
+        tracked
     }
 
+    /// Checks the start and the timeout of a leadership transfer (dissertation §3.10).
     fn check_transfer(&mut self, step: &Step<'_>) {
         let mut target = step.before.transfer;
         match step.input {
             Input::Transfer(new) => {
                 let is_follower = self.leadership.follower(new).is_some();
-                self.check(
-                    Promise::Transfer,
-                    step.accepted() == (is_follower && step.node.configuration().is_voter(new)),
-                );
-                if step.accepted() && target.replace(new) != Some(new) {
+                let can_lead = is_follower && step.node.configuration().is_voter(new);
+                self.check(Promise::Transfer, step.accepted() == can_lead);
+                // Repeating the request does not extend the deadline.
+                if step.accepted() && target != Some(new) {
+                    target = Some(new);
                     self.leadership.transfer_deadline =
                         self.now.after_us(self.config.election_timeout_max_us);
                 }
@@ -444,10 +538,13 @@ impl Monitor {
         }
         let wakes_up = target.is_none() || wakes_by(step.node, self.leadership.transfer_deadline);
         self.check(Promise::Timeout, step.after.transfer == target && wakes_up);
-        if let Some(target) = target {
-            let last = step.after.last.index;
-            self.leadership.targets_ready |=
-                self.servers(false, |it| it.id == target && it.acknowledged >= last);
+
+        // The target is sure to be up to date (§5.4.1) only if it has the whole log.
+        if let Some(target) = target
+            && let Some(follower) = self.leadership.follower(target)
+            && follower.acknowledged >= step.after.last.index
+        {
+            self.leadership.targets_ready |= server_bit(target);
         }
     }
 }
@@ -455,58 +552,74 @@ impl Monitor {
 /// Outputs.
 impl Monitor {
     pub(super) fn check_leader_request(&mut self, node: &CoreNode, message: &Message<Command>) {
+        // The request may have been queued before the server stepped down.
         if message.term != self.state.term || !self.state.leads() {
             return;
         }
-        let (leadership, to) = (&mut self.leadership, server_bit(message.to));
-        let (Body::AppendEntries { round, .. } | Body::InstallSnapshot { round, .. }) =
-            message.body
-        else {
-            leadership.targets_asked |= to;
-            let ready = leadership.targets_ready & to != 0;
-            self.check(Promise::Transfer, ready);
-            return self.check(Promise::LeaseTransfer, self.state.lease.is_none());
-        };
-        leadership.heartbeats_due &= !to;
-        // A snapshot chunk may have been held back since an earlier round.
-        if !leadership.outbox_is_stale
-            && matches!(message.body, Body::AppendEntries { .. })
-            && let Some(follower) = leadership.follower(message.to)
-        {
+        let to = message.to;
+        match &message.body {
+            Body::AppendEntries {
+                previous,
+                entries,
+                commit,
+                round,
+            } => {
+                self.record_request(to, *round);
+                self.check_append_sent(node, to, previous.index, entries, *commit, *round);
+            }
+            Body::InstallSnapshot {
+                snapshot,
+                offset,
+                round,
+                ..
+            } => {
+                self.record_request(to, *round);
+                self.check_chunk_sent(node, to, snapshot, *offset, *round);
+            }
+            body => {
+                debug_assert!(matches!(body, Body::TimeoutNow), "not a leader's request");
+                self.leadership.targets_asked |= server_bit(to);
+                let is_ready = self.leadership.targets_ready & server_bit(to) != 0;
+                self.check(Promise::Transfer, is_ready);
+                self.check(Promise::LeaseTransfer, self.state.lease.is_none());
+            }
+        }
+    }
+
+    /// Records a request that serves as the heartbeat of `round`.
+    fn record_request(&mut self, to: ServerId, round: Round) {
+        self.leadership.heartbeats_due &= !server_bit(to);
+        self.leadership.record_round(round, self.now);
+    }
+
+    fn check_append_sent(
+        &mut self,
+        node: &CoreNode,
+        to: ServerId,
+        previous: Index,
+        entries: &[Entry<Command>],
+        commit: Index,
+        round: Round,
+    ) {
+        // A stale request cannot be compared with the current settings and followers.
+        let is_current = !self.leadership.outbox_is_stale;
+        // Only AppendEntries counts here. A snapshot chunk may have been held back since an earlier
+        // round.
+        if is_current && let Some(follower) = self.leadership.follower(to) {
             follower.round_after_ack.get_or_insert(round);
         }
-        if round > leadership.last_round() {
-            if leadership.rounds.len() == MAX_ROUNDS {
-                leadership.rounds.pop_front();
-            }
-            leadership.rounds.push_back((round, self.now));
-        }
-        if let Body::InstallSnapshot {
-            snapshot, offset, ..
-        } = &message.body
+        // A follower that needs compacted entries gets heartbeats that match any log.
+        if is_current
+            && previous < self.state.base
+            && node
+                .follower(to)
+                .is_some_and(|progress| progress.mode == Mode::Probe)
         {
-            self.check_chunk_sent(node, message.to, snapshot, *offset, round);
+            self.check_snapshot_wait(node, to);
         }
-        if let Body::AppendEntries {
-            previous,
-            entries,
-            commit,
-            ..
-        } = &message.body
-        {
-            // A follower that needs compacted entries gets heartbeats that match any log.
-            if previous.index < self.state.base
-                && !self.leadership.outbox_is_stale
-                && node
-                    .follower(message.to)
-                    .is_some_and(|it| it.mode == Mode::Probe)
-            {
-                self.check_snapshot_wait(node, message.to);
-            }
-            self.check(Promise::LeaderCommit, *commit <= self.state.commit);
-            if let Some(last) = entries.last().filter(|_| !self.leadership.outbox_is_stale) {
-                self.check_flow_control(node, message.to, entries, last.index);
-            }
+        self.check(Promise::LeaderCommit, commit <= self.state.commit);
+        if is_current && let Some(last) = entries.last() {
+            self.check_flow_control(node, to, entries, last.index);
         }
     }
 
@@ -517,16 +630,20 @@ impl Monitor {
         entries: &[Entry<Command>],
         last: Index,
     ) {
-        let (config, bytes) = (&self.config, size_bytes(entries.iter()));
+        let config = &self.config;
+        let bytes = size_bytes(entries.iter());
+        // A single entry may exceed the size limit, or it could never be sent.
         let mut allowed = entries.len() as u64 <= config.max_entries_per_message
             && (bytes <= config.max_bytes_per_message || entries.len() == 1);
+        // Requests are pipelined only once the follower's log is known to match.
         if node
             .follower(to)
-            .is_some_and(|it| it.mode == Mode::Replicate)
+            .is_some_and(|progress| progress.mode == Mode::Replicate)
             && let Some(Follower { in_flight, .. }) = self.leadership.follower(to)
         {
+            let bytes_in_flight: u64 = in_flight.iter().map(|&(_, bytes)| bytes).sum();
             allowed &= in_flight.len() < config.max_messages_in_flight as usize
-                && in_flight.iter().map(|it| it.1).sum::<u64>() < config.max_bytes_in_flight;
+                && bytes_in_flight < config.max_bytes_in_flight;
             in_flight.push_back((last, bytes));
         }
         self.check(Promise::FlowControl, allowed);

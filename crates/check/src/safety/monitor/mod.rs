@@ -201,18 +201,13 @@ impl Monitor {
         let mut input = self.input;
         if let Input::Message(message) = &input {
             let rejected = *reply == NodeReply::Ignored;
-            self.check(Promise::Membership, rejected || !message.locked_out);
-            if let Rpc::Chunk(chunk) = message.rpc
-                && !message.locked_out
-                && !self.state.leads()
-            {
-                let too_large = chunk.snapshot.size_bytes > self.config.max_snapshot_bytes;
-                self.check(Promise::Admission, rejected == too_large);
-            }
+            self.check_rejection(message, rejected);
+            // A rejected message must leave the server as it was.
             if rejected {
                 input = Input::Other;
             }
         }
+        // These inputs do not tell the server the time.
         if !matches!(input, Input::Other | Input::Compact(_)) {
             self.now = self.now.max(now);
         }
@@ -226,12 +221,15 @@ impl Monitor {
             after,
             quorums_before: self.quorums,
         };
+        // Followers count no quorums, so skip the work for them. The exception is a leader that has
+        // just stepped down, whose last commit is still to be checked.
         let key = |state: &State| (state.term, state.role, state.configuration);
-        if after.role != Role::Follower && key(&before) != key(&after)
-            || before.leads() && !after.leads()
-        {
+        let stepped_down = before.leads() && !after.leads();
+        if stepped_down || (after.role != Role::Follower && key(&before) != key(&after)) {
             self.quorums = QuorumConfig::new(after.configuration, node.configuration());
         }
+
+        // The order matters: reads and commits depend on the acknowledgement in this input.
         self.check_storage(&step);
         self.check_log(&step);
         self.check_elections(&step);
@@ -239,6 +237,18 @@ impl Monitor {
         self.check_reads(&step);
         self.check_leadership(&step);
         self.check(Promise::Durable, node.stable_index() == self.storage.stable);
+    }
+
+    /// Checks that the server rejects messages from locked-out servers, and oversized snapshots.
+    fn check_rejection(&mut self, message: &Received, rejected: bool) {
+        self.check(Promise::Membership, rejected || !message.locked_out);
+        if let Rpc::Chunk(chunk) = message.rpc
+            && !message.locked_out
+            && !self.state.leads()
+        {
+            let too_large = chunk.snapshot.size_bytes > self.config.max_snapshot_bytes;
+            self.check(Promise::Admission, rejected == too_large);
+        }
     }
 
     /// Checks an output or, given `None`, that the node has left nothing undone.

@@ -46,9 +46,11 @@ impl Reads {
     /// Returns the record for a server that restarts in `term`.
     pub(super) fn after_restart(self, term: Term) -> Reads {
         // A server whose disk was erased cannot know that it ran before.
-        let earlier = self.forwarded.or(self.forwarded_earlier);
+        if term == Term(0) {
+            return Reads::default();
+        }
         Reads {
-            forwarded_earlier: earlier.filter(|_| term > Term(0)),
+            forwarded_earlier: self.forwarded.or(self.forwarded_earlier),
             ..Reads::default()
         }
     }
@@ -77,17 +79,21 @@ impl Monitor {
             (Input::Message(Received { from, rpc, .. }), _) => match rpc {
                 Rpc::ReadIndex(id) if step.after.leads() => self.add_read(Some(from), id, false),
                 Rpc::ReadIndexReply(id, Some(index)) => {
-                    let mut forwarded =
-                        pending.iter_mut().filter(|it| it.stage == Stage::Forwarded);
-                    if let Some(read) = forwarded.find(|read| read.id == id) {
-                        (read.stage, read.index) = (Stage::Confirmed, index);
+                    let is_answered =
+                        |read: &&mut Read| read.stage == Stage::Forwarded && read.id == id;
+                    if let Some(read) = pending.iter_mut().find(is_answered) {
+                        read.stage = Stage::Confirmed;
+                        read.index = index;
                     }
                 }
                 _ => {}
             },
             (Input::Timer, _) => {
                 // Reads expire in order of arrival, even if the timeout has been shortened.
-                for read in pending.iter_mut().take_while(|it| it.deadline <= self.now) {
+                for read in pending
+                    .iter_mut()
+                    .take_while(|read| read.deadline <= self.now)
+                {
                     read.expired = true;
                 }
             }
@@ -108,6 +114,7 @@ impl Monitor {
         let stage = if leased {
             Stage::Confirmed
         } else if self.state.leads() {
+            // Responses to requests that were sent before the read arrived prove nothing.
             Stage::Confirming(self.state.term, self.leadership.last_round())
         } else {
             Stage::Forwarded
@@ -116,6 +123,7 @@ impl Monitor {
             follower,
             id,
             stage,
+            // A new leader knows the commit index only once its first entry is committed (§8).
             index: self.state.commit.max(self.leadership.first_index),
             deadline: self.now.after_us(self.config.read_timeout_us),
             expired: false,
@@ -171,7 +179,8 @@ impl Monitor {
     /// Checks that a delayed response from before a restart cannot be taken for this read's.
     pub(super) fn check_read_forwarded(&mut self, ReadId(id): ReadId) {
         let reads = &mut self.reads;
-        reads.forwarded = Some(reads.forwarded.as_ref().map_or(id, |ids| *ids.start())..=id);
+        let first = reads.forwarded.as_ref().map_or(id, |ids| *ids.start());
+        reads.forwarded = Some(first..=id);
         let reused = reads
             .forwarded_earlier
             .as_ref()
@@ -181,9 +190,13 @@ impl Monitor {
 
     /// Checks that an idle server has refused its expired reads and will wake up for the next one.
     pub(super) fn check_read_timeouts(&mut self, node: &CoreNode) {
-        let (pending, leads) = (&mut self.reads.pending, self.state.leads());
+        let leads = self.state.leads();
+        let pending = &mut self.reads.pending;
+        // A follower's read needs no outcome here, because the follower times it out itself.
         pending.retain(|read| read.follower.is_none() || (leads && !read.expired));
-        if let Some(read) = pending.first().filter(|read| read.follower.is_none()) {
+        if let Some(read) = pending.first()
+            && read.follower.is_none()
+        {
             let on_time = !read.expired && wakes_by(node, read.deadline);
             self.check(Promise::Timeout, on_time);
         }

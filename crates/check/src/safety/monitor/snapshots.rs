@@ -80,7 +80,10 @@ impl Snapshots {
     }
 
     pub(super) fn on_idle(&mut self) {
-        self.chunks_were_held = self.changes.iter().any(|it| matches!(it, Change::Taken(_)));
+        self.chunks_were_held = self
+            .changes
+            .iter()
+            .any(|change| matches!(change, Change::Taken(_)));
     }
 
     pub(super) fn all_issued(&self) -> bool {
@@ -91,18 +94,30 @@ impl Snapshots {
     /// that installs the snapshot, or `None` if the queue of changes is full.
     fn reassemble(&mut self, chunk: &Chunk, max_buffered: usize) -> Option<(u64, bool)> {
         let id = chunk.snapshot;
+        // A chunk of another snapshot discards the partial one.
         if self.incoming.is_none_or(|(other, _)| other != id) {
             self.incoming = None;
             self.buffered.clear();
         }
         let (_, received) = self.incoming.get_or_insert((id, 0));
+
+        // A chunk that leaves a gap is kept only if there is room for it.
         if chunk.offset <= *received || self.buffered.len() < max_buffered {
-            self.buffered.retain(|it| it.0 != chunk.offset);
-            let position = self.buffered.partition_point(|it| it.0 < chunk.offset);
+            self.buffered.retain(|&(start, _)| start != chunk.offset);
+            let position = self
+                .buffered
+                .partition_point(|&(start, _)| start < chunk.offset);
             self.buffered.insert(position, (chunk.offset, chunk.end));
         }
-        while self.buffered.first().is_some_and(|it| it.0 <= *received) {
+        debug_assert!(self.buffered.is_sorted());
+
+        while self
+            .buffered
+            .first()
+            .is_some_and(|&(start, _)| start <= *received)
+        {
             let (_, end) = self.buffered.remove(0);
+            // The final chunk needs a write even without new bytes, to install the snapshot.
             if end > *received || end == id.size_bytes {
                 if self.changes.len() >= self.issued + MAX_QUEUED_CHANGES {
                     return None;
@@ -146,6 +161,7 @@ impl Monitor {
         chunk: &Chunk,
         commit: Index,
     ) -> Option<(u64, bool)> {
+        // The server already has every entry of such a snapshot, so it needs none of the data.
         let received = if chunk.snapshot.last.index <= commit {
             self.snapshots.incoming = None;
             Some((chunk.snapshot.size_bytes, true))
@@ -197,7 +213,7 @@ impl Monitor {
         let after = node.outgoing_snapshot(from).map(|(_, bytes)| bytes);
         // A lower count means that the follower discarded chunks, unless the reply was overtaken.
         let is_current =
-            received >= before || transfer.round_after_ack.is_some_and(|it| round > it);
+            received >= before || transfer.round_after_ack.is_some_and(|first| round > first);
         let holds = if is_current {
             after == Some(received)
         } else {
@@ -221,11 +237,14 @@ impl Monitor {
         offset: u64,
         round: Round,
     ) {
+        // Until its snapshot is durable, a crash could make the leader take a different one at the
+        // same index, and the follower would mix their chunks.
         let taken = Change::Taken(snapshot.last.index);
         self.check(
             Promise::SnapshotDurable,
             !self.snapshots.changes.contains(&taken),
         );
+        // The window and the slots may have changed since such a chunk was queued.
         if self.snapshots.chunks_were_held || self.leadership.outbox_is_stale {
             return;
         }
@@ -246,8 +265,9 @@ impl Monitor {
     /// Checks that `follower` waits for a snapshot only while responsive followers hold every slot.
     /// One slot may be reserved for a follower that has waited longer.
     pub(super) fn check_snapshot_wait(&mut self, node: &CoreNode, follower: ServerId) {
-        let mut others = node.followers().filter(|it| it.id != follower);
-        let is_reserved = others.any(|it| it.mode == Mode::Probe && self.is_responsive(it.id));
+        let mut others = node.followers().filter(|other| other.id != follower);
+        let is_reserved =
+            others.any(|other| other.mode == Mode::Probe && self.is_responsive(other.id));
         let taken = self.slots_in_use(node, follower) + usize::from(is_reserved);
         self.check(
             Promise::SnapshotSlot,
@@ -259,8 +279,8 @@ impl Monitor {
     fn slots_in_use(&self, node: &CoreNode, except: ServerId) -> usize {
         let followers = self.leadership.followers.iter();
         followers
-            .filter(|it| it.id != except && node.outgoing_snapshot(it.id).is_some())
-            .filter(|it| !it.transfer.is_running || self.is_responsive(it.id))
+            .filter(|other| other.id != except && node.outgoing_snapshot(other.id).is_some())
+            .filter(|other| !other.transfer.is_running || self.is_responsive(other.id))
             .count()
     }
 }

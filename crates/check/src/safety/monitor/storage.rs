@@ -3,7 +3,9 @@
 
 use std::collections::VecDeque;
 
-use raftworks_core::{HardState, Index, Install, Position, SnapshotWrite, Time, Write, WriteId};
+use raftworks_core::{
+    Entry, HardState, Index, Install, Position, SnapshotWrite, Time, Write, WriteId,
+};
 use raftworks_sim::Disk;
 use raftworks_sim::host::{CoreNode, NodeReply};
 
@@ -51,7 +53,7 @@ impl Storage {
     pub(super) fn new(disk: &Disk) -> Storage {
         Storage {
             hard_state: disk.hard_state(),
-            snapshot: disk.snapshot().map(|it| it.last).unwrap_or_default(),
+            snapshot: disk.covered(),
             durable_state: disk.hard_state(),
             unwritten: None,
             stable: disk.last().index,
@@ -63,6 +65,7 @@ impl Storage {
 
     pub(super) fn log_changed(&mut self, first: Index) {
         self.unwritten = Some(self.unwritten.map_or(first, |other| other.min(first)));
+        // Earlier writes have stored the replaced entries, not the new ones.
         self.stable = self.stable.min(first.previous());
         for write in &mut self.pending {
             write.last = write.last.min(first.previous());
@@ -70,26 +73,24 @@ impl Storage {
     }
 
     pub(super) fn snapshot_installed(&mut self, node: &CoreNode, kept_log: bool) {
-        let next = node.log().base().index.next();
-        // Keeping a stored log that does not reach the snapshot would leave a gap.
-        let keeps = kept_log && self.unwritten.is_none_or(|first| first >= next);
-        self.install = Some((
-            node.log().base(),
-            if keeps {
-                Install::KeepLog
-            } else {
-                Install::DropLog
-            },
-        ));
-        self.unwritten = self
-            .unwritten
-            .filter(|_| kept_log)
-            .map(|first| first.max(next));
+        let base = node.log().base();
         if !kept_log {
+            // Nothing that was or is being written belongs to the new log.
+            self.install = Some((base, Install::DropLog));
+            self.unwritten = None;
             self.stable = Index::ZERO;
-            self.pending
-                .iter_mut()
-                .for_each(|write| write.last = Index::ZERO);
+            for write in &mut self.pending {
+                write.last = Index::ZERO;
+            }
+            return;
+        }
+        let next = base.index.next();
+        // Keeping a stored log that does not reach the snapshot would leave a gap.
+        if self.unwritten.is_some_and(|first| first < next) {
+            self.install = Some((base, Install::DropLog));
+            self.unwritten = Some(next);
+        } else {
+            self.install = Some((base, Install::KeepLog));
         }
     }
 
@@ -100,21 +101,28 @@ impl Storage {
 }
 
 fn snapshot_end(node: &CoreNode) -> Position {
-    node.snapshot().map(|it| it.last).unwrap_or_default()
+    node.snapshot()
+        .map(|snapshot| snapshot.last)
+        .unwrap_or_default()
 }
 
 impl Monitor {
     pub(super) fn check_recovery(&mut self, node: &CoreNode, disk: &Disk) {
-        let (state, covered) = (self.state, self.storage.snapshot);
+        let covered = self.storage.snapshot;
         // The stored entries are stale unless they include or directly follow the snapshot's end.
         let first = disk.entries().next().map(|entry| entry.index);
         let connects = first == Some(covered.index.next())
             || disk.entries().any(|entry| entry.position() == covered);
-        let last = disk.entries().last().filter(|_| connects);
+        let last = if connects {
+            disk.entries().last().map_or(covered, Entry::position)
+        } else {
+            covered
+        };
+        // The commit index is volatile (Figure 2), but whatever was applied must be committed.
         let recovered = self.hard_state() == disk.hard_state()
             && snapshot_end(node) == covered
-            && state.last == last.map_or(covered, raftworks_core::Entry::position)
-            && state.commit == covered.index.max(node.last_applied());
+            && self.state.last == last
+            && self.state.commit == covered.index.max(node.last_applied());
         self.check(Promise::Recovery, recovered);
     }
 
@@ -131,21 +139,7 @@ impl Monitor {
 
     pub(super) fn check_storage(&mut self, step: &Step<'_>) {
         match (step.input, step.reply) {
-            (Input::Written(first, last), _) => {
-                let pending = &mut self.storage.pending;
-                for write in pending.iter_mut().take_while(|write| write.id <= last) {
-                    write.reported |= write.id >= first;
-                }
-                while let Some(write) = pending.front().filter(|write| write.reported) {
-                    self.storage.durable_state = write.hard_state;
-                    let stored = write.last.max(write.installs.unwrap_or_default());
-                    self.storage.stable = self.storage.stable.max(stored);
-                    if write.installs.is_some() {
-                        self.snapshots.on_durable();
-                    }
-                    pending.pop_front();
-                }
-            }
+            (Input::Written(first, last), _) => self.on_written(first, last),
             (Input::Compact(index), NodeReply::Compacted(snapshot)) => {
                 let base = Index(index.0.saturating_sub(self.config.trailing_entries));
                 let compacted = snapshot.last.index == index
@@ -158,65 +152,102 @@ impl Monitor {
         }
     }
 
-    pub(super) fn check_write(&mut self, write: &Write) {
+    /// Records the report that the writes from `first` to `last` are durable.
+    fn on_written(&mut self, first: WriteId, last: WriteId) {
         let storage = &mut self.storage;
-        storage.hard_state = write.hard_state.unwrap_or(storage.hard_state);
+        for write in storage
+            .pending
+            .iter_mut()
+            .take_while(|write| write.id <= last)
+        {
+            write.reported |= write.id >= first;
+        }
+        // Reports can arrive out of order. A write counts only once all earlier ones do.
+        while let Some(write) = storage.pending.front()
+            && write.reported
+        {
+            storage.durable_state = write.hard_state;
+            storage.stable = storage.stable.max(write.last);
+            if let Some(installed) = write.installs {
+                storage.stable = storage.stable.max(installed);
+                self.snapshots.on_durable();
+            }
+            storage.pending.pop_front();
+        }
+    }
+
+    pub(super) fn check_write(&mut self, write: &Write) {
+        self.record_write(write);
+        let storage = &self.storage;
+        let covered = write.compact.is_none_or(|to| to <= storage.snapshot.index);
+        // Entries must not reach the disk before their term, or before a snapshot that they follow.
+        let has_entries = write.log.is_some_and(|log| log.first <= log.last);
+        let ordered = !has_entries
+            || (storage.hard_state.term >= self.state.last.term
+                && storage.snapshot.index >= self.state.base);
+        self.check(Promise::Compaction, covered);
+        self.check(Promise::Write, ordered);
+        if let Some(change) = write.snapshot.as_deref() {
+            self.check_snapshot_write(change);
+            self.check_install(change);
+        }
+    }
+
+    fn record_write(&mut self, write: &Write) {
+        let storage = &mut self.storage;
+        if let Some(hard_state) = write.hard_state {
+            storage.hard_state = hard_state;
+        }
+        let installs = match write.snapshot.as_deref() {
+            None => None,
+            Some(SnapshotWrite::Taken(snapshot)) => {
+                storage.snapshot = snapshot.last;
+                Some(Index::ZERO)
+            }
+            Some(SnapshotWrite::Part { installs: None, .. }) => Some(Index::ZERO),
+            Some(SnapshotWrite::Part { snapshot, .. }) => {
+                storage.snapshot = snapshot.last;
+                Some(snapshot.last.index)
+            }
+        };
+        // The write must span everything from the first change to the end of the log.
+        if let Some(log) = write.log
+            && log.last == self.state.last.index
+            && storage.unwritten.is_some_and(|first| log.first <= first)
+        {
+            storage.unwritten = None;
+        }
         storage.pending.push_back(IssuedWrite {
             id: write.id,
             at: self.now,
             hard_state: storage.hard_state,
             last: write.log.map_or(Index::ZERO, |log| log.last),
-            installs: write.snapshot.as_deref().map(|change| match change {
-                SnapshotWrite::Part {
-                    snapshot,
-                    installs: Some(_),
-                    ..
-                } => snapshot.last.index,
-                _ => Index::ZERO,
-            }),
+            installs,
             reported: false,
         });
-        if let Some(
-            SnapshotWrite::Taken(snapshot)
-            | SnapshotWrite::Part {
-                snapshot,
-                installs: Some(_),
-                ..
-            },
-        ) = write.snapshot.as_deref()
-        {
-            storage.snapshot = snapshot.last;
-        }
-        if let Some(log) = write.log.filter(|log| log.last == self.state.last.index) {
-            storage.unwritten.take_if(|first| log.first <= *first);
-        }
-        let covered = write.compact.is_none_or(|to| to <= storage.snapshot.index);
-        // Entries must not reach the disk before their term, or before a snapshot that they follow.
-        let ordered = write.log.is_none_or(|log| {
-            log.last < log.first
-                || (storage.hard_state.term >= self.state.last.term
-                    && storage.snapshot.index >= self.state.base)
-        });
-        self.check(Promise::Compaction, covered);
-        self.check(Promise::Write, ordered);
-        if let Some(change) = write.snapshot.as_deref() {
-            self.check_snapshot_write(change);
-        }
-        if let Some(SnapshotWrite::Part {
+    }
+
+    /// Checks that only the final chunk installs a snapshot, and that it treats the log correctly.
+    fn check_install(&mut self, change: &SnapshotWrite) {
+        let SnapshotWrite::Part {
             snapshot,
             offset,
             data,
             installs,
-        }) = write.snapshot.as_deref()
-        {
-            let end = offset.saturating_add(data.len() as u64);
-            let expected = self.storage.install.filter(|it| it.0 == snapshot.last);
-            let installs_right = installs.is_some() == (end == snapshot.size_bytes)
-                && installs
-                    .zip(expected)
-                    .is_none_or(|(actual, expected)| actual == expected.1);
-            self.check(Promise::Chunk, installs_right);
-        }
+        } = change
+        else {
+            return;
+        };
+        let is_final = offset.saturating_add(data.len() as u64) == snapshot.size_bytes;
+        let holds = match (*installs, self.storage.install) {
+            (None, _) => !is_final,
+            (Some(actual), Some((last, expected))) if last == snapshot.last => {
+                is_final && actual == expected
+            }
+            // Only the latest snapshot is remembered.
+            (Some(_), _) => is_final,
+        };
+        self.check(Promise::Chunk, holds);
     }
 
     pub(super) fn check_applied(&mut self, node: &CoreNode, last: Index) {
@@ -229,20 +260,24 @@ impl Monitor {
     /// Checks that an idle server has issued all writes and, if they have completed, has applied
     /// all that it can.
     pub(super) fn check_all_written(&mut self, node: &CoreNode) {
-        let (storage, covered) = (&self.storage, snapshot_end(node));
+        let storage = &self.storage;
+        let covered = snapshot_end(node);
         let written = storage.unwritten.is_none()
             && storage.hard_state == self.hard_state()
             && storage.snapshot == covered
             && self.snapshots.all_issued();
-        let (pending, limit) = (storage.pending.len(), storage.apply_limit);
+        let pending = storage.pending.len();
         self.check(Promise::Write, written || pending >= MAX_PENDING_WRITES);
-        if pending == 0 {
-            self.check(
-                Promise::Durable,
-                node.stable_index() == self.state.last.index,
-            );
-            let applied = node.last_applied() >= self.state.commit.min(limit);
-            self.check(Promise::Apply, applied || limit < covered.index);
+        if pending > 0 {
+            return;
         }
+        self.check(
+            Promise::Durable,
+            node.stable_index() == self.state.last.index,
+        );
+        // A snapshot is restored as a whole, so a limit within it holds back everything.
+        let limit = self.storage.apply_limit;
+        let applied = node.last_applied() >= self.state.commit.min(limit);
+        self.check(Promise::Apply, applied || limit < covered.index);
     }
 }
