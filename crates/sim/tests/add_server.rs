@@ -183,7 +183,7 @@ fn undo_restores_the_event_index_and_export_replays() {
     let index = plain.event_index().unwrap();
     let earlier = || grown.event_index().unwrap().summaries().iter();
     assert_eq!(
-        earlier().position(|it| it.lane() == Some(3) || it.sender_lane() == Some(3)),
+        earlier().position(|summary| summary.lane() == Some(3) || summary.sender_lane() == Some(3)),
         Some(moment as usize),
     );
     assert_eq!(as_scenario(&grown).diverges_at, None);

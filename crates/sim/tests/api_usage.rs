@@ -37,7 +37,8 @@ fn poll_delay_batches_several_proposals_into_one_write() {
         run(options, 1, |world| {
             let leader = world.leader().and_then(|id| world.host(id));
             let writes = leader.into_iter().flat_map(|host| host.disk().pending());
-            let sizes = writes.filter_map(|it| it.log.map(|log| log.last.0 + 1 - log.first.0));
+            let sizes =
+                writes.filter_map(|write| write.log.map(|log| log.last.0 + 1 - log.first.0));
             largest = largest.max(sizes.max().unwrap_or(0));
         });
         largest
@@ -70,7 +71,7 @@ fn api_fuzzing_varies_restarts_and_snapshots() {
                     if !host.is_up() && host.node().last_applied().0 > 0 {
                         seen.insert("durable state machine");
                     }
-                    let covered = host.disk().snapshot().map(|it| it.last.index);
+                    let covered = host.disk().snapshot().map(|snapshot| snapshot.last.index);
                     let first = host.disk().entries().next().map(|entry| entry.index);
                     if first.is_some() && first <= covered {
                         seen.insert("skipped compaction");
@@ -101,7 +102,7 @@ fn server_recovers_from_a_crash_at_any_step_of_installing_a_snapshot() {
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         let installs = |world: &ScenarioWorld| {
             let oldest = world.hosts()[2].disk().pending().next();
-            world.now() > Time(1_000_000) && oldest.is_some_and(|it| it.compact.is_some())
+            world.now() > Time(1_000_000) && oldest.is_some_and(|write| write.compact.is_some())
         };
         while !installs(&world) {
             world.next_event_by(Time(2_000_000)).expect("a snapshot");

@@ -306,7 +306,7 @@ fn reply_burst_after_a_pause_is_not_a_message_storm() {
     while run.next_time().is_some_and(|time| time.0 <= 10_000_000) {
         run.step_forward().expect("nothing stops it");
         let links = run.world().in_flight_messages();
-        let replies = links.filter(|it| it.id.kind == MessageKind::AppendEntriesReply);
+        let replies = links.filter(|message| message.id.kind == MessageKind::AppendEntriesReply);
         max_in_flight = max_in_flight.max(replies.count());
     }
     assert!(max_in_flight > 1_000, "only {max_in_flight} at once");

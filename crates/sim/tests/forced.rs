@@ -48,7 +48,9 @@ fn lost_commits_are_reported_once_and_may_break_linearizability() {
             "seed {seed}"
         );
         let rest = &violated[1..];
-        let only_clients = rest.iter().all(|&it| it == Property::Linearizability);
+        let only_clients = rest
+            .iter()
+            .all(|&property| property == Property::Linearizability);
         assert!(only_clients, "seed {seed}: {:?}", world.violations());
         noticed += u32::from(!rest.is_empty());
         assert!(

@@ -238,7 +238,7 @@ fn fuzzer_finds_the_power_cut_that_erases_votes() {
         let (profile, wanted) = (swarm::SwarmProfile::default(), Property::ElectionSafety);
         let (_, result) = swarm::generate(*seed, &profile, &settings, Some(wanted));
         let found = result.violations;
-        found.iter().any(|it| it.property == wanted)
+        found.iter().any(|violation| violation.property == wanted)
     };
     // Vote Durable fails at once, but only about one seed in 400 goes on to elect two leaders.
     assert!((0..2_500).any(|seed| violates_election_safety(&seed)));

@@ -111,7 +111,7 @@ fn every_core_setting_is_configurable() {
     // The simulator enforces this limit before a message reaches the core.
     let core_limits = LIMITS
         .into_iter()
-        .filter(|it| *it != ResourceLimit::MessagesPerSecond);
+        .filter(|limit| *limit != ResourceLimit::MessagesPerSecond);
     all.extend(core_limits.map(|limit| Setting::Limit(limit, 7)));
     let mut untouched = fields(&defaults);
     for setting in all {

@@ -120,7 +120,8 @@ impl Driver<'_> {
     /// Returns whether a server may start from its disk.
     ///
     /// A corrupt record normally prevents this, because its contents are unknown. With
-    /// `Rule::DetectCorruption` disabled, the record is mistaken for the end of the log and truncated.
+    /// `Rule::DetectCorruption` disabled, the record is mistaken for the end of the log and
+    /// truncated.
     pub(super) fn check_disk_on_restart(&mut self) -> bool {
         let host = &mut self.hosts[self.index];
         if !host.disk.is_corrupt() {

@@ -124,7 +124,7 @@ impl Capabilities {
         let unsupported = [
             (!cluster.logs.is_empty(), "log"),
             (
-                members.is_some_and(|it| !self.supports_members(it)),
+                members.is_some_and(|members| !self.supports_members(members)),
                 "members",
             ),
             (options.pre_vote && !self.pre_vote, "option pre-vote"),

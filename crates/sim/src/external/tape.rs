@@ -118,7 +118,11 @@ impl Tape {
         let (steps, mut node) = (self.steps(), None);
         for step in &steps {
             let result = self.run(&mut node, step.now_us, step.input.as_ref())?;
-            if !step.result.as_ref().is_ok_and(|it| it.is_like(&result)) {
+            if !step
+                .result
+                .as_ref()
+                .is_ok_and(|recorded| recorded.is_like(&result))
+            {
                 let message = format!(
                     "server {} gave a different result when it was replayed, for the input {:?}",
                     self.setup().id,

@@ -207,9 +207,11 @@ impl CoreNode {
             }
             NodeInput::DiscardUnwritten { first, writes } => {
                 let discarded = server.retract_from(first);
-                for write in writes.into_iter().filter(|_| discarded) {
+                if discarded {
                     // Complete the dropped writes, or later output would wait for them forever.
-                    let _ = server.written(now, write);
+                    for write in writes {
+                        let _ = server.written(now, write);
+                    }
                 }
                 discarded
             }
@@ -237,7 +239,10 @@ impl CoreNode {
     pub(crate) fn installed_snapshot(&mut self) -> Option<&Arc<Snapshot>> {
         let mut notes = self.server.observer_mut().notes.iter();
         let installed = notes.any(|(_, note)| matches!(note, Note::SnapshotInstalled { .. }));
-        self.server.snapshot().filter(|_| installed)
+        if !installed {
+            return None;
+        }
+        self.server.snapshot()
     }
 
     /// Appends the notes recorded since the last call to `notes`.
@@ -258,7 +263,9 @@ impl CoreNode {
     /// Returns the snapshot being sent to `follower`, and the number of bytes acknowledged.
     pub fn outgoing_snapshot(&self, follower: ServerId) -> Option<(&Arc<Snapshot>, u64)> {
         let mut followers = self.server.followers().iter();
-        followers.find(|it| it.id() == follower)?.snapshot()
+        followers
+            .find(|progress| progress.id() == follower)?
+            .snapshot()
     }
 }
 

@@ -1,7 +1,8 @@
 //! A simulated disk: a server's durable state and its queue of pending writes.
 //!
 //! Each write has its own latency, but writes complete in the order in which they were issued. A
-//! write is atomic unless a fault tears it between two of its steps. A crash discards pending writes.
+//! write is atomic unless a fault tears it between two of its steps. A crash discards pending
+//! writes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -186,15 +187,19 @@ impl Disk {
 
     /// Returns the position of the snapshot's last entry, or the default if there is no snapshot.
     pub fn covered(&self) -> Position {
-        self.snapshot.as_ref().map(|it| it.last).unwrap_or_default()
+        self.snapshot
+            .as_ref()
+            .map(|snapshot| snapshot.last)
+            .unwrap_or_default()
     }
 
     /// Returns the entry at `index`, unless it is compacted.
     pub fn entry(&self, index: Index) -> Option<&Entry<Command>> {
+        if index <= self.compacted {
+            return None;
+        }
         let offset = index.0.checked_sub(self.origin.0 + 1)?;
-        self.log
-            .get(offset as usize)
-            .filter(|_| index > self.compacted)
+        self.log.get(offset as usize)
     }
 
     fn last_entry(&self) -> Option<&Entry<Command>> {
@@ -207,20 +212,25 @@ impl Disk {
         let covered = self.covered();
         match self.entry(covered.index) {
             Some(entry) => entry.term != covered.term,
-            None => self.last_entry().is_some_and(|it| it.index < covered.index),
+            None => self
+                .last_entry()
+                .is_some_and(|last| last.index < covered.index),
         }
     }
 
     /// Returns the position of the last entry that a restart recovers, counting the snapshot.
     pub fn last(&self) -> Position {
-        let last = self.last_entry().filter(|_| !self.has_stale_log());
-        last.map_or(self.covered(), Entry::position)
+        match self.last_entry() {
+            Some(entry) if !self.has_stale_log() => entry.position(),
+            _ => self.covered(),
+        }
     }
 
     /// Returns the serialized data of `snapshot`, if it is on this disk.
     pub fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
         let mut images = self.images.iter();
-        let name = |it: &Snapshot| (it.last, it.taken_by);
+        // Two servers' snapshots of the same index need not have the same bytes.
+        let name = |snapshot: &Snapshot| (snapshot.last, snapshot.taken_by);
         let found = images.find(|(other, _)| name(other) == name(snapshot))?;
         Some(&found.1)
     }
@@ -292,7 +302,10 @@ impl Disk {
             DiskState::Stuck => true,
             DiskState::Full => first.log.is_some() || first.snapshot.is_some(),
         };
-        (!blocked).then_some(first.done_at)
+        if blocked {
+            return None;
+        }
+        Some(first.done_at)
     }
 
     /// Returns the disk's health.
@@ -413,24 +426,34 @@ impl Disk {
             return;
         };
         let done = |step| steps.contains(&step);
+        // A crash before the log is dropped leaves the old log next to the new snapshot.
         if let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut()
             && !done(WriteStep::DropLog)
         {
-            *installs = done(WriteStep::SwitchSnapshot).then_some(Install::KeepLog);
+            *installs = if done(WriteStep::SwitchSnapshot) {
+                Some(Install::KeepLog)
+            } else {
+                None
+            };
         }
         if !done(WriteStep::StoreChunk) && !done(WriteStep::SwitchSnapshot) {
             write.snapshot = None;
         }
-        write.compact = write.compact.filter(|_| done(WriteStep::Compact));
-        let appended = steps.iter().filter(|&&it| it == WriteStep::Append).count();
+        if !done(WriteStep::Compact) {
+            write.compact = None;
+        }
+        let appended = steps
+            .iter()
+            .filter(|&&step| step == WriteStep::Append)
+            .count();
         write.entries.truncate(appended);
-        let log = write
-            .log
-            .filter(|_| done(WriteStep::Truncate) || appended > 0);
-        write.log = log.map(|LogWrite { first, .. }| LogWrite {
-            first,
-            last: first.plus(appended as u64).previous(),
-        });
+        if appended == 0 && !done(WriteStep::Truncate) {
+            write.log = None;
+        }
+        // With no entry appended, the range is empty and only truncates.
+        if let Some(log) = &mut write.log {
+            log.last = log.first.plus(appended as u64).previous();
+        }
     }
 
     /// Queues a write, delaying it if necessary so that writes complete in order.
@@ -449,7 +472,9 @@ impl Disk {
         if let Some(write) = &mut write.records {
             self.append_records(std::mem::take(&mut write.records));
         }
-        self.hard_state = write.hard_state.unwrap_or(self.hard_state);
+        if let Some(hard_state) = write.hard_state {
+            self.hard_state = hard_state;
+        }
         match write.snapshot.as_deref() {
             Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
             Some(SnapshotWrite::Part {
@@ -460,9 +485,9 @@ impl Disk {
             }) => self.store_chunk(snapshot, *offset, data, *installs),
             None => {}
         }
-        self.compacted = write
-            .compact
-            .map_or(self.compacted, |to| to.max(self.compacted));
+        if let Some(to) = write.compact {
+            self.compacted = self.compacted.max(to);
+        }
         if let Some(log) = write.log {
             let end = self.origin.0 + self.log.len() as u64;
             // With rules disabled, the log may end before the snapshot. Restart it after the gap.
@@ -523,20 +548,19 @@ impl Disk {
     /// case its falsely acknowledged writes are lost too.
     pub(crate) fn lose_pending(&mut self) -> bool {
         self.pending.clear();
-        let durable = self.durable.take();
-        let lied = durable.is_some();
-        if let Some(durable) = durable {
-            let (state, latency) = (self.state, self.latency);
-            *self = Disk {
-                state,
-                latency,
-                corrupt: self.corrupt,
-                max_latency_us: self.max_latency_us,
-                ..*durable
-            };
-            self.start_lying();
-        }
-        lied
+        let Some(durable) = self.durable.take() else {
+            return false;
+        };
+        // The contents roll back, but the faults of the device persist.
+        *self = Disk {
+            state: self.state,
+            latency: self.latency,
+            corrupt: self.corrupt,
+            max_latency_us: self.max_latency_us,
+            ..*durable
+        };
+        self.start_lying();
+        true
     }
 }
 

@@ -74,7 +74,7 @@ impl ExternalCluster {
     pub(crate) fn command(&self, number: u64) -> Result<&Command, NodeError> {
         let offset = number
             .checked_sub(1)
-            .and_then(|it| usize::try_from(it).ok());
+            .and_then(|offset| usize::try_from(offset).ok());
         let command = offset.and_then(|offset| self.requests.get(offset)?.as_ref());
         command.ok_or_else(|| {
             adapter_error(format!(

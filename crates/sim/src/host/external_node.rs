@@ -115,7 +115,10 @@ impl ExternalNode {
 
     /// Returns the time of the node's timer, unless the node is blocked on its disk.
     pub(crate) fn deadline(&self) -> Option<Time> {
-        self.io.wake_at.filter(|_| self.io.held.is_none())
+        if self.io.held.is_some() {
+            return None;
+        }
+        self.io.wake_at
     }
 
     /// Returns the number of reads that the node has neither answered nor refused.
@@ -161,11 +164,13 @@ impl ExternalNode {
             NodeRole::Candidate => Role::Candidate,
             NodeRole::Leader => Role::Leader,
         };
+        // The leader and the votes may have been inferred, and hold only for one role and term.
         if (role, Term(status.term)) != (self.role, self.term) {
             self.leader = None;
             self.votes.clear();
         }
-        (self.role, self.term) = (role, Term(status.term));
+        self.role = role;
+        self.term = Term(status.term);
         self.voted_for = server(status.voted_for)?;
         self.leader = match role {
             Role::Leader => Some(self.config.id),
@@ -183,14 +188,13 @@ impl ExternalNode {
 
     fn update_followers(&mut self, status: &Status, servers: u64) -> Result<(), NodeError> {
         self.followers.clear();
-        for progress in status
-            .followers
-            .iter()
-            .filter(|_| self.role == Role::Leader)
-        {
+        if self.role != Role::Leader {
+            return Ok(());
+        }
+        for progress in &status.followers {
             let id = server_id(progress.id, servers)?;
             let match_index = Index(progress.match_index.min(MAX_NUMBER));
-            let next_index = progress.next_index.map(|it| Index(it.min(MAX_NUMBER)));
+            let next_index = progress.next_index.map(|next| Index(next.min(MAX_NUMBER)));
             self.followers.push(FollowerProgress {
                 id,
                 match_index,
@@ -200,9 +204,11 @@ impl ExternalNode {
                 snapshot: None,
             });
         }
-        self.followers.retain(|it| it.id != self.config.id);
-        self.followers.sort_unstable_by_key(|it| it.id);
-        self.followers.dedup_by_key(|it| it.id);
+        // The report may include the leader itself, and need not be sorted.
+        self.followers
+            .retain(|follower| follower.id != self.config.id);
+        self.followers.sort_unstable_by_key(|follower| follower.id);
+        self.followers.dedup_by_key(|follower| follower.id);
         Ok(())
     }
 
@@ -236,10 +242,12 @@ impl ExternalNode {
         servers: u64,
         delta: &mut LogDelta,
     ) -> Result<(), NodeError> {
-        let (base, old_last) = (self.log.base().index, self.log.last().index);
+        let base = self.log.base().index;
+        let old_last = self.log.last().index;
         let reported_last = self.status.last_index;
         let (first, entries) = match change {
             Some(change) => (change.first, &change.entries[..]),
+            // Without new entries, the log can only have become shorter.
             None => (old_last.0.min(reported_last) + 1, &[][..]),
         };
         if first <= base.0 || first > old_last.0 + 1 {
@@ -256,6 +264,7 @@ impl ExternalNode {
         }
         for (info, index) in entries.iter().zip((first..).map(Index)) {
             let entry = entry(index, info, cluster, servers)?;
+            // Entries that are reported again unchanged must not count as overwritten.
             if self.log.get(index) != Some(&entry) {
                 self.truncate_from(index, delta);
                 delta.first.get_or_insert(index);

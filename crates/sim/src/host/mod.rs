@@ -3,7 +3,7 @@
 //! This module holds only state. The `driver` module runs it.
 //!
 //! - `node`: the read-only interface to the server, whichever implementation it runs.
-//! - `core_node` and `caller`: a server that runs the core, and the calls that its driver has postponed.
+//! - `core_node` and `caller`: a server that runs the core, and its driver's postponed calls.
 //! - `external_node`, `reported_log` and `external_io`: the same for an external implementation.
 //! - `disk` and `clock`: durable storage with pending writes, and local time.
 
@@ -178,8 +178,8 @@ impl Host {
             && !self.is_blocked_by_earlier_terms()
     }
 
-    /// Returns whether entries from earlier terms use up the budget for uncommitted entries. Without
-    /// a no-op entry, the leader can then never append the entry that would commit them.
+    /// Returns whether entries from earlier terms use up the budget for uncommitted entries.
+    /// Without a no-op entry, the leader can then never append the entry that would commit them.
     fn is_blocked_by_earlier_terms(&self) -> bool {
         let (node, last) = (&self.node, self.node.log().last());
         last.term < node.term()
@@ -254,9 +254,10 @@ impl Host {
     /// loop is interrupted, so that the checker compares each message with the disk contents that
     /// released it.
     pub(crate) fn next_write_at(&self) -> Option<Time> {
-        self.disk
-            .next_done_at()
-            .filter(|_| !self.caller.interrupted)
+        if self.caller.interrupted {
+            return None;
+        }
+        self.disk.next_done_at()
     }
 
     /// Returns the host's next timer: a disk write completion, a delayed poll, or a deadline of the

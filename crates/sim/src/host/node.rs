@@ -202,7 +202,8 @@ impl SimNode {
             Backend::Core(node) => node.has_caught_up(id),
             Backend::External(node) => {
                 let progress = self.follower(id);
-                progress.is_none_or(|it| it.match_index >= node.commit) && self.is_leader()
+                progress.is_none_or(|progress| progress.match_index >= node.commit)
+                    && self.is_leader()
             }
         }
     }
@@ -232,28 +233,32 @@ impl SimNode {
     /// Returns whether the role, term and commit index are known.
     pub fn reports_status(&self) -> bool {
         self.external()
-            .is_none_or(|it| it.capabilities.reports_status)
+            .is_none_or(|node| node.capabilities.reports_status)
     }
 
     /// Returns whether the log is known.
     pub fn reports_log(&self) -> bool {
-        self.external().is_none_or(|it| it.capabilities.reports_log)
+        self.external()
+            .is_none_or(|node| node.capabilities.reports_log)
     }
 
     /// Returns whether [`SimNode::votes`] is known.
     pub fn reports_votes(&self) -> bool {
-        self.external()
-            .is_none_or(|it| it.capabilities.reports_messages && it.role != Role::PreCandidate)
+        self.external().is_none_or(|node| {
+            node.capabilities.reports_messages && node.role != Role::PreCandidate
+        })
     }
 
     /// Returns this leader's `nextIndex` for follower `id`, if it is known.
     pub fn next_index(&self, id: ServerId) -> Option<Index> {
         let is_reported = self.external().is_none_or(|node| {
             let mut followers = node.status.followers.iter();
-            followers.any(|it| it.id == id.0 && it.next_index.is_some())
+            followers.any(|progress| progress.id == id.0 && progress.next_index.is_some())
         });
-        let follower = self.follower(id).filter(|_| is_reported)?;
-        Some(follower.next_index)
+        if !is_reported {
+            return None;
+        }
+        Some(self.follower(id)?.next_index)
     }
 }
 

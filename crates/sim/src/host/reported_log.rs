@@ -36,7 +36,10 @@ impl ReportedLog {
 
     /// Returns the entry at `index`, if the log has one.
     pub fn get(&self, index: Index) -> Option<&Entry<Command>> {
-        let offset = (index > self.base.index).then(|| index.0 - self.origin.0 - 1)?;
+        if index <= self.base.index {
+            return None;
+        }
+        let offset = index.0 - self.origin.0 - 1;
         self.entries.get(usize::try_from(offset).ok()?)
     }
 
@@ -49,7 +52,9 @@ impl ReportedLog {
     /// Moves the base to a new snapshot. Returns whether the log contained the snapshot's last
     /// entry, in which case the later entries are kept.
     pub(crate) fn rebase(&mut self, base: Position) -> bool {
-        let is_kept = self.get(base.index).is_some_and(|it| it.term == base.term);
+        let is_kept = self
+            .get(base.index)
+            .is_some_and(|entry| entry.term == base.term);
         if is_kept {
             self.base = base;
         } else {

@@ -85,8 +85,10 @@ impl Network {
     }
 
     pub(crate) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
-        let buffered = self.is_buffered(slot);
-        let Some(message) = self.queue.get_mut(slot).filter(|_| !buffered) else {
+        if self.is_buffered(slot) {
+            return false;
+        }
+        let Some(message) = self.queue.get_mut(slot) else {
             return false;
         };
         message.arrives_at = message.arrives_at.after_us(us);
@@ -99,8 +101,10 @@ impl Network {
 
     pub(crate) fn deliver_message(&mut self, cx: &Context, slot: u32) -> bool {
         let now = cx.now;
-        let buffered = self.is_buffered(slot);
-        let Some(message) = self.queue.get_mut(slot).filter(|_| !buffered) else {
+        if self.is_buffered(slot) {
+            return false;
+        }
+        let Some(message) = self.queue.get_mut(slot) else {
             return false;
         };
         message.outcome = DeliveryOutcome::Arrives;

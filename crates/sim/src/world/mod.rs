@@ -1,7 +1,7 @@
 //! A simulated cluster: its hosts, network and clients, and the events that change them.
 //!
-//! Each call to [`World::step`] advances virtual time to the earliest pending event and processes it
-//! atomically. Simultaneous events run in a fixed order: the operator's requests, disk writes,
+//! Each call to [`World::step`] advances virtual time to the earliest pending event and processes
+//! it atomically. Simultaneous events run in a fixed order: the operator's requests, disk writes,
 //! server deadlines, messages, then client timers.
 //!
 //! The world decides what happens next, and lends the network, a host or a client what it needs to
@@ -322,7 +322,8 @@ impl World {
         cluster.is_none_or(|cluster| cluster.implementation.supports(action))
     }
 
-    /// Returns whether the nodes are [ready](crate::external::Implementation::is_ready) for the next event.
+    /// Returns whether the nodes are [ready](crate::external::Implementation::is_ready) for the
+    /// next event.
     #[inline]
     pub fn is_ready(&self) -> bool {
         let cluster = self.external.as_ref();

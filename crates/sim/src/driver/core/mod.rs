@@ -161,7 +161,10 @@ impl Driver<'_> {
     /// Queues a write on the server's disk. `led_term` is the term in which the server was leader
     /// before the current input, if any.
     fn begin_write(&mut self, write: Write, led_term: Option<Term>) {
-        let compact = write.compact.filter(|_| !self.skips_compaction());
+        let compact = match write.compact {
+            Some(_) if self.skips_compaction() => None,
+            compact => compact,
+        };
         let slowdown = self.write_slowdown(&write);
         let host = &mut self.hosts[self.index];
         let term = host.node.core().term();
@@ -185,7 +188,10 @@ impl Driver<'_> {
             removes_stale_log,
             records: None,
         };
-        if let Some(log) = write.log.filter(|_| !removes_stale_log) {
+        // A stale log was never part of the log in memory, so deleting it changes nothing there.
+        if let Some(log) = write.log
+            && !removes_stale_log
+        {
             let still_leader = led_term == Some(term) && host.node.core().is_leader();
             self.observer
                 .on_log_changed(host.id, term, still_leader, log.first, &write.entries);

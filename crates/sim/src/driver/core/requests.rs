@@ -82,10 +82,12 @@ impl Driver<'_> {
             let in_order = index >= first || !self.cx.settings.options.rules.never_disabled();
             debug_assert!(in_order, "entries are applied in order");
             let term = self.hosts[self.index].node.log().term_at(index);
-            let result = pending.outcome.filter(|_| term == Some(pending.term));
-            let body = match result {
-                Some(result) => ResponseBody::from_result(index, result),
-                None => ResponseBody::Overwritten,
+            let body = match pending.outcome {
+                // The same index and term identify the same entry (§5.3).
+                Some(result) if term == Some(pending.term) => {
+                    ResponseBody::from_result(index, result)
+                }
+                _ => ResponseBody::Overwritten,
             };
             self.respond(pending.client, pending.sequence, body);
         }

@@ -1,9 +1,9 @@
 //! Passes inputs to an external node and performs its outputs.
 //!
 //! A step has three parts. The driver takes over the node's report, performs the outputs in order,
-//! and then lets the observer finish with the step. A sync interrupts the second part: the remaining
-//! outputs are held and new inputs are queued until the disk is done, as if the node's only thread
-//! were blocked.
+//! and then lets the observer finish with the step. A sync interrupts the second part: the
+//! remaining outputs are held and new inputs are queued until the disk is done, as if the node's
+//! only thread were blocked.
 
 mod notes;
 mod requests;
@@ -55,8 +55,12 @@ impl Driver<'_> {
         let tape = old.and_then(|node| node.io.tape.clone());
         let initial = self.cx.settings.initial_configuration(host.id);
         // The disk does not reveal the membership, so a crashed node keeps showing its last one.
-        let shown = old.filter(|_| !host.up && host.disk.records().next().is_some());
-        let configuration = shown.map_or(initial, |node| Configuration::clone(&node.configuration));
+        let configuration = match old {
+            Some(node) if !host.up && host.disk.records().next().is_some() => {
+                Configuration::clone(&node.configuration)
+            }
+            _ => initial,
+        };
         let config = self.cx.settings.server_config(host.id);
         let node = ExternalNode::stopped(config, capabilities, configuration, &host.disk);
         host.node = SimNode::from(node);
@@ -73,7 +77,9 @@ impl Driver<'_> {
 
     fn start_external(&mut self) -> Result<(), NodeError> {
         let setup = self.setup();
-        let (id, now_us, servers) = (ServerId(setup.id), setup.now_us, self.hosts.len() as u64);
+        let id = ServerId(setup.id);
+        let now_us = setup.now_us;
+        let servers = self.hosts.len() as u64;
         let is_initial_voter = setup.voters.contains(&setup.id);
         let disk: Vec<Opaque> = self.hosts[self.index].disk.records().cloned().collect();
         let is_bootstrap = disk.is_empty();
@@ -82,7 +88,9 @@ impl Driver<'_> {
         let tape = Tape::new(cluster.implementation.clone(), setup, disk);
         let result = node.io.tape.insert(tape).step(now_us, None)?;
 
-        (node.log, node.snapshot) = (ReportedLog::default(), None);
+        // The log so far was only assumed from the disk. The node now reports what it recovered.
+        node.log = ReportedLog::default();
+        node.snapshot = None;
         let status = result.status.clone().unwrap_or_default();
         node.update(Some(&status), result.log.as_ref(), cluster, servers)?;
         if is_bootstrap && !is_initial_voter && node.configuration.is_voter(id) {
@@ -143,12 +151,15 @@ impl Driver<'_> {
     }
 
     pub(crate) fn deliver_external(&mut self, from: ServerId, sent: &ExternalMessage) {
-        if !self.is_inbox_full() {
-            let (from, message) = (from.0, sent.payload.clone());
-            let inbox = &mut self.external_node().io.inbox;
-            inbox.push_back((Input::Message { from, message }, sent.info));
-            self.drain_external();
+        if self.is_inbox_full() {
+            return;
         }
+        let input = Input::Message {
+            from: from.0,
+            message: sent.payload.clone(),
+        };
+        self.external_node().io.inbox.push_back((input, sent.info));
+        self.drain_external();
     }
 
     pub(super) fn fire_external_timer(&mut self) {
@@ -183,21 +194,22 @@ impl Driver<'_> {
     }
 
     fn drain_inbox(&mut self) -> Result<(), NodeError> {
-        loop {
-            let io = &mut self.external_node().io;
-            let next = io.held.is_none().then(|| io.inbox.pop_front());
-            let Some((input, info)) = next.flatten() else {
-                return Ok(());
-            };
+        // Any step can block the node on a sync.
+        while self.external_node().io.held.is_none()
+            && let Some((input, info)) = self.external_node().io.inbox.pop_front()
+        {
             self.step_external(input, info)?;
         }
+        Ok(())
     }
 
     fn step_external(&mut self, input: Input<Opaque>, info: MessageInfo) -> Result<(), NodeError> {
         let trigger = Trigger::of(&input, info);
         let host = &mut self.hosts[self.index];
-        let (id, now) = (host.id, host.clock.local_time(self.cx.now));
+        let id = host.id;
+        let now = host.clock.local_time(self.cx.now);
         let node = host.node.external_mut();
+        debug_assert!(node.io.held.is_none(), "a blocked node gets no inputs");
         if let Some(from) = trigger.sender() {
             self.observer.on_external_delivery(from, id, info);
         }
@@ -236,8 +248,11 @@ impl Driver<'_> {
             cluster,
             servers,
         )?;
-        let dropped_log = delta.snapshot_kept_log == Some(false);
-        let first = dropped_log.then(|| node.log.base().index).or(delta.first);
+        // A snapshot that replaces the log changes everything from its own index on.
+        let first = match delta.snapshot_kept_log {
+            Some(false) => Some(node.log.base().index),
+            _ => delta.first,
+        };
         let earliest = |known: Option<Index>| known.into_iter().chain(first).min();
         node.io.unchecked_from = earliest(node.io.unchecked_from);
         node.io.unsynced.first = earliest(node.io.unsynced.first);
@@ -251,8 +266,11 @@ impl Driver<'_> {
             return;
         };
         let sender = &self.hosts[host_index(from)];
-        let led_term = info.leader_term();
-        let led_term = led_term.or_else(|| sender.is_leader().then(|| sender.node.term().0));
+        let mut led_term = info.leader_term();
+        // If the message does not reveal a leader's term, use the sender's current state.
+        if led_term.is_none() && sender.is_leader() {
+            led_term = Some(sender.node.term().0);
+        }
         let node = self.external_node();
         match (node.role, info) {
             (Role::Follower, _) if led_term == Some(node.term.0) => {
@@ -320,10 +338,8 @@ impl Driver<'_> {
         payload: &Opaque,
         info: MessageInfo,
     ) -> Result<(), NodeError> {
-        let (from, to) = (
-            self.hosts[self.index].id,
-            server_id(to, self.hosts.len() as u64)?,
-        );
+        let from = self.hosts[self.index].id;
+        let to = server_id(to, self.hosts.len() as u64)?;
         if from == to {
             return Err(adapter_error("sent a message to itself"));
         }

@@ -86,22 +86,39 @@ impl Before {
             let index = node.configuration_index;
             note(Note::ConfigurationAppended { index });
         }
-        let reason = match node.leader {
-            _ if node.role == Role::Leader || self.role == Role::Leader => (node.term == self.term
-                || node.role == Role::Leader)
-                .then_some(CommitReason::Majority),
-            leader => leader.map(|leader| CommitReason::LeaderSaid { leader }),
-        };
-        if let Some(reason) = reason.filter(|_| node.commit > self.commit) {
+        if node.commit > self.commit
+            && let Some(reason) = self.commit_reason(node)
+        {
             let index = node.commit;
             note(Note::CommitAdvanced { index, reason });
         }
     }
 
+    fn commit_reason(&self, node: &ExternalNode) -> Option<CommitReason> {
+        if node.role == Role::Leader {
+            return Some(CommitReason::Majority);
+        }
+        if self.role != Role::Leader {
+            return node
+                .leader
+                .map(|leader| CommitReason::LeaderSaid { leader });
+        }
+        // A leader that commits its own removal steps down in the same term. In a new term, the
+        // commit could be either its own or its successor's.
+        if node.term == self.term {
+            return Some(CommitReason::Majority);
+        }
+        None
+    }
+
     fn election_notes(&self, node: &ExternalNode, trigger: Trigger, note: &mut impl FnMut(Note)) {
-        let (term, id) = (node.term, node.config.id);
+        let term = node.term;
+        let id = node.config.id;
         let is_follower = node.role == Role::Follower;
-        if let Some(from) = trigger.sender().filter(|_| is_follower && term > self.term) {
+        if is_follower
+            && term > self.term
+            && let Some(from) = trigger.sender()
+        {
             let (old, new) = (self.term, term);
             note(Note::TermAdopted { from, old, new });
         }
@@ -124,13 +141,16 @@ impl Before {
             let last = self.last;
             note(Note::LeaderElected { term, last });
         }
-        if let Some(candidate) = node.voted_for.filter(|&it| it != id)
+        // A message from a leader is not a request for a vote, even if the reported vote changes.
+        if let Some(candidate) = node.voted_for
+            && candidate != id
             && (term, node.voted_for) != (self.term, self.voted_for)
             && !matches!(trigger, Trigger::Message(_, info) if info.leader_term().is_some())
         {
             note(Note::VoteGranted { candidate, term });
         }
-        if let Some(leader) = node.leader.filter(|&it| it != id)
+        if let Some(leader) = node.leader
+            && leader != id
             && (term, node.leader) != (self.term, self.leader)
         {
             note(Note::LeaderRecognized { leader, term });
@@ -152,7 +172,8 @@ impl Before {
     }
 
     fn step_down_reason(&self, node: &ExternalNode, trigger: Trigger) -> Option<StepDownReason> {
-        let (term, index) = (node.term, node.configuration_index);
+        let term = node.term;
+        let index = node.configuration_index;
         let is_removed = index > Index::ZERO && !node.configuration.is_voter(node.config.id);
         let checks_quorum = self.role == Role::Leader && node.config.check_quorum;
         match (trigger, node.leader) {

@@ -76,7 +76,10 @@ impl Driver<'_> {
         let Some(request) = proposal.or_else(|| node.io.reads.remove(&number)) else {
             return;
         };
-        let (by, client, leader) = (node.config.id, request.client, node.leader);
+        let by = node.config.id;
+        let client = request.client;
+        let leader = node.leader;
+        // The node gives no reason. A leader has no other server to redirect the client to.
         let body = if leader == Some(by) {
             ResponseBody::Busy
         } else {
@@ -96,10 +99,14 @@ impl Driver<'_> {
 
     fn answer_reads(&mut self) {
         let node = self.external_node();
-        let (applied, mut ready) = (node.applied, Vec::new());
+        let applied = node.applied;
+        let mut ready = Vec::new();
+        // A read waits until the state machine has reached its index (dissertation §6.4).
         node.io.reads.retain(|_, read| {
             let is_ready = read.read_index.is_some_and(|index| index <= applied);
-            ready.extend(is_ready.then(|| read.clone()));
+            if is_ready {
+                ready.push(read.clone());
+            }
             !is_ready
         });
         for read in ready {
@@ -120,14 +127,18 @@ impl Driver<'_> {
             return Err(adapter_error("applied index 0, but log indexes start at 1"));
         }
         let node = &self.hosts[self.index].node;
-        let (index, applied) = (Index(index), node.last_applied());
+        let index = Index(index);
+        let applied = node.last_applied();
         self.cluster()
             .check_index(index.0, node.log().last().index, "an applied entry at")?;
-        let command = number.map(|it| self.cluster().command(it).cloned());
-        let command = command.transpose()?;
+        let command = match number {
+            Some(number) => Some(self.cluster().command(number)?.clone()),
+            None => None,
+        };
         self.show_observer();
         let node = self.external_node();
         let previous = std::mem::replace(&mut node.io.applied_by_node, index);
+        // `apply_skipped_entries` has already applied this entry on the node's behalf.
         if previous < index && index <= applied && command.is_none() {
             return Ok(());
         }
@@ -167,16 +178,21 @@ impl Driver<'_> {
     }
 
     fn may_be_skipped(&self, index: Index) -> bool {
-        let (cluster, node) = (self.cluster(), &self.hosts[self.index].node);
-        index <= node.commit_index()
-            && match node.log().get(index).map(|entry| &entry.payload) {
-                Some(Payload::Command(_)) => false,
-                Some(Payload::Configuration(_)) => {
-                    cluster.capabilities.membership != MembershipModel::OnApply
-                }
-                Some(_) => true,
-                None => cluster.applied.get(index.0 as usize - 1) == Some(&None),
+        let cluster = self.cluster();
+        let node = &self.hosts[self.index].node;
+        if index > node.commit_index() {
+            return false;
+        }
+        match node.log().get(index).map(|entry| &entry.payload) {
+            Some(Payload::Command(_)) => false,
+            // If a change takes effect when it is applied, only the node knows when that is.
+            Some(Payload::Configuration(_)) => {
+                cluster.capabilities.membership != MembershipModel::OnApply
             }
+            Some(_) => true,
+            // Without the log, go by the first server that applied this index.
+            None => cluster.applied.get(index.0 as usize - 1) == Some(&None),
+        }
     }
 
     fn apply_entry(&mut self, index: Index, command: Option<Command>) -> Option<CommandResult> {
@@ -185,7 +201,9 @@ impl Driver<'_> {
             cluster.applied.push(command.clone());
         }
         let host = &mut self.hosts[self.index];
-        let result = command.as_ref().map(|it| host.store.apply(it, true));
+        let result = command
+            .as_ref()
+            .map(|command| host.store.apply(command, true));
         let node = host.node.external_mut();
         node.applied = index;
         node.update_configuration_index(cluster.capabilities.membership);
@@ -221,7 +239,8 @@ impl Driver<'_> {
 
     pub(super) fn restore_external(&mut self, index: u64) -> Result<(), NodeError> {
         let node = &self.hosts[self.index].node;
-        let (last, applied) = (Index(index), node.last_applied());
+        let last = Index(index);
+        let applied = node.last_applied();
         self.cluster()
             .check_index(index, node.log().last().index, "snapshot data for")?;
         // A cluster may start from a snapshot, which then covers only entries without commands.
@@ -236,6 +255,7 @@ impl Driver<'_> {
         let previous = std::mem::replace(&mut node.io.applied_by_node, last);
         self.observer.on_external_restore(node, previous, last);
         node.applied = last;
+        // A snapshot carries no data, so rebuild its state from the commands applied so far.
         host.store = Store::default();
         for command in cluster.applied.iter().take(index as usize).flatten() {
             host.store.apply(command, true);
@@ -256,8 +276,9 @@ impl Driver<'_> {
 impl Driver<'_> {
     /// Asks a node for a snapshot if it has applied enough entries since the last one.
     pub(super) fn request_snapshot_if_due(&mut self) {
-        let interval = self.cx.settings.options.snapshot_every;
-        if let Some(interval) = interval.filter(|_| self.cluster().capabilities.snapshots) {
+        if let Some(interval) = self.cx.settings.options.snapshot_every
+            && self.cluster().capabilities.snapshots
+        {
             self.request_snapshot(interval);
         }
     }
@@ -337,8 +358,10 @@ fn transfer_input(node: &ExternalNode, target: ServerId) -> Result<Input<Opaque>
 /// Converts `change` for an external node, unless it has no effect or would leave no voter.
 fn change_for(node: &ExternalNode, change: &CoreChange) -> Result<Change, ChangeRefusal> {
     let leader = node.leader;
-    let is_leader = leader == Some(node.config.id);
-    let members = node.configuration.members().filter(|_| is_leader);
+    if leader != Some(node.config.id) {
+        return Err(ChangeRefusal::NotLeader { leader });
+    }
+    let members = node.configuration.members();
     let members = members.ok_or(ChangeRefusal::NotLeader { leader })?;
     let ids = |ids: &[ServerId]| ids.iter().map(|id| id.0).collect();
     match change {

@@ -50,7 +50,7 @@ impl Driver<'_> {
             server: self.hosts[self.index].id,
             write: write.id,
         };
-        match write.records.and_then(|it| it.token) {
+        match write.records.and_then(|records| records.token) {
             Some(token) => self.drive_external(Input::Flushed(token)),
             None => self.resume_after_sync(),
         }
@@ -64,6 +64,7 @@ impl Driver<'_> {
             .disk
             .finish(|write| self.observer.on_external_write(host.id, write))?;
         let node = host.node.external_mut();
+        // The log is stable up to the first entry that a later write will change.
         let later = host
             .disk
             .pending()
@@ -138,11 +139,18 @@ impl Driver<'_> {
     /// Returns a write of everything that has changed since the last call.
     fn unsynced_state(&mut self) -> PendingWrite {
         let node = self.hosts[self.index].node.external_mut();
-        let (base, last) = (node.log.base().index, node.log.last().index);
+        let base = node.log.base().index;
+        let last = node.log.last().index;
         let changed = node.io.unsynced.first.take();
+        // A change that reaches into the snapshot replaces the whole stored log.
         let drops_log = changed.is_some_and(|first| first <= base);
-        let is_new = std::mem::replace(&mut node.io.unsynced.snapshot, base) != base;
-        let snapshot = node.snapshot.clone().filter(|_| is_new || drops_log);
+        let has_new_snapshot = node.io.unsynced.snapshot != base;
+        node.io.unsynced.snapshot = base;
+        let snapshot = if has_new_snapshot || drops_log {
+            node.snapshot.clone()
+        } else {
+            None
+        };
         let first = changed.map(|first| first.max(base.next()));
         let entries = first.into_iter().flat_map(|first| node.log.suffix(first));
         PendingWrite {

@@ -133,12 +133,13 @@ impl SecureChannels {
         // the same result.
         let mut updated = *link;
         if protection >= Protection::AntiReplay
-            && !seal.is_some_and(|it| updated.accept_sequence(it.sequence))
+            && !seal.is_some_and(|seal| updated.accept_sequence(seal.sequence))
         {
             return Some(LossReason::Replayed);
         }
-        let mut rate_limit = policy.rate_limit.into_iter();
-        if !rate_limit.all(|rate_limit| updated.within_rate_limit(rate_limit, now)) {
+        if let Some(rate_limit) = policy.rate_limit
+            && !updated.within_rate_limit(rate_limit, now)
+        {
             return Some(LossReason::RateLimited);
         }
         *link = updated;

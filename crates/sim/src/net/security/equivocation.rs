@@ -78,10 +78,14 @@ impl EquivocationDetector {
             // A `RequestVote` request implies that the candidate voted for itself.
             Body::RequestVote { .. } => self.record_vote(term, culprit, culprit),
             Body::AppendEntries { entries, .. } => {
-                let created = entries.iter().filter(|entry| entry.term == term);
-                created.fold(None, |equivocation, entry| {
-                    equivocation.or(self.record_entry(culprit, entry))
-                })
+                // Record every entry that this leader created, but report only the first conflict.
+                let mut first_conflict = None;
+                for entry in entries.iter().filter(|entry| entry.term == term) {
+                    if let Some(conflict) = self.record_entry(culprit, entry) {
+                        first_conflict.get_or_insert(conflict);
+                    }
+                }
+                first_conflict
             }
             _ => None,
         };

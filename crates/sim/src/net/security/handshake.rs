@@ -42,9 +42,15 @@ impl Network {
         if cx.settings.options.protection < Protection::Encryption {
             return;
         }
-        let message = self.queue.get(slot);
-        let message = message.filter(|message| matches!(message.packet, Packet::Raft(_)));
-        let Some((id, ends)) = message.and_then(|it| Some((it.id, it.id.servers()?))) else {
+        let Some(message) = self.queue.get(slot) else {
+            return;
+        };
+        // The handshake's own messages must not wait for it.
+        if !matches!(message.packet, Packet::Raft(_)) {
+            return;
+        }
+        let id = message.id;
+        let Some(ends) = id.servers() else {
             return;
         };
         let pair = pair(ends);
@@ -54,15 +60,13 @@ impl Network {
             return;
         };
         let epoch = (security.channels.generation, incarnations);
-        let existing = security
-            .handshakes
-            .0
-            .get(&pair)
-            .filter(|it| it.epoch == epoch);
-        if existing.is_some_and(|it| it.is_done) {
-            return;
-        }
-        let in_progress = existing.is_some_and(|it| now.0 < it.started_at.0 + HANDSHAKE_TIMEOUT_US);
+        // A handshake from before a restart or a key rotation is void.
+        let existing = security.handshakes.0.get(&pair);
+        let in_progress = match existing.filter(|handshake| handshake.epoch == epoch) {
+            Some(handshake) if handshake.is_done => return,
+            Some(handshake) => now.0 < handshake.started_at.0 + HANDSHAKE_TIMEOUT_US,
+            None => false,
+        };
         if !in_progress {
             let fresh = Handshake {
                 epoch,
@@ -71,7 +75,7 @@ impl Network {
                 waiting: Vec::new(),
             };
             let previous = security.handshakes.0.insert(pair, fresh);
-            for id in previous.into_iter().flat_map(|it| it.waiting) {
+            for id in previous.into_iter().flat_map(|previous| previous.waiting) {
                 self.drop_held_message(cx, id);
             }
             let (from, to) = (Address::Server(ends.0), Address::Server(ends.1));
@@ -130,7 +134,8 @@ impl Network {
         if let (Some(slot), Some(message)) = (slot, message)
             && message.held_at.take().is_some()
         {
-            (message.outcome, message.ends_at) = (DeliveryOutcome::Lost, now);
+            message.outcome = DeliveryOutcome::Lost;
+            message.ends_at = now;
             self.queue.reschedule(slot);
         }
     }
