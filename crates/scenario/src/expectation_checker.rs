@@ -141,32 +141,36 @@ fn decide(
 ) -> Option<Decision> {
     let condition = &expectation.condition;
     let is_true = || evaluate(condition, world);
-    let decided = |at: Time, holds: bool| Decision {
-        at,
-        holds,
-        failure: (!holds)
-            .then(|| ExpectationFailure::At(at, actual_state(condition, world, count))),
-    };
-    // The cluster stays as it is until the next event.
-    let lasts_beyond = |time: Time| until.is_none_or(|until| until > time);
-    match expectation.timing {
-        TimeConstraint::By(time) if from > time => Some(decided(time, false)),
-        TimeConstraint::By(_) => is_true().then(|| decided(from, true)),
-        TimeConstraint::At(time) if from >= time || lasts_beyond(time) => {
-            Some(decided(time.max(from), is_true()))
+    let decided = |at: Time, holds: bool| {
+        let mut failure = None;
+        if !holds {
+            let actual = actual_state(condition, world, count);
+            failure = Some(ExpectationFailure::At(at, actual));
         }
-        TimeConstraint::At(_) => None,
+        Some(Decision { at, holds, failure })
+    };
+    // The cluster stays as it is until the next event, so its state may cover a later time.
+    let has_reached = |time: Time| from >= time || until.is_none_or(|until| until > time);
+    match expectation.timing {
+        TimeConstraint::By(deadline) if from > deadline => decided(deadline, false),
+        TimeConstraint::By(_) if is_true() => decided(from, true),
+        TimeConstraint::At(time) if has_reached(time) => decided(time.max(from), is_true()),
+        TimeConstraint::By(_) | TimeConstraint::At(_) => None,
         TimeConstraint::Always { from: start, to } | TimeConstraint::Never { from: start, to } => {
-            let wanted = matches!(expectation.timing, TimeConstraint::Always { .. });
+            // A counterexample would have decided the expectation before the window closed.
             if from > to {
-                return Some(decided(to, true));
+                return decided(to, true);
             }
-            let in_window = from >= start || lasts_beyond(start);
-            (in_window && is_true() != wanted).then(|| decided(from.max(start), false))
+            let wanted = matches!(expectation.timing, TimeConstraint::Always { .. });
+            if has_reached(start) && is_true() != wanted {
+                return decided(from.max(start), false);
+            }
+            None
         }
         TimeConstraint::During { to, .. } => match compare_count(condition, count) {
-            Ordering::Greater => Some(decided(from, false)),
-            order if from > to => Some(decided(to, order.is_eq())),
+            // Counts only grow, so one that is too high fails before the window closes.
+            Ordering::Greater => decided(from, false),
+            order if from > to => decided(to, order.is_eq()),
             _ => None,
         },
     }
@@ -182,17 +186,17 @@ fn count_in_latest_event(expectation: &Expectation, world: &ScenarioWorld) -> u3
     else {
         return 0;
     };
-    let latest = world.last_event();
-    latest.map_or(0, |event| {
-        if !(*from..=*to).contains(&event.time) {
-            return 0;
-        }
-        let matches_server = |server: ServerId| {
-            let at = trigger.at.as_ref();
-            at.is_none_or(|selector| world.resolve(selector).contains(&server))
-        };
-        trigger_matches(trigger, event, &matches_server).count() as u32
-    })
+    let Some(event) = world.last_event() else {
+        return 0;
+    };
+    if !(*from..=*to).contains(&event.time) {
+        return 0;
+    }
+    let matches_server = |server: ServerId| {
+        let at = trigger.at.as_ref();
+        at.is_none_or(|selector| world.resolve(selector).contains(&server))
+    };
+    trigger_matches(trigger, event, &matches_server).count() as u32
 }
 
 /// Returns whether `count` is below, within or above the range that `condition` allows.
@@ -233,7 +237,11 @@ fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -
         TimeConstraint::Always { .. } | TimeConstraint::Never { .. } => true,
         TimeConstraint::During { .. } => compare_count(condition, count).is_eq(),
     };
-    decided((!holds).then(|| ExpectationFailure::AtEnd(actual_state(condition, world, count))))
+    if holds {
+        return decided(None);
+    }
+    let actual = actual_state(condition, world, count);
+    decided(Some(ExpectationFailure::AtEnd(actual)))
 }
 
 /// Returns whether `condition` holds in the current state. Always false for event counts.
@@ -253,7 +261,7 @@ fn evaluate(condition: &Condition, world: &ScenarioWorld) -> bool {
             .host(*server)
             .is_some_and(|host| log_terms(host).eq(terms.iter().copied())),
         Condition::Converged => converged(world),
-        Condition::Term(term) => world.hosts().iter().any(|h| h.node().term() >= *term),
+        Condition::Term(term) => world.hosts().iter().any(|host| host.node().term() >= *term),
         Condition::Voters(voters) => leader_host(world).is_some_and(|host| {
             let server = host.node();
             let configuration = server.configuration();
@@ -263,7 +271,9 @@ fn evaluate(condition: &Condition, world: &ScenarioWorld) -> bool {
                 && !configuration.is_joint()
                 && configuration.voters() == voters
         }),
-        Condition::Joint => leader_host(world).is_some_and(|h| h.node().configuration().is_joint()),
+        Condition::Joint => {
+            leader_host(world).is_some_and(|host| host.node().configuration().is_joint())
+        }
         Condition::Response { key, value } => {
             let last = world.clients().first().and_then(Client::last_completed);
             last.is_some_and(|(invocation, response)| match response {
@@ -292,12 +302,8 @@ fn holds_at(at: &ServerScope, world: &ScenarioWorld, predicate: impl Fn(&Host) -
             !servers.is_empty() && servers.iter().all(at_server)
         }
         ServerScope::Exactly(count, selector) => {
-            let predicate = world
-                .resolve(selector)
-                .into_iter()
-                .filter(at_server)
-                .count();
-            predicate == *count as usize
+            let servers = world.resolve(selector).into_iter();
+            servers.filter(at_server).count() == *count as usize
         }
         ServerScope::Majority => {
             let count = world.hosts().iter().filter(|host| predicate(host)).count();

@@ -42,8 +42,8 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
     ("value", ReplyKind::Value),
 ];
 
-/// Keywords that start a [`Fault`](raftworks_sim::fault::Fault). `crash` also does if it specifies which
-/// writes survive.
+/// Keywords that start a [`Fault`](raftworks_sim::fault::Fault). `crash` also does if it specifies
+/// which writes survive.
 pub(super) const FAULT_VERBS: [&str; 13] = [
     "clog", "unclog", "flap", "bridge", "ring", "chain", "delay", "deliver", "slow", "backup",
     "rollback", "disk", "clock",

@@ -92,8 +92,10 @@ impl StepScheduler {
     /// Takes the next step's directive if it is due by `now`. Simultaneous steps run in source
     /// order.
     pub(crate) fn take_due(&mut self, now: Time) -> Option<Directive> {
-        let time = self.next_time()?;
-        (time <= now).then(|| self.take_next(now))?
+        if self.next_time()? > now {
+            return None;
+        }
+        self.take_next(now)
     }
 
     /// Takes the next scheduled step's directive, even if it is not due yet. Reschedules a
@@ -101,13 +103,15 @@ impl StepScheduler {
     pub(crate) fn take_next(&mut self, now: Time) -> Option<Directive> {
         let (time, index) = self.due.pop()?;
         let scenario = Arc::clone(&self.scenario);
-        if let Schedule::Every { every_us, .. } = scenario.steps.get(index)?.when {
+        let step = &scenario.steps[index];
+        if let Schedule::Every { every_us, .. } = step.when {
+            // Count from the scheduled time rather than from `now`, so that the period is kept.
             let next = time.after_us(every_us);
             if next <= scenario.until {
                 self.insert(next, index);
             }
         }
-        let directive = &scenario.steps.get(index)?.directive;
+        let directive = &step.directive;
         if *directive == Directive::Act(Action::TakeOver) {
             self.cancel_before(index);
         }
@@ -176,6 +180,7 @@ impl StepScheduler {
     }
 
     fn insert(&mut self, time: Time, index: usize) {
+        debug_assert!(index < self.scenario.steps.len());
         let step = (time, index);
         let before = self.due.partition_point(|other| *other > step);
         self.due.insert(before, step);

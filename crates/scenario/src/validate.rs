@@ -116,7 +116,8 @@ fn check_name(reference: &Reference, names: &[&str]) -> Mismatch {
 fn check_server(line: u32, id: ServerId, scenario: &Scenario) -> Mismatch {
     let mut servers = scenario.cluster.servers;
     let steps = scenario.steps.iter().map(|step| step.line);
-    let mut lines = steps.chain(scenario.expectations.iter().map(|it| it.line));
+    let expectations = scenario.expectations.iter();
+    let mut lines = steps.chain(expectations.map(|expectation| expectation.line));
     if id.0 > servers && lines.any(|other| other == line) {
         servers = max_servers(scenario);
     }

@@ -146,7 +146,7 @@ fn server_state(host: &Host) -> String {
     };
     let term_at = |index| {
         log.get(Index(index))
-            .map_or("#".to_owned(), |it| it.term.to_string())
+            .map_or("#".to_owned(), |entry| entry.term.to_string())
     };
     let terms: String = (1..=log.last().index.0).map(term_at).collect();
     format!("{role} t{} [{terms}] c{}", node.term(), host.committed())
@@ -175,7 +175,7 @@ fn captions_appear_in_the_recorded_states() {
         let (mut run, mut shown) = (Run::new(Arc::clone(&chapter), chapter.seed), 0);
         while run.next_event_by(chapter.until).is_some() {
             let world = run.world();
-            let Some(caption) = world.caption().filter(|it| it.number > shown) else {
+            let Some(caption) = world.caption().filter(|caption| caption.number > shown) else {
                 continue;
             };
             shown = caption.number;
@@ -202,7 +202,10 @@ fn play_with_choices(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption
     let mut run = Run::new(Arc::clone(chapter), chapter.seed);
     let (mut captions, mut choices, mut next) = (Vec::new(), choices.iter(), None);
     while let Some(time) = run.next_time().filter(|time| *time <= chapter.until) {
-        let choice = run.world().invitation().map(|it| (it, choices.next()));
+        let choice = run
+            .world()
+            .invitation()
+            .map(|invitation| (invitation, choices.next()));
         if let Some((invitation, Some(&choice))) = choice {
             let action = match invitation.servers.get(choice) {
                 Some(&server) => invitation.action.with_target(server),

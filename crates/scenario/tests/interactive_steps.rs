@@ -101,7 +101,11 @@ fn a_bet_offers_only_the_running_servers_that_it_lists() {
     let captions = captions_until(&mut run, Time(1_000));
     let ids =
         |servers: &[raftworks_sim::ServerId]| servers.iter().map(|id| id.0).collect::<Vec<_>>();
-    let outlines: Vec<_> = captions[0].outlines.iter().map(|it| ids(it)).collect();
+    let outlines: Vec<_> = captions[0]
+        .outlines
+        .iter()
+        .map(|outline| ids(outline))
+        .collect();
     assert_eq!(outlines, [vec![1, 2], vec![2]]);
     assert_eq!(ids(&captions[0].bet_choices), [3, 4]);
     assert_eq!(ids(&captions[1].winners), [3]);

@@ -1,5 +1,5 @@
-//! Runs scenarios against an [external](raftworks_sim::external) Raft implementation, and finds the first
-//! failure of each run.
+//! Runs scenarios against an [external](raftworks_sim::external) Raft implementation, and finds the
+//! first failure of each run.
 //!
 //! [`generate`] runs the random scenario of a seed, and [`run`] runs a given one. A [`Filter`]
 //! excludes known failures. To minimize a failure, pass the scenario and the filter to

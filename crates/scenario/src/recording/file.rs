@@ -133,7 +133,9 @@ impl File {
         world: &ScenarioWorld,
     ) -> File {
         let mut messages = MessageTable::default();
-        let tapes = world.tapes().map(|it| RecordedTape::new(it, &mut messages));
+        let tapes = world
+            .tapes()
+            .map(|tape| RecordedTape::new(tape, &mut messages));
         let mut tapes: Vec<RecordedTape> = tapes.collect();
         tapes.sort_by_key(|tape| (tape.server, tape.incarnation));
         File {
@@ -167,14 +169,17 @@ impl File {
     /// A restart, a new or restored snapshot, or an entry that is applied again can make the
     /// simulator process the whole log, so a small file could otherwise take hours to play.
     pub(super) fn is_too_expensive(&self) -> bool {
-        let (mut highest, mut rewinds, mut writes) = (0, 0_u64, 0_u64);
+        let mut highest = 0;
+        let mut rewinds = 0_u64;
+        let mut writes = 0_u64;
         for tape in &self.tapes {
             let mut applied = 0;
             for output in tape.steps.iter().flat_map(|step| &step.outputs) {
                 match *output {
                     RecordedOutput::Apply(index, _) if index > applied => applied = index,
                     RecordedOutput::Apply(index, _) | RecordedOutput::Restore(index) => {
-                        (applied, rewinds) = (index, rewinds + 1);
+                        applied = index;
+                        rewinds += 1;
                     }
                     RecordedOutput::Write | RecordedOutput::Save => writes += 1,
                     _ => {}
@@ -182,11 +187,15 @@ impl File {
                 highest = highest.max(applied);
             }
         }
+        // Check this first, so that the products below cannot overflow.
+        if highest > MAX_APPLIED_INDEX {
+            return true;
+        }
+        // Each rewind or start may process every entry, and each start may copy every record.
         let starts = self.tapes.len() as u64;
+        let reprocessed = (rewinds + starts) * highest + starts * writes / 10;
         let covered = self.tapes.iter().map(RecordedTape::entries_in_snapshots);
-        highest > MAX_APPLIED_INDEX
-            || (rewinds + starts) * highest + starts * writes / 10 > MAX_REPROCESSED
-            || covered.sum::<u64>() > MAX_REPROCESSED
+        reprocessed > MAX_REPROCESSED || covered.sum::<u64>() > MAX_REPROCESSED
     }
 }
 
@@ -202,7 +211,7 @@ impl MessageTable {
         let text = MessageText::new(&format_args!("{payload:?}"));
         let positions = self.positions.entry(text.0.clone()).or_default();
         let mut known = positions.iter().rev().copied();
-        if let Some(position) = known.find(|&it| self.messages[it].info == info) {
+        if let Some(position) = known.find(|&position| self.messages[position].info == info) {
             return position;
         }
         positions.push(self.messages.len());
@@ -213,8 +222,11 @@ impl MessageTable {
 
 impl RecordedTape {
     fn new(tape: &Tape, messages: &mut MessageTable) -> RecordedTape {
-        let (steps, mut status) = (tape.steps(), Status::default());
-        let steps = steps.iter().map(|it| Step::new(it, &mut status, messages));
+        let steps = tape.steps();
+        let mut status = Status::default();
+        let steps = steps
+            .iter()
+            .map(|step| Step::new(step, &mut status, messages));
         RecordedTape {
             server: tape.setup().id,
             incarnation: tape.setup().incarnation,
@@ -224,7 +236,8 @@ impl RecordedTape {
 
     /// Returns the total number of entries that the reported snapshots cover.
     fn entries_in_snapshots(&self) -> u64 {
-        let (mut index, mut total) = (0, 0);
+        let mut index = 0;
+        let mut total = 0;
         for change in self.steps.iter().filter_map(|step| step.status.as_ref()) {
             if change.snapshot_index.is_some() || change.snapshot_term.is_some() {
                 index = change.snapshot_index.unwrap_or(index);
@@ -239,26 +252,33 @@ impl RecordedTape {
 impl Step {
     /// Converts `step`, and updates `status` from the one before it to the one after it.
     fn new(step: &TapeStep, status: &mut Status, messages: &mut MessageTable) -> Step {
-        let result = step.result.as_deref();
-        let outputs = result.iter().flat_map(|result| &result.outputs);
-        let new_status = result.ok().and_then(|result| result.status.as_ref());
-        let change = new_status.map(|new| {
-            let old = std::mem::replace(status, new.clone());
-            Box::new(StatusChange::between(&old, new))
-        });
-        Step {
+        let mut recorded = Step {
             at: step.now_us,
             input: RecordedInput::new(step.input.as_ref()),
-            outputs: outputs
-                .map(|it| RecordedOutput::new(it, messages))
-                .collect(),
-            status: change,
-            log: result.ok().and_then(|it| it.log.clone()).map(Box::new),
-            error: result.err().map(|error| {
-                let (kind, message) = (error.kind, Text::new(&error.message));
-                Box::new(RecordedError { kind, message })
-            }),
+            outputs: Vec::new(),
+            status: None,
+            log: None,
+            error: None,
+        };
+        match &step.result {
+            Ok(result) => {
+                for output in &result.outputs {
+                    recorded.outputs.push(RecordedOutput::new(output, messages));
+                }
+                if let Some(new) = &result.status {
+                    recorded.status = Some(Box::new(StatusChange::between(status, new)));
+                    status.clone_from(new);
+                }
+                recorded.log = result.log.clone().map(Box::new);
+            }
+            Err(error) => {
+                recorded.error = Some(Box::new(RecordedError {
+                    kind: error.kind,
+                    message: Text::new(&error.message),
+                }));
+            }
         }
+        recorded
     }
 }
 

@@ -1,7 +1,7 @@
 //! Saves a run of an external implementation to a file, and plays it without the implementation.
 //!
-//! A recording holds the scenario, the seed and the [`Tape`](raftworks_sim::external::Tape) of each node. To play it,
-//! the simulator runs the scenario again, and each node returns its recorded results. The file
+//! A recording holds the scenario, the seed and the [`Tape`](raftworks_sim::external::Tape) of each
+//! node. Playing it runs the scenario again, and each node returns its recorded results. The file
 //! contains no verdict on the properties: the checkers run again too. The digest confirms that the
 //! playback has the events of the original run. It does not cover everything that the checkers
 //! read.
@@ -54,7 +54,8 @@ impl Recording {
 
     /// Records the run of `world` up to its current event. Returns `None` if it runs the core.
     ///
-    /// The scenario must contain every action: those passed to [`ScenarioWorld::act`] are not recorded.
+    /// The scenario must contain every action: those passed to [`ScenarioWorld::act`] are not
+    /// recorded.
     pub fn from_world(world: &ScenarioWorld) -> Option<Recording> {
         let name = world.scenario().implementation.as_deref()?.name();
         let scenario = Scenario {
@@ -66,7 +67,7 @@ impl Recording {
         Some(Recording::new(file, scenario))
     }
 
-    /// Adds a failure that the simulator's checkers may not see.
+    /// Adds a failure that the checks of `raftworks-check` may not see.
     #[must_use]
     pub fn with_reported_failure(mut self, failure: ReportedFailure) -> Recording {
         Arc::make_mut(&mut self.0).file.reported_failure = Some(failure);
@@ -80,7 +81,7 @@ impl Recording {
         let value = format!("\"{}\"", file::FORMAT);
         let follows_key = |(at, _): (usize, &str)| {
             let key = text[..at].trim_end().strip_suffix(':');
-            key.is_some_and(|it| it.trim_end().ends_with("\"format\""))
+            key.is_some_and(|key| key.trim_end().ends_with("\"format\""))
         };
         text.starts_with('{') && text.match_indices(&value).any(follows_key)
     }
@@ -112,7 +113,9 @@ impl Recording {
 
     fn new(file: File, scenario: Scenario) -> Recording {
         let messages = file.messages.iter();
-        let payloads = messages.map(|it| Opaque::new(it.text.clone())).collect();
+        let payloads = messages
+            .map(|message| Opaque::new(message.text.clone()))
+            .collect();
         Recording(Arc::new(Contents {
             file,
             scenario,
@@ -155,7 +158,7 @@ impl Recording {
 
     /// Checks that `world`, which has played the recording to its end, had the recorded events.
     ///
-    /// A recording from another version of the simulator is accepted if its digest matches.
+    /// A recording from another version of Raftworks is accepted if its digest matches.
     pub fn verify(&self, world: &ScenarioWorld) -> Result<(), RecordingError> {
         let file = &self.0.file;
         let is_complete = world.events() == file.events && !playback::has_diverged(world);
@@ -218,7 +221,7 @@ pub enum RecordingError {
     Diverged {
         /// The number of events after which the difference was detected.
         event: u64,
-        /// The version of the simulator that made the recording, unless it is this one.
+        /// The version of Raftworks that made the recording, unless it is this one.
         simulator: Option<String>,
     },
 }

@@ -23,7 +23,7 @@ impl Implementation for Playback {
     fn start(&self, setup: &Setup, _: &[Opaque]) -> Result<(Box<dyn Node>, StepResult), NodeError> {
         let mut tapes = self.0.0.file.tapes.iter();
         let tape =
-            tapes.position(|it| (it.server, it.incarnation) == (setup.id, setup.incarnation));
+            tapes.position(|tape| (tape.server, tape.incarnation) == (setup.id, setup.incarnation));
         let mut node = RecordedNode {
             recording: self.0.clone(),
             tape: tape.ok_or_else(not_recorded)?,
@@ -65,21 +65,28 @@ impl RecordedNode {
         input: Option<&Input<Opaque>>,
     ) -> Result<StepResult, NodeError> {
         let contents = &*self.recording.0;
-        let step = contents.file.tapes[self.tape].steps.get(self.position);
-        let step = step.filter(|it| it.at == now_us && it.input == RecordedInput::new(input));
-        let step = step.ok_or_else(not_recorded)?;
+        let steps = &contents.file.tapes[self.tape].steps;
+        let step = steps.get(self.position).ok_or_else(not_recorded)?;
+        // The recorded result is valid only for the same input at the same time.
+        if step.at != now_us || step.input != RecordedInput::new(input) {
+            return Err(not_recorded());
+        }
         self.position += 1;
         if let Some(error) = &step.error {
             return Err(NodeError::new(error.kind, error.message.as_str()));
         }
-        let status = step.status.as_ref().map(|change| {
+        let mut status = None;
+        if let Some(change) = &step.status {
             change.apply_to(&mut self.status);
-            self.status.clone()
-        });
+            status = Some(self.status.clone());
+        }
         if !is_plausible(&self.status) {
             return Err(not_recorded());
         }
-        let outputs = step.outputs.iter().map(|it| output(it, contents));
+        let outputs = step
+            .outputs
+            .iter()
+            .map(|recorded| output(recorded, contents));
         Ok(StepResult {
             outputs: outputs.collect::<Option<_>>().ok_or_else(not_recorded)?,
             status,
@@ -90,9 +97,10 @@ impl RecordedNode {
 
 /// Returns whether the lists in `status` are short enough to copy at every step.
 fn is_plausible(status: &Status) -> bool {
-    let members = status.membership.iter();
-    let lists = members.flat_map(|it| [&it.voters, &it.outgoing_voters, &it.learners]);
-    status.followers.len() + lists.map(Vec::len).sum::<usize>() <= 256
+    let members = status.membership.as_ref().map_or(0, |members| {
+        members.voters.len() + members.outgoing_voters.len() + members.learners.len()
+    });
+    status.followers.len() + members <= 256
 }
 
 /// Returns the output, or `None` if it refers to a message that the file lacks.

@@ -1,4 +1,4 @@
-//! Tells apart simulator versions whose runs differ, so that their results are not mixed.
+//! Tells apart builds whose runs differ, so that their results are not mixed.
 
 use std::sync::Arc;
 

@@ -3,7 +3,7 @@
 //!
 //! - [`run`]: a seekable run, with its checkpoints and the user's actions.
 //! - [`event_index`]: a compact summary of every event.
-//! - [`fingerprint`]: the digest that identifies a version of the simulator.
+//! - [`fingerprint`]: the digest that tells apart builds whose runs differ.
 //! - [`export`]: saves a run as a scenario file or a Rust test.
 
 pub mod event_index;

@@ -137,14 +137,14 @@ impl Run {
     /// Returns an independent copy of the run.
     ///
     /// Equivalent to `clone`, but compiled once here, so that calling crates do not instantiate the
-    /// clone code for the whole simulator.
+    /// clone code for the whole cluster state.
     #[must_use]
     pub fn fork(&self) -> Run {
         self.clone()
     }
 
-    /// Enables the [`EventIndex`] and [`ScenarioWorld::significant_events`]. Call this before simulating
-    /// any event.
+    /// Enables the [`EventIndex`] and [`ScenarioWorld::significant_events`]. Call this before
+    /// simulating any event.
     #[must_use]
     pub fn with_event_index(mut self) -> Run {
         debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
@@ -224,12 +224,15 @@ impl Run {
 
     /// Returns the time of the next event, which may be a user action, or `None` if there is none.
     pub fn next_time(&self) -> Option<Time> {
-        let action = self.next_action().map(|action| action.time);
-        action.or_else(|| self.world.next_time())
+        match self.next_action() {
+            Some(action) => Some(action.time),
+            None => self.world.next_time(),
+        }
     }
 
     /// Returns whether there is a next event, but the external nodes are not
-    /// [ready](raftworks_sim::external::Implementation::is_ready) for it. Steps and seeks stop here.
+    /// [ready](raftworks_sim::external::Implementation::is_ready) for it. Steps and seeks stop
+    /// here.
     pub fn is_waiting(&self) -> bool {
         !self.world.is_ready() && self.next_action().is_none() && self.world.next_time().is_some()
     }
@@ -248,7 +251,13 @@ impl Run {
                 self.world.step()?;
             }
         }
+        // An event that is only being replayed has been recorded before.
         if self.world.events() > self.frontier {
+            debug_assert_eq!(
+                self.world.events(),
+                self.frontier + 1,
+                "no event is skipped"
+            );
             self.latest = None;
             self.frontier = self.world.events();
             self.frontier_time = self.world.now();
@@ -279,7 +288,9 @@ impl Run {
     /// }
     /// ```
     pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
-        self.next_time().filter(|&time| time <= deadline)?;
+        if self.next_time()? > deadline {
+            return None;
+        }
         self.step_forward()
     }
 
@@ -289,6 +300,8 @@ impl Run {
         let index = (moment / CHECKPOINT_EVENTS) as usize;
         let index = index.min(self.checkpoints.len() - 1);
         let base = index as u64 * CHECKPOINT_EVENTS;
+        // Events cannot be undone, so going back needs a checkpoint. Going forward uses one only as
+        // a shortcut.
         if moment < self.moment() || base > self.moment() {
             self.restore_checkpoint(index);
         }
@@ -301,7 +314,7 @@ impl Run {
             let after = self
                 .checkpoints
                 .partition_point(|world| world.now() <= time);
-            let index = after.max(1) - 1;
+            let index = after.saturating_sub(1);
             let base = index as u64 * CHECKPOINT_EVENTS;
             if time < self.world.now() || base > self.moment() {
                 self.restore_checkpoint(index);
@@ -313,6 +326,7 @@ impl Run {
     /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
     fn restore_checkpoint(&mut self, index: usize) {
         let checkpoint = ScenarioWorld::clone(&self.checkpoints[index]);
+        debug_assert_eq!(checkpoint.events(), index as u64 * CHECKPOINT_EVENTS);
         let previous = std::mem::replace(&mut self.world, checkpoint);
         if previous.events() == self.frontier {
             self.latest = Some(Arc::new(previous));
@@ -324,8 +338,12 @@ impl Run {
     /// `at` is clamped between the current time and the time of the next event.
     pub fn act(&mut self, at: Time, action: Action) -> Option<&Event> {
         self.truncate_at_playhead();
-        let latest = self.world.next_time().unwrap_or(at);
-        let time = at.max(self.world.now()).min(latest.max(self.world.now()));
+        let mut time = at;
+        if let Some(next) = self.world.next_time() {
+            time = time.min(next);
+        }
+        // Time must never go backwards, so this bound comes last.
+        time = time.max(self.world.now());
         self.actions.push(RunAction {
             number: self.moment(),
             time,
@@ -382,8 +400,12 @@ impl Run {
     }
 
     fn action_at(&self, moment: u64) -> Option<&RunAction> {
-        let index = self.actions.partition_point(|a| a.number < moment);
-        self.actions.get(index).filter(|a| a.number == moment)
+        let index = self
+            .actions
+            .partition_point(|action| action.number < moment);
+        self.actions
+            .get(index)
+            .filter(|action| action.number == moment)
     }
 
     /// Records marks for the latest event.
@@ -489,21 +511,23 @@ impl Run {
         holds: impl Fn(&ScenarioWorld, usize) -> bool,
     ) -> Vec<Option<u64>> {
         let moment = self.moment();
-        let before = |world: &ScenarioWorld| world.events() <= moment;
-        let reached = self.checkpoints.partition_point(|world| before(world));
+        let reached = self
+            .checkpoints
+            .partition_point(|world| world.events() <= moment);
         // For each condition, find the last checkpoint at which it was false.
-        let bases = (0..count).map(|condition| {
-            let checkpoints = self.checkpoints[..reached].iter();
-            checkpoints.rev().find(|world| !holds(world, condition))
-        });
-        let bases: Vec<Option<u64>> = bases.map(|base| base.map(|world| world.events())).collect();
+        let last_false = |condition| {
+            let mut checkpoints = self.checkpoints[..reached].iter();
+            let checkpoint = checkpoints.rfind(|world| !holds(world, condition))?;
+            Some(checkpoint.events())
+        };
+        let bases: Vec<Option<u64>> = (0..count).map(last_false).collect();
+
+        // Replaying is the expensive part, so conditions with the same checkpoint share a replay.
+        let mut distinct: Vec<u64> = bases.iter().flatten().copied().collect();
+        distinct.sort_unstable();
+        distinct.dedup();
         let mut since = vec![None; count];
-        let mut visited = Vec::new();
-        for base in bases.iter().flatten().copied() {
-            if visited.contains(&base) {
-                continue;
-            }
-            visited.push(base);
+        for base in distinct {
             let mut cursor = self.cursor_at(base);
             let mut was_true = vec![false; count];
             while cursor.moment() < moment.min(base + CHECKPOINT_EVENTS)

@@ -343,7 +343,7 @@ impl SignificantEvents {
     fn push(&mut self, event: SignificantEvent) {
         let [latest, previous] = std::mem::take(&mut self.recent);
         let mut older = latest.into_iter().chain(previous);
-        let kept = older.find(|it| !event.supersedes(it));
+        let kept = older.find(|earlier| !event.supersedes(earlier));
         self.recent = [Some(event), kept];
     }
 
@@ -357,6 +357,8 @@ impl SignificantEvents {
         else {
             return;
         };
+        // A fault or an administrative action is now the latest news, unless the operator took it
+        // while adding a server.
         let is_silent = action.is_request() || matches!(action, Action::TakeOver | Action::Drop(_));
         if *author != Author::Operator && skipped.is_none() && !is_silent {
             self.recent = [None, None];
@@ -427,10 +429,12 @@ impl SignificantEvents {
         match note {
             Note::LeaderElected { term, .. } => {
                 self.refused.clear();
-                if std::mem::replace(&mut self.has_had_leader, true) {
+                // The election at startup is no news.
+                if self.has_had_leader {
                     let leader = server;
                     self.push(SignificantEvent::Elected { leader, term });
                 }
+                self.has_had_leader = true;
             }
             // A leader that has not heard of its successor times out although the transfer worked.
             Note::TransferEnded {
@@ -517,14 +521,18 @@ impl SignificantEvents {
 
     fn record_failed_pre_vote(&mut self, world: &World, server: ServerId) {
         self.refused.retain(|&id| id != server);
-        let term_of = |id| world.host(id).map(|host| host.node().term());
-        let is_running = |id: &ServerId| world.host(*id).is_some_and(|it| !it.is_paused());
-        if let Some(leader) = world.leader().filter(is_running)
-            && let Some(term) = term_of(leader).filter(|&term| Some(term) == term_of(server))
-        {
+        let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
+            return;
+        };
+        // PreVote has prevented a disruption only if a working leader keeps the server's term.
+        let term = leader.node().term();
+        let is_in_term = world
+            .host(server)
+            .is_some_and(|host| host.node().term() == term);
+        if is_in_term && !leader.is_paused() {
             self.push(SignificantEvent::DisruptionPrevented {
                 server,
-                leader,
+                leader: leader.id(),
                 term,
             });
         }
@@ -533,8 +541,8 @@ impl SignificantEvents {
     /// Records an overwrite, together with those of the same entries on other servers.
     fn record_overwrite(&mut self, server: ServerId, range: (Index, Position), sender: ServerId) {
         // A deposed leader may step down between its follower's overwrite and its own.
-        let same = self.recent.iter_mut().find(|it| {
-            matches!(it, Some(SignificantEvent::Overwritten { first, last, leader, .. })
+        let same = self.recent.iter_mut().find(|event| {
+            matches!(event, Some(SignificantEvent::Overwritten { first, last, leader, .. })
                 if ((*first, *last), *leader) == (range, sender))
         });
         let mut servers = match same.and_then(Option::take) {
@@ -577,7 +585,7 @@ impl SignificantEvents {
 
     fn record_promotion(&mut self, world: &World, server: ServerId) {
         let leader = world.leader().and_then(|id| world.host(id));
-        if let Some(members) = leader.and_then(|it| it.node().configuration().members()) {
+        if let Some(members) = leader.and_then(|leader| leader.node().configuration().members()) {
             let stage = JoinStage::Voter {
                 quorum: members.quorums().commit,
                 voters: members.voters().len(),
@@ -619,12 +627,18 @@ fn is_retry(event: &Event, dropped: MessageId, entry: Option<Position>, dropped_
     if matches!(dropped.kind, MessageKind::Request | MessageKind::Response) {
         let is_end = |id| [dropped.from, dropped.to].contains(&Address::Client(id));
         let mut effects = event.effects.iter();
-        return effects.any(|it| matches!(it, Effect::Retried { client, .. } if is_end(*client)));
+        return effects
+            .any(|effect| matches!(effect, Effect::Retried { client, .. } if is_end(*client)));
     }
     let EventKind::Delivered { message, .. } = &event.kind else {
         return false;
     };
-    (message.from, message.to, message.kind) == (dropped.from, dropped.to, dropped.kind)
-        && event.cause > Some(dropped_in)
-        && entry.is_none_or(|entry| message.term == dropped.term && appends(event, entry.index))
+    let is_alike =
+        (message.from, message.to, message.kind) == (dropped.from, dropped.to, dropped.kind);
+    // A message that was already in flight at the time of the drop is not a retry.
+    if !is_alike || event.cause <= Some(dropped_in) {
+        return false;
+    }
+    // A heartbeat is of the same kind, but does not make up for a lost entry.
+    entry.is_none_or(|entry| message.term == dropped.term && appends(event, entry.index))
 }

@@ -167,7 +167,7 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
             Setting::Limit(limit, max)
         }
         _ => {
-            let words = PROTECTIONS.map(|it| (it.name(), it));
+            let words = PROTECTIONS.map(|protection| (protection.name(), protection));
             Setting::Protection(line.require_one_of(SyntaxElement::Protection, &words)?)
         }
     })
