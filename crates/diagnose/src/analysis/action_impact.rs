@@ -116,7 +116,10 @@ impl ImpactRecorder {
         if action.is_request() || *action == Action::TakeOver {
             return;
         }
-        if let Some((text, _)) = self.open.as_mut().filter(|(_, at)| at.time == event.time) {
+        // Simultaneous actions share a report, because their effects cannot be told apart.
+        if let Some((text, start)) = &mut self.open
+            && start.time == event.time
+        {
             *text = format!("{text}, {action}");
             return;
         }

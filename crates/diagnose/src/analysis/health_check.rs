@@ -94,15 +94,24 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
                 ..
             }),
         ] => target_of(world, action)?,
-        // The quorum depends on a lagging voter already, so the action is not the reason.
-        _ if before.lag_of_quorum()?.0 >= MIN_LAG_ENTRIES => return None,
-        _ => after.lag_of_quorum()?.1,
+        _ => slowest_needed_voter(&before, &after)?,
     };
     let entries = entries_behind(world, server);
     if entries < MIN_LAG_ENTRIES {
         return None;
     }
     Some(HealthNote::Behind { server, entries })
+}
+
+/// Returns the slowest voter that a commit quorum needs after an action.
+fn slowest_needed_voter(before: &Voters<'_>, after: &Voters<'_>) -> Option<ServerId> {
+    // If the quorum depends on a lagging voter already, the action is not the reason.
+    let (lag_before, _) = before.lag_of_quorum()?;
+    if lag_before >= MIN_LAG_ENTRIES {
+        return None;
+    }
+    let (_, slowest) = after.lag_of_quorum()?;
+    Some(slowest)
 }
 
 /// Checks a forced reconfiguration to `members`, which continues from the log of `server`.
@@ -304,18 +313,21 @@ impl<'a> Voters<'a> {
         })
     }
 
-    /// Returns the lag in entries and the ID of the last voter in the most up-to-date commit quorum.
+    /// Returns the lag in entries and the ID of the last voter in the most up-to-date commit
+    /// quorum.
     fn lag_of_quorum(&self) -> Option<(u64, ServerId)> {
+        if !self.has_quorum(Contribution::Store) {
+            return None;
+        }
         let ids = self.world.hosts().iter().map(Host::id);
         let mut lags: Vec<_> = ids.map(|id| (entries_behind(self.world, id), id)).collect();
+        lags.sort_unstable();
         // Subtract the servers that are furthest behind, until one is needed.
         let mut remaining = self.clone();
-        while remaining.has_quorum(Contribution::Store) {
-            let furthest = lags.iter().copied().max()?;
-            lags.retain(|lag| *lag != furthest);
-            remaining.stopped.push(furthest.1);
+        for (lag, id) in lags.into_iter().rev() {
+            remaining.stopped.push(id);
             if !remaining.has_quorum(Contribution::Store) {
-                return Some(furthest);
+                return Some((lag, id));
             }
         }
         None

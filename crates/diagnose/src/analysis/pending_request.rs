@@ -28,7 +28,8 @@ pub enum RequestLocation {
 
 /// Locates the client's oldest pending request. Returns `None` if it has none.
 pub fn locate_request(world: &ScenarioWorld, client: &Client) -> Option<RequestLocation> {
-    let (id, sequence) = (client.id(), client.current()?.invocation.sequence());
+    let id = client.id();
+    let sequence = client.current()?.invocation.sequence();
     // If several servers hold the request, the one with the highest term is most likely to complete
     // it.
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
