@@ -42,7 +42,7 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
     ("value", ReplyKind::Value),
 ];
 
-/// Keywords that start a [`Fault`](raftworks_sim::fault::Fault). `crash` also does if it specifies
+/// Keywords that start a [`Fault`](raftworks_sim::Fault). `crash` also does if it specifies
 /// which writes survive.
 pub(super) const FAULT_VERBS: [&str; 13] = [
     "clog", "unclog", "flap", "bridge", "ring", "chain", "delay", "deliver", "slow", "backup",
