@@ -201,6 +201,11 @@ impl Ratio {
         !self.value.is_nan() && (self.interval.0 > 1.0 || self.interval.1 < 1.0)
     }
 
+    /// Returns whether the change is significant and rounds to at least 1%.
+    pub fn is_noticeable(&self) -> bool {
+        self.is_significant() && percent_change(self.value) >= 0.5
+    }
+
     /// Returns whether the ratio can be stated as a percentage, which it cannot if one side is zero
     /// or infinite.
     pub fn has_percentage(&self) -> bool {

@@ -326,7 +326,7 @@ impl BenchmarkReport {
 fn describe_ratio(ratio: &Ratio) -> String {
     let percent = decimal(percent_change(ratio.value), 0);
     match ratio.value {
-        _ if !ratio.is_significant() || percent == "0" => t!("performance-same").to_owned(),
+        _ if !ratio.is_noticeable() => t!("performance-same").to_owned(),
         ..1.0 if !ratio.has_percentage() => t!("performance-lower").to_owned(),
         _ if !ratio.has_percentage() => t!("performance-higher").to_owned(),
         ..1.0 => t!("performance-less", percent),

@@ -11,7 +11,6 @@ use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 
 use super::{ComparisonCell, ComparisonView, SystemView};
 use crate::experiment::charts::Chart;
-use crate::t;
 
 /// Target number of servers to draw. In larger clusters, each side shows only its first few.
 const MAX_SERVERS: usize = 9;
@@ -123,9 +122,8 @@ impl Area {
             -radius - size - 10.0 * scale,
             radius + size + 10.0 + 14.0 * scale,
         ];
-        let placeholder = t!("crdt-no-value");
-        let response = system.responses.iter().zip(offsets);
-        for (response, down) in response.filter(|(response, _)| response.text != placeholder) {
+        for (response, down) in system.responses.iter().zip(offsets) {
+            let Some(response) = response else { continue };
             let at = center.offset(0.0, down);
             drawing.text(
                 class("response", response),

@@ -90,8 +90,8 @@ pub struct SystemView {
     pub name: &'static str,
     /// Each server's value, grouped by side of the partition.
     pub sides: Vec<Vec<ComparisonCell>>,
-    /// A summary of the responses on each side of the partition.
-    pub responses: Vec<ComparisonCell>,
+    /// A summary of the responses on each side of the partition, or `None` if it has no requests.
+    pub responses: Vec<Option<ComparisonCell>>,
 }
 
 /// The phase of the demonstration, which selects the caption.
@@ -164,6 +164,12 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
             ),
         }
     };
+    let drawn_response = |side: usize, system: usize| {
+        if counts[side].1[system] == RequestCounts::default() {
+            return None;
+        }
+        Some(response_cell(side, system))
+    };
     let sides = comparison
         .partition
         .iter()
@@ -202,7 +208,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
                     .map(|side| servers(comparison, system, now, side))
                     .collect(),
                 responses: (0..counts.len())
-                    .map(|side| response_cell(side, system))
+                    .map(|side| drawn_response(side, system))
                     .collect(),
             }
         }),

@@ -235,7 +235,7 @@ impl ElectionReport {
         let risks_spurious_elections =
             self.current.cluster.election_timeout().0 < baseline.cluster.election_timeout().0;
         Some(match ratio.value {
-            _ if !ratio.is_significant() || percent == "0" => t!("elections-same").to_owned(),
+            _ if !ratio.is_noticeable() => t!("elections-same").to_owned(),
             _ if !ratio.has_percentage() => t!("elections-incomplete-before").to_owned(),
             ..1.0 if risks_spurious_elections => [
                 &t!("elections-shorter", percent),
