@@ -156,11 +156,10 @@ pub fn configuration(configuration: &Configuration) -> String {
     parts.join("; ")
 }
 
-/// Describes a follower's replication mode, as a suffix for another label. Returns an empty string
-/// for normal replication.
-pub fn replication_mode(progress: &FollowerProgress) -> String {
-    match (progress.mode, progress.snapshot) {
-        (Mode::Replicate, _) => String::new(),
+/// Describes a follower's replication mode. Returns `None` for normal replication.
+pub fn replication_mode(progress: &FollowerProgress) -> Option<String> {
+    let label = match (progress.mode, progress.snapshot) {
+        (Mode::Replicate, _) => return None,
         (Mode::Probe, _) => t!("label-probing").to_owned(),
         (Mode::Snapshot, Some(snapshot)) => {
             t!(
@@ -171,7 +170,8 @@ pub fn replication_mode(progress: &FollowerProgress) -> String {
         }
         (Mode::Snapshot, None) => t!("label-needs-snapshot").to_owned(),
         (Mode::Regressed, _) => t!("label-lost-entries").to_owned(),
-    }
+    };
+    Some(label)
 }
 
 /// Describes the delivery outcome of an in-flight message.

@@ -232,7 +232,11 @@ fn server(world: &ScenarioWorld, host: &Host, now_us: u64) -> InspectorView {
     }
     if node.role() == Role::Leader && host.is_up() {
         for progress in node.followers() {
-            let (match_index, mode) = (progress.match_index, describe::replication_mode(&progress));
+            let match_index = progress.match_index;
+            let mode = match describe::replication_mode(&progress) {
+                Some(label) => format!(", {label}"),
+                None => String::new(),
+            };
             fields.push(InspectorField {
                 name: t!("inspector-server", server = progress.id).into(),
                 value: match node.next_index(progress.id) {

@@ -4,7 +4,7 @@
 //! Speeds are in simulated seconds per wall-clock second. The functions are pure, so they can be
 //! tested without a browser.
 
-use crate::i18n::{decimal, speed};
+use crate::i18n::decimal;
 use crate::t;
 
 /// Minimum playback speed, five orders of magnitude below [`MAX_SPEED`].
@@ -121,7 +121,7 @@ pub fn rate_label(rate: PlaybackRate) -> String {
             t!("player-slower", times = decimal(times, digits))
         }
         PlaybackRate::Fixed(factor) => {
-            t!("player-faster", speed = speed(factor).trim_end_matches('×'))
+            t!("player-faster", speed = decimal(factor, 4))
         }
     }
 }

@@ -22,10 +22,7 @@ fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> StateRow {
 
 /// Returns a short label for the leader's replication mode for a follower.
 fn mode_label(progress: &FollowerProgress) -> String {
-    match describe::replication_mode(progress).trim_start_matches([',', ' ']) {
-        "" => t!("panel-replicates").to_owned(),
-        other => other.to_owned(),
-    }
+    describe::replication_mode(progress).unwrap_or_else(|| t!("panel-replicates").to_owned())
 }
 
 /// Returns the leader's replication progress for each follower, or no rows if there is no leader.
