@@ -9,7 +9,7 @@ use raftworks_sim::external::{NodeError, NodeErrorKind};
 
 thread_local! {
     static CATCHING: Cell<bool> = const { Cell::new(false) };
-    static MESSAGE: RefCell<Option<String>> = const { RefCell::new(None) };
+    static CAUGHT: RefCell<Option<NodeError>> = const { RefCell::new(None) };
 }
 
 /// Calls `function`. If it panics, returns the message and location instead of printing them.
@@ -20,8 +20,8 @@ pub(crate) fn catch<T>(function: impl FnOnce() -> T) -> Result<T, NodeError> {
     let result = panic::catch_unwind(AssertUnwindSafe(function));
     CATCHING.set(was_catching);
     result.map_err(|_| {
-        let message = MESSAGE.take().unwrap_or_else(|| "unknown panic".into());
-        NodeError::new(NodeErrorKind::Panic, message)
+        let unknown = || NodeError::new(NodeErrorKind::Panic, "unknown panic");
+        CAUGHT.take().unwrap_or_else(unknown)
     })
 }
 
@@ -30,26 +30,27 @@ fn install_hook() {
     let previous = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
         if CATCHING.get() {
-            MESSAGE.set(Some(describe(info)));
+            CAUGHT.set(Some(to_error(info)));
         } else {
             previous(info);
         }
     }));
 }
 
-fn describe(info: &PanicHookInfo<'_>) -> String {
+fn to_error(info: &PanicHookInfo<'_>) -> NodeError {
     let payload = info.payload();
-    let owned = payload.downcast_ref::<String>().map(String::as_str);
-    let text = owned.or_else(|| payload.downcast_ref::<&str>().copied());
-    let text = text.unwrap_or("unknown panic");
-    match info.location() {
-        Some(location) => format!(
-            "{text} ({}:{})",
-            short_path(location.file()),
-            location.line()
-        ),
-        None => text.to_owned(),
-    }
+    let text = if let Some(text) = payload.downcast_ref::<String>() {
+        text.as_str()
+    } else if let Some(text) = payload.downcast_ref::<&str>() {
+        text
+    } else {
+        "unknown panic"
+    };
+    let Some(location) = info.location() else {
+        return NodeError::new(NodeErrorKind::Panic, text);
+    };
+    let file = short_path(location.file());
+    NodeError::panic_at(text, &format!("{file}:{}", location.line()))
 }
 
 /// Returns `file` from its crate's folder on, so that reports are the same on every machine.

@@ -447,7 +447,7 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
         });
         let error = world.node_error().expect(expected);
         assert!(
-            error.message.starts_with("server 4: ") && error.message.contains(expected),
+            error.to_string().starts_with("server 4: ") && error.message.contains(expected),
             "{error}"
         );
         assert!(matches!(

@@ -238,7 +238,7 @@ impl Runner<'_> {
             return Ok(Some(verdict));
         }
         if let Some(error) = self.world.node_error() {
-            return Err(ProgramError::Failed(error.message.clone()));
+            return Err(ProgramError::Failed(error.to_string()));
         }
         if let Some(verdict) = self.check_traffic(new_calls) {
             return Ok(Some(verdict));

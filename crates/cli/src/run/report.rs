@@ -379,12 +379,10 @@ pub(crate) fn text(result: &RunResult) -> String {
     if let Some(reason) = world.abort_reason() {
         let _ = writeln!(out, "aborted: {reason}");
     }
-    for line in world
-        .node_error()
-        .iter()
-        .flat_map(|error| error.message.lines())
-    {
-        let _ = writeln!(out, "    {line}");
+    if let Some(error) = world.node_error() {
+        for line in error.to_string().lines() {
+            let _ = writeln!(out, "    {line}");
+        }
     }
     add_attack(&mut out, world);
     let _ = writeln!(out, "digest {}", world.digest());

@@ -5,7 +5,7 @@ use std::fmt;
 use raftworks_check::{Property, liveness};
 use raftworks_core::Time;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::external::NodeErrorKind;
+use raftworks_sim::external::{NodeError, NodeErrorKind};
 
 use crate::shrink::ShrinkTarget;
 
@@ -29,9 +29,8 @@ pub struct Failure {
 pub enum FailureKind {
     /// A safety property is violated.
     Violation(Property),
-    /// A node panicked. The text is the panic's location or, if the message names none, its first
-    /// line without any numbers.
-    Panic(String),
+    /// A node panicked.
+    Panic(PanicOrigin),
     /// The cluster did not recover after its faults had ended.
     Liveness,
     /// A node did not return from a step. Only a caller with a real clock can detect this.
@@ -42,6 +41,15 @@ pub enum FailureKind {
     Unsupported,
     /// The adapter or its process failed, so the run says nothing about the library.
     Error(NodeErrorKind),
+}
+
+/// The part of a panic that is the same whenever the same code panics.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum PanicOrigin {
+    /// The `file:line` of the panic.
+    Location(String),
+    /// The first line of the message without its digits, for a panic whose location is unknown.
+    Message(String),
 }
 
 /// Selects the failures to report.
@@ -92,8 +100,8 @@ impl Failure {
         if violation.property == Property::RunsOn
             && let Some(panic) = world.node_error()
         {
-            failure.kind = FailureKind::Panic(origin(&panic.message));
-            failure.detail.clone_from(&panic.message);
+            failure.kind = FailureKind::Panic(PanicOrigin::of(panic));
+            failure.detail = panic.to_string();
         }
         failure
     }
@@ -167,19 +175,15 @@ impl Filter {
     }
 }
 
-/// Returns the part of a panic message that is the same whenever the same code panics.
-fn origin(message: &str) -> String {
-    // Adapters and client libraries end the message with `(file:line)`.
-    if let Some(rest) = message.strip_suffix(')')
-        && let Some((_, location)) = rest.rsplit_once('(')
-        && let Some((_, line)) = location.rsplit_once(':')
-        && line.parse::<u32>().is_ok()
-    {
-        return location.to_owned();
+impl PanicOrigin {
+    fn of(panic: &NodeError) -> PanicOrigin {
+        if let Some(location) = &panic.location {
+            return PanicOrigin::Location(location.clone());
+        }
+        // Numbers such as IDs, terms and indexes differ from run to run.
+        let first_line = panic.message.lines().next().unwrap_or_default();
+        PanicOrigin::Message(first_line.replace(|c: char| c.is_ascii_digit(), ""))
     }
-    // Numbers such as IDs, terms and indexes differ from run to run.
-    let first_line = message.lines().next().unwrap_or_default();
-    first_line.replace(|c: char| c.is_ascii_digit(), "")
 }
 
 #[cfg(test)]
@@ -188,14 +192,12 @@ mod tests {
 
     #[test]
     fn a_panic_is_identified_by_its_location_or_else_its_words() {
-        assert_eq!(
-            origin("server 2: f(3) (raft/src/log.rs:71)"),
-            "raft/src/log.rs:71"
-        );
-        assert_eq!(
-            origin("server 2: bad (7)\ntrace"),
-            origin("server 1: bad (12)")
-        );
-        assert_ne!(origin("server 2: bad index"), origin("server 2: bad term"));
+        let at = |text, location| PanicOrigin::of(&NodeError::panic_at(text, location));
+        assert_eq!(at("bad index", "log.rs:71"), at("bad term", "log.rs:71"));
+        assert_ne!(at("bad index", "log.rs:71"), at("bad index", "log.rs:72"));
+
+        let unlocated = |text| PanicOrigin::of(&NodeError::new(NodeErrorKind::Panic, text));
+        assert_eq!(unlocated("bad (7)\ntrace"), unlocated("bad (12)"));
+        assert_ne!(unlocated("bad index"), unlocated("bad term"));
     }
 }

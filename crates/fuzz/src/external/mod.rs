@@ -10,7 +10,7 @@ mod failure;
 
 use std::sync::Arc;
 
-pub use failure::{Failure, FailureKind, Filter};
+pub use failure::{Failure, FailureKind, Filter, PanicOrigin};
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_core::Time;
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
@@ -129,7 +129,7 @@ impl<'a> Monitor<'a> {
             && error.kind != NodeErrorKind::Panic
         {
             let kind = FailureKind::Error(error.kind);
-            self.report(Failure::now(world, kind, error.message.clone()));
+            self.report(Failure::now(world, kind, error.to_string()));
         }
         for (position, violation) in world.violations().iter().enumerate().skip(self.violations) {
             if !world.scenario().expects_violation(violation.property) {

@@ -349,9 +349,7 @@ pub(super) fn step_result(
     capabilities: Capabilities,
 ) -> Result<Result<StepResult, NodeError>, String> {
     if let Some(error) = reply.optional::<String>("error")? {
-        let text = error.trim().chars().take(MAX_ERROR_CHARS);
-        let text: String = text.map(|c| if c.is_control() { ' ' } else { c }).collect();
-        return Ok(Err(NodeError::new(NodeErrorKind::Panic, text)));
+        return Ok(Err(exception(&error)));
     }
     let outputs: Vec<&RawValue> = reply.optional("outputs")?.unwrap_or_default();
     let outputs = outputs.into_iter().enumerate();
@@ -365,6 +363,23 @@ pub(super) fn step_result(
     };
     reply.finish()?;
     Ok(Ok(result))
+}
+
+/// Decodes the `error` field of a reply: a text, optionally followed by ` (file:line)`.
+fn exception(error: &str) -> NodeError {
+    let printable = |text: &str| -> String {
+        let kept = text.chars().take(MAX_ERROR_CHARS);
+        kept.map(|c| if c.is_control() { ' ' } else { c }).collect()
+    };
+    let error = error.trim();
+    if let Some(rest) = error.strip_suffix(')')
+        && let Some((text, location)) = rest.rsplit_once(" (")
+        && let Some((_, line)) = location.rsplit_once(':')
+        && line.parse::<u32>().is_ok()
+    {
+        return NodeError::panic_at(&printable(text), &printable(location));
+    }
+    NodeError::new(NodeErrorKind::Panic, printable(error))
 }
 
 #[derive(Deserialize)]
@@ -439,4 +454,22 @@ fn entry(mut object: Object<'_>) -> Result<EntryInfo, String> {
     };
     object.finish()?;
     Ok(EntryInfo { term, kind })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exception_keeps_its_location_even_if_its_text_is_cut_off() {
+        let short = exception("f(3) (raft.py:88)");
+        assert_eq!(short.message, "f(3) (raft.py:88)");
+        assert_eq!(short.location.as_deref(), Some("raft.py:88"));
+
+        let long = exception(&format!("{} (raft.py:88)", "x".repeat(2 * MAX_ERROR_CHARS)));
+        assert_eq!(long.location, short.location);
+        assert!(long.message.len() < 2 * MAX_ERROR_CHARS);
+
+        assert_eq!(exception("bad index (7)").location, None);
+    }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
 
 use raftworks_check::{PROPERTIES, Property, Requirement, liveness};
-use raftworks_fuzz::external::FailureKind;
+use raftworks_fuzz::external::{FailureKind, PanicOrigin};
 use raftworks_scenario::Scenario;
 
 use super::{Failure, FailureCount, Report, shorten};
@@ -274,7 +274,7 @@ impl Report {
         writeln!(f)?;
         let pattern = match &failure.kind {
             FailureKind::Violation(property) => property.key(),
-            FailureKind::Panic(origin) if failure.detail.contains(origin) => origin,
+            FailureKind::Panic(PanicOrigin::Location(location)) => location,
             FailureKind::Liveness => "liveness",
             _ => return Ok(()),
         };

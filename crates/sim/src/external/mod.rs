@@ -25,6 +25,7 @@ pub use protocol::{
     Change, EntryInfo, EntryKind, Input, LogChange, Membership, NodeRole, Output, Progress, Setup,
     Status, StepResult,
 };
+use raftworks_core::ServerId;
 pub use tape::{Tape, TapeStep};
 
 use crate::action::Action;
@@ -130,12 +131,16 @@ impl fmt::Debug for External {
 }
 
 /// The reason why a node cannot continue. See [`World::node_error`](crate::World::node_error).
-#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NodeError {
     /// The category, which determines whether the error is a finding.
     pub kind: NodeErrorKind,
     /// A description, such as a panic message and its location.
     pub message: String,
+    /// The `file:line` of a panic, if known. Recordings keep only the message.
+    pub location: Option<String>,
+    /// The server whose node failed. The simulator sets it when it ends the run.
+    pub server: Option<ServerId>,
 }
 
 /// The category of a [`NodeError`].
@@ -158,13 +163,28 @@ pub enum NodeErrorKind {
 impl NodeError {
     /// Creates an error.
     pub fn new(kind: NodeErrorKind, message: impl Into<String>) -> NodeError {
-        let message = message.into();
-        NodeError { kind, message }
+        NodeError {
+            kind,
+            message: message.into(),
+            location: None,
+            server: None,
+        }
+    }
+
+    /// Creates the error for a panic at `location`, which is also appended to the message.
+    pub fn panic_at(text: &str, location: &str) -> NodeError {
+        NodeError {
+            location: Some(location.to_owned()),
+            ..NodeError::new(NodeErrorKind::Panic, format!("{text} ({location})"))
+        }
     }
 }
 
 impl fmt::Display for NodeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(server) = self.server {
+            write!(f, "server {server}: ")?;
+        }
         f.write_str(&self.message)
     }
 }

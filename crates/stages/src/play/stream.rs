@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, RunAction, Scenario, ScenarioWorld};
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::{AbortReason, Action, Time};
+use raftworks_sim::{AbortReason, Action, ServerId, Time};
 
 use super::{Batch, CallKeys, MAX_EVENTS, ReadyStates, Request, StreamError, scenario};
 use crate::api::{Call, CallError, Cluster};
@@ -35,8 +35,8 @@ pub struct Stream {
     requested: Option<RunId>,
     /// The run of the latest batch, and the number of events that it reached.
     confirmed: Option<(RunId, u64)>,
-    /// The calls that have aborted a run, by the message of its [`ScenarioWorld::node_error`].
-    failed_calls: HashMap<String, (Call, CallError)>,
+    /// The calls that have aborted a run, by the error that each has caused.
+    failed_calls: HashMap<(ServerId, String), (Call, CallError)>,
     error: Option<StreamError>,
 }
 
@@ -119,7 +119,9 @@ impl Stream {
         self.replies.by_key.borrow_mut().extend(batch.replies);
         self.ready.borrow_mut().extend(batch.ready);
         self.confirmed = self.requested.take().map(|id| (id, batch.reached));
-        self.error = self.error.take().or(batch.error);
+        if self.error.is_none() {
+            self.error = batch.error;
+        }
     }
 
     /// Returns the next thing to do, if any.
@@ -161,21 +163,23 @@ impl Stream {
         let Some(error) = world.node_error() else {
             return Ending::Aborted(reason, None);
         };
-        match self.failed_calls.get(&error.message) {
-            Some((call, error)) => Ending::FailedCall(Box::new(call.clone()), error.clone()),
-            None if error.kind == NodeErrorKind::Process => {
-                Ending::Error(StreamError::NotRepeatable)
-            }
-            None => Ending::Aborted(reason, Some(error.message.clone())),
+        if let Some(server) = error.server
+            && let Some((call, cause)) = self.failed_calls.get(&(server, error.message.clone()))
+        {
+            return Ending::FailedCall(Box::new(call.clone()), cause.clone());
         }
+        if error.kind == NodeErrorKind::Process {
+            return Ending::Error(StreamError::NotRepeatable);
+        }
+        Ending::Aborted(reason, Some(error.to_string()))
     }
 
     /// Discards the records of the calls so far, except those that explain a failure.
     fn keep_failed_calls(&mut self) {
         for call in self.cluster.take_calls() {
             if let Err(error) = call.after.clone() {
-                let message = format!("server {}: {}", call.server, call.error_message(&error));
-                self.failed_calls.insert(message, (call, error));
+                let key = (call.server, call.error_message(&error));
+                self.failed_calls.insert(key, (call, error));
             }
         }
     }

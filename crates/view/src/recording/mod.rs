@@ -235,7 +235,7 @@ impl RecordedRun {
 
     fn verdict_without_failure(&self) -> (String, String) {
         if let Some(error) = self.run.world().node_error() {
-            return (t!("recording-cut-short").to_owned(), error.message.clone());
+            return (t!("recording-cut-short").to_owned(), error.to_string());
         }
         if let Some(unmet) = &self.unmet_expectation {
             let outcome = unmet.failure.as_ref().map(describe::expectation_failure);

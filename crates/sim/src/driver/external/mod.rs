@@ -183,7 +183,7 @@ impl Driver<'_> {
         let result = first(self).and_then(|()| self.drain_inbox());
         if let Err(mut error) = result {
             let server = self.hosts[self.index].id;
-            error.message = format!("server {server}: {}", error.message);
+            error.server = Some(server);
             self.cx.abort_reason = Some(match error.kind {
                 NodeErrorKind::Panic => AbortReason::Panicked { server },
                 NodeErrorKind::NotRecorded => AbortReason::EndOfRecording,

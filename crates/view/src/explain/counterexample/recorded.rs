@@ -135,8 +135,7 @@ fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
     match (violation.detail, run.latest().node_error()) {
         (ViolationDetail::Aborted(_), Some(error)) => {
             // The headline already names the server.
-            let message = error.message.split_once(": ").map(|(_, message)| message);
-            (headline, message.unwrap_or(&error.message).to_owned())
+            (headline, error.message.clone())
         }
         // Only some violations have a short headline of their own.
         _ if headline == observation => {
