@@ -150,11 +150,16 @@ pub fn with_missing_stubs(source: &str, stage: Stage) -> String {
     let is_separator =
         |character: char| !(character.is_alphanumeric() || character == '_' || character == '$');
     let lacks = |name: &str| !code.split(is_separator).any(|word| word == name);
-    let needed = HANDLERS.into_iter().filter(|&(_, first)| first <= stage);
+    let mut needed = HANDLERS.to_vec();
     // The stub of `onStart` calls this helper.
-    let helper = lacks("onStart").then_some(("resetElectionTimer", Stage::Election));
+    if lacks("onStart") {
+        needed.push(("resetElectionTimer", Stage::Election));
+    }
     let mut file = source.to_owned();
-    for (name, first) in needed.chain(helper).filter(|(name, _)| lacks(name)) {
+    for (name, first) in needed {
+        if first > stage || !lacks(name) {
+            continue;
+        }
         while !file.ends_with("\n\n") {
             file.push('\n');
         }

@@ -326,12 +326,19 @@ impl HandlerNode {
         after: &Arc<State>,
         incarnation: u32,
     ) -> StepResult {
-        let is_same_term = after.term == call.before.term;
-        self.calls_in_term = u64::from(is_same_term) * (self.calls_in_term + 1);
+        if after.term == call.before.term {
+            self.calls_in_term += 1;
+        } else {
+            self.calls_in_term = 0;
+        }
         self.state = Arc::clone(after);
-        let deadline = |timer| Some(now_us + call.timer_delay_us(timer)?);
-        self.election_at_us = deadline(Timer::Election).or(self.election_at_us);
-        self.heartbeat_at_us = deadline(Timer::Heartbeat).or(self.heartbeat_at_us);
+        // A timer that the call has not set keeps its deadline.
+        if let Some(delay_us) = call.timer_delay_us(Timer::Election) {
+            self.election_at_us = Some(now_us + delay_us);
+        }
+        if let Some(delay_us) = call.timer_delay_us(Timer::Heartbeat) {
+            self.heartbeat_at_us = Some(now_us + delay_us);
+        }
         // The call is atomic, so the disk is written before anything leaves the server.
         let has_saved = call
             .effects
@@ -396,7 +403,10 @@ impl HandlerNode {
             commit_index: state.commit_index,
             last_index: state.log.last_index(),
             followers: state.match_index.iter().map(progress).collect(),
-            election_deadline_us: self.election_at_us.filter(|_| state.role != Role::Leader),
+            election_deadline_us: match state.role {
+                Role::Leader => None,
+                _ => self.election_at_us,
+            },
             ..Status::default()
         }
     }

@@ -178,7 +178,9 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
         let line = effect.line;
         match decoder.effect(effect, last_index) {
             Ok(kind) => call.effects.push(Effect { kind, line }),
-            Err(error) => first_error = first_error.or(Some(Invalid { line, ..error })),
+            Err(error) => {
+                first_error.get_or_insert(Invalid { line, ..error });
+            }
         }
     }
     call.result = envelope.result.take();
@@ -327,7 +329,8 @@ impl Decoder {
         let to = at.check("peer", peer, Expected::Peer, is_peer)?;
         let name = at.check("name", name, Expected::RpcName, rpc_name)?;
         at.check("request", &json, Expected::Object, Value::as_object)?;
-        let (name, rpc) = (name.to_owned(), rpc(name, &json)?);
+        let rpc = rpc(name, &json)?;
+        let name = name.to_owned();
         Ok(EffectKind::Send(to, Arc::new(Request { name, json, rpc })))
     }
 

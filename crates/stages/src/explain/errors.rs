@@ -225,11 +225,14 @@ fn large_hint(history: &History<'_>, call: &Record) -> Option<String> {
     let Trigger::Reply { reply, .. } = &call.trigger else {
         return None;
     };
-    reply.json.as_object()?.iter().find_map(|(name, value)| {
+    for (name, value) in reply.json.as_object()? {
         let is_name = name.len() <= 40 && name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
         let is_index = is_name && !name.to_lowercase().contains("term");
-        (is_index && beyond.contains(&value.as_u64()?)).then(|| format!("{name}: {value}"))
-    })
+        if is_index && value.as_u64().is_some_and(|index| beyond.contains(&index)) {
+            return Some(format!("{name}: {value}"));
+        }
+    }
+    None
 }
 
 /// Returns the last reply from the first follower that has not been sent a request since then.

@@ -429,10 +429,16 @@ impl Record {
 
     /// Returns the first index at which the request's entry has another term than the log's.
     pub(super) fn conflict(&self) -> Option<u64> {
-        let mut sent = self.append_request()?.1.indexed_entries();
-        sent.find_map(|(index, entry)| {
-            (self.before.log.term_at(index)? != entry.term).then_some(index)
-        })
+        let (_, request) = self.append_request()?;
+        for (index, entry) in request.indexed_entries() {
+            // An entry beyond the end of the log conflicts with nothing (§5.3).
+            if let Some(term) = self.before.log.term_at(index)
+                && term != entry.term
+            {
+                return Some(index);
+            }
+        }
+        None
     }
 
     /// Returns whether the call grants a vote or reports success.

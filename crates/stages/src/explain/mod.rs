@@ -150,7 +150,8 @@ impl Explanation {
         let Some(position) = step.and_then(|step| step.call) else {
             return call_panel(replay, moment, self.language);
         };
-        let variable = self.variable.filter(|_| moment == self.moment());
+        let is_failing_step = moment == self.moment();
+        let variable = if is_failing_step { self.variable } else { None };
         CallPanel::new(replay, position, variable, self.language)
     }
 }

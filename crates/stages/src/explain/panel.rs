@@ -7,7 +7,7 @@ use raftworks_view::markup::shorten;
 use serde_json::Value;
 
 use super::{SourceLanguage, Text};
-use crate::api::{Call, EffectKind, Entry, Log, State, Timer, Trigger, command_text};
+use crate::api::{Call, EffectKind, Entry, Log, Rpc, State, Timer, Trigger, command_text};
 use crate::{Replay, t};
 
 /// The number of a server's latest console lines that a panel has.
@@ -363,9 +363,16 @@ fn console(calls: &[Call], server: ServerId) -> Vec<ConsoleLine> {
 fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<StateRow> {
     let before = (call.trigger != Trigger::Start).then_some(&*call.before);
     let after = call.after.as_deref().ok();
-    let handler = call.trigger.handler();
-    let is_election = handler.starts_with("onRequestVote") || handler == "onElectionTimeout";
-    let is_append_reply = handler == "onAppendEntriesReply";
+    let is_election = match &call.trigger {
+        Trigger::ElectionTimeout { .. } => true,
+        // The name also covers a pre-vote, which is decoded as a custom RPC.
+        Trigger::Request { request, .. } | Trigger::Reply { request, .. } => {
+            request.name.starts_with("RequestVote")
+        }
+        _ => false,
+    };
+    let is_append_reply = matches!(&call.trigger, Trigger::Reply { request, .. }
+        if matches!(request.rpc, Rpc::AppendEntries(_)));
     let names = [
         "role",
         "currentTerm",

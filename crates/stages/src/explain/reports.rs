@@ -237,10 +237,10 @@ fn stage_text(stage: Stage) -> (&'static str, &'static str) {
 
 /// Formats a number with thousands separators.
 pub(super) fn grouped(number: u64) -> String {
-    if let 0..1_000 = number {
-        number.to_string()
-    } else {
-        let (thousands, separator) = (grouped(number / 1_000), t!("thousands-separator"));
-        format!("{thousands}{separator}{:03}", number % 1_000)
+    if number < 1_000 {
+        return number.to_string();
     }
+    let thousands = grouped(number / 1_000);
+    let separator = t!("thousands-separator");
+    format!("{thousands}{separator}{:03}", number % 1_000)
 }
