@@ -46,8 +46,9 @@ pub struct FailurePoint {
 
 impl FailurePoint {
     pub(super) fn has_same_cause(&self, other: &FailurePoint) -> bool {
-        (self.missed, self.forced_unsafely, &self.kind)
-            == (other.missed, other.forced_unsafely, &other.kind)
+        self.missed == other.missed
+            && self.forced_unsafely == other.forced_unsafely
+            && self.kind == other.kind
     }
 }
 
@@ -217,9 +218,10 @@ impl ShrinkTarget {
                 kind: None,
             });
         }
-        let abort_reason = world
-            .abort_reason()
-            .filter(|abort_reason| ShrinkTarget::from_abort_reason(abort_reason) == self)?;
+        let abort_reason = world.abort_reason()?;
+        if ShrinkTarget::from_abort_reason(abort_reason) != self {
+            return None;
+        }
         Some(FailurePoint {
             event: world.events(),
             time: world.now(),

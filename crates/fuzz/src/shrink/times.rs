@@ -65,19 +65,21 @@ pub(super) fn round_times(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
     let grids_us = &GRIDS_US[usize::from(best.implementation.is_some())..];
     if let Some(&grid_us) = grids_us.get(cursor) {
         return PassResult::change(best, |scenario| {
-            let rounded = scenario.steps.iter_mut().map(|step| round(step, grid_us));
-            // Use `count`, not `any`, which would stop rounding at the first change.
-            let rounded = rounded.filter(|rounded| *rounded).count() > 0;
+            let mut rounded = false;
+            for step in &mut scenario.steps {
+                rounded |= round(step, grid_us);
+            }
             extend_if_rounded(scenario, rounded);
         });
     }
     let cursor = cursor - grids_us.len();
-    let (index, grid) = (cursor / grids_us.len(), cursor % grids_us.len());
+    let index = cursor / grids_us.len();
+    let grid_us = grids_us[cursor % grids_us.len()];
     if index >= best.steps.len() {
         return PassResult::Exhausted;
     }
     PassResult::change(best, |scenario| {
-        let rounded = round(&mut scenario.steps[index], grids_us[grid]);
+        let rounded = round(&mut scenario.steps[index], grid_us);
         extend_if_rounded(scenario, rounded);
     })
 }

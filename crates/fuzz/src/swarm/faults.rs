@@ -190,8 +190,10 @@ impl<'a> FaultGenerator<'a> {
             4..=6 => self.eligible(|host| is_eligible(host) && host.is_leader()),
             _ => Vec::new(),
         };
-        let favored = self.rng.pick(&favored);
-        let id = favored.or_else(|| self.rng.pick(&self.eligible(is_eligible)))?;
+        let id = match self.rng.pick(&favored) {
+            Some(id) => id,
+            None => self.rng.pick(&self.eligible(is_eligible))?,
+        };
         self.focus.server = Some(id);
         self.world.host(id)
     }
@@ -443,8 +445,10 @@ impl<'a> FaultGenerator<'a> {
     /// is `None` for the current leader.
     fn leader(&mut self) -> Option<(&'a Host, Option<Selector>)> {
         let leader = self.host(|host| host.is_running() && host.is_leader())?;
-        let is_deposed = self.world.leader() != Some(leader.id());
-        Some((leader, is_deposed.then_some(leader.id().into())))
+        if self.world.leader() == Some(leader.id()) {
+            return Some((leader, None));
+        }
+        Some((leader, Some(leader.id().into())))
     }
 
     fn transfer(&mut self) -> Option<Action> {

@@ -264,8 +264,12 @@ pub(super) fn joining(trials: &[Trial], _: &Capabilities) -> Option<Mistake> {
 }
 
 fn first<const N: usize>(candidates: [(bool, &'static str, &'static str); N]) -> Option<Mistake> {
-    let mut candidates = candidates.into_iter();
-    candidates.find_map(|(is_wrong, detail, advice)| is_wrong.then_some((detail, advice)))
+    for (is_wrong, detail, advice) in candidates {
+        if is_wrong {
+            return Some((detail, advice));
+        }
+    }
+    None
 }
 
 fn lives(trials: &[Trial]) -> impl Iterator<Item = &Life> {

@@ -176,10 +176,15 @@ fn reuse(pool: &mut Vec<(ThreadId, SharedConnection)>) -> Option<SharedConnectio
     let is_idle = |connection: &SharedConnection| Arc::strong_count(connection) == 1;
     // Do not lock a process that another thread is using, because it may be hanging.
     pool.retain(|(user, connection)| {
-        !((*user == thread || is_idle(connection)) && lock(connection).has_failed())
+        let is_used_elsewhere = *user != thread && !is_idle(connection);
+        is_used_elsewhere || !lock(connection).has_failed()
     });
-    let own = pool.iter().position(|(user, _)| *user == thread);
-    let index = own.or_else(|| pool.iter().position(|(_, connection)| is_idle(connection)))?;
+    let index = match pool.iter().position(|(user, _)| *user == thread) {
+        Some(own) => own,
+        None => pool
+            .iter()
+            .position(|(_, connection)| is_idle(connection))?,
+    };
     pool[index].0 = thread;
     Some(Arc::clone(&pool[index].1))
 }
