@@ -131,18 +131,19 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
         let Some(rate) = report.max_sustained_rate() else {
             return Ok(format!("not sustained: {:?}", report.failure));
         };
-        let check = |seeds: Range<u64>| {
-            let seconds = (seeds.end - seeds.start) as f64 * test.scenario.until.0 as f64 / 1e6;
-            let offered = rate as f64 * seconds;
-            let served = observe(&test.scenario_at(rate), seeds).latencies_us.len() as f64;
-            // The margin allows for sampling error, and for the requests in flight at the end.
-            (served >= 0.7 * offered - 3.0 * offered.sqrt())
-                .then(|| format!("{:?}", report.saturation()))
-                .ok_or(format!(
-                    "{served} of {offered} requests succeed at {rate} per second"
-                ))
-        };
-        // One slow election can spoil a sample of five runs, so confirm a failure with more.
-        check(1_000..1_005).or_else(|_| check(1_000..1_050))
+        // The first election can take much of a short run, so a small sample would be too noisy.
+        let fresh_seeds = 1_000..1_050;
+        let runs = (fresh_seeds.end - fresh_seeds.start) as f64;
+        let offered = rate as f64 * runs * test.scenario.until.0 as f64 / 1e6;
+        let served = observe(&test.scenario_at(rate), fresh_seeds)
+            .latencies_us
+            .len() as f64;
+        // The margin allows for sampling error, and for the requests in flight at the end.
+        if served < 0.7 * offered - 3.0 * offered.sqrt() {
+            return Err(format!(
+                "{served} of {offered} requests succeed at {rate} per second"
+            ));
+        }
+        Ok(format!("{:?}", report.saturation()))
     });
 }
