@@ -364,7 +364,7 @@ fn is_refused_vote(summary: &EventSummary) -> bool {
         summary.message(),
         Some(MessageKind::RequestVote | MessageKind::RequestPreVote)
     );
-    is_request && summary.flags.intersects(EventFlags::REFUSED)
+    is_request && summary.flags.intersects(EventFlags::VOTE_REFUSED)
 }
 
 /// Returns whether the event deprives `server` of a leader's message or of a vote.

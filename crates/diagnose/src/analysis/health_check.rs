@@ -154,7 +154,7 @@ fn entries_behind(world: &ScenarioWorld, id: ServerId) -> u64 {
         return 0;
     };
     // An entry of another term at the same index is a different entry (§5.3).
-    let matching = match first_conflict(reference, host) {
+    let matching = match first_conflict(world, reference, host) {
         Some(conflict) => conflict.0.saturating_sub(1),
         None => host.node().log().last().index.0,
     };

@@ -45,7 +45,7 @@ impl ReplicaComparison {
         for host in members() {
             if !host.is_running() {
                 result.stopped.push(host.id());
-            } else if let Some(index) = first_conflict(reference, host) {
+            } else if let Some(index) = first_conflict(world, reference, host) {
                 if result.conflicting.is_empty() || index < result.first_conflict {
                     result.first_conflict = index;
                 }
@@ -81,14 +81,18 @@ pub(super) fn known_committed(host: &Host) -> Index {
 }
 
 /// Returns the first index at which both logs have an entry, but of different terms.
-pub(super) fn first_conflict(one: &Host, other: &Host) -> Option<Index> {
+pub(super) fn first_conflict(world: &ScenarioWorld, one: &Host, other: &Host) -> Option<Index> {
     let (one, other) = (one.node().log(), other.node().log());
     let first = one.base().index.max(other.base().index);
     let last = one.last().index.min(other.last().index);
-    // By Log Matching (§5.3), logs that differ at one index differ at all later ones.
-    let indexes = (first.0..=last.0).rev().map(Index);
-    let differing = indexes.take_while(|&index| one.term_at(index) != other.term_at(index));
-    differing.last()
+    let mut indexes = (first.0..=last.0).map(Index);
+    let differs = |index: &Index| one.term_at(*index) != other.term_at(*index);
+    // Once a property is violated, logs may differ at one index and agree again at later ones.
+    if !world.violations().is_empty() {
+        return indexes.find(differs);
+    }
+    // Log Matching (§5.3) rules that out, so only the ends of the logs need comparing.
+    indexes.rev().take_while(differs).last()
 }
 
 fn have_diverged(one: &Host, other: &Host) -> bool {

@@ -90,6 +90,9 @@ impl EventFlags {
     pub const NEGATIVE: EventFlags = EventFlags(1 << 12);
     /// An election timer was reset.
     pub const TIMER: EventFlags = EventFlags(1 << 13);
+    /// A server refused a vote or a PreVote. A leader that grants a vote refuses its pending reads,
+    /// so [`EventFlags::REFUSED`] does not tell.
+    pub const VOTE_REFUSED: EventFlags = EventFlags(1 << 14);
 
     /// Returns whether any of the flags in `any` is set.
     pub const fn intersects(self, any: EventFlags) -> bool {
@@ -563,10 +566,10 @@ fn flags_of(event: &Event) -> EventFlags {
             } => EventFlags::COMMIT,
             Note::SteppedDown { .. } => EventFlags::STEP_DOWN,
             Note::TermAdopted { .. } => EventFlags::TERM,
-            Note::VoteRefused { .. }
-            | Note::PreVoteRefused { .. }
-            | Note::AppendRefused { .. }
-            | Note::ReadRefused { .. } => EventFlags::REFUSED,
+            Note::VoteRefused { .. } | Note::PreVoteRefused { .. } => {
+                EventFlags::REFUSED | EventFlags::VOTE_REFUSED
+            }
+            Note::AppendRefused { .. } | Note::ReadRefused { .. } => EventFlags::REFUSED,
             Note::EntriesRemoved { .. } => EventFlags::REMOVED,
             Note::VoteGranted { .. } => EventFlags::VOTE,
             Note::TimerReset { .. } => EventFlags::TIMER,

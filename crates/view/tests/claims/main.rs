@@ -37,7 +37,7 @@ use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_stat
 /// Number of moments to check in each run.
 const MOMENTS: usize = 2;
 
-/// Seeds that once exposed a false statement. No servers are added to their runs.
+/// Seeds that once exposed a false statement.
 const REGRESSION_SEEDS: &[u64] = &[
     6_500,
     7_777,
@@ -58,6 +58,10 @@ const REGRESSION_SEEDS: &[u64] = &[
     62_597,
     // A transfer was said to have timed out after its target had taken over.
     7_300_005_044,
+    // A conflict between two logs was missed after Log Matching had been violated.
+    7_300_016_022,
+    // A vote was called refused because the deposed leader refused a read in the same event.
+    7_300_013_434,
 ];
 
 /// The results of checking some runs.
@@ -86,7 +90,9 @@ impl Tally {
 /// Returns the scenario for `seed` and the time up to which to check it. A third of them add servers.
 fn generate(seed: u64, rng: &mut runs::Rng) -> (Scenario, Time) {
     let (mut scenario, until) = runs::generate(seed, rng);
-    if seed.is_multiple_of(3) && !REGRESSION_SEEDS.contains(&seed) {
+    // The small regression seeds were found before runs could add servers.
+    let predates_joins = seed < 100_000 && REGRESSION_SEEDS.contains(&seed);
+    if seed.is_multiple_of(3) && !predates_joins {
         runs::add_servers(&mut scenario, until, rng);
     }
     (scenario, until)

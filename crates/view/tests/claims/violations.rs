@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use raftworks_core::Rule as CoreRule;
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Action, EventKind, Host, Rule, ServerId, Time};
 use raftworks_view::explain::counterexample::{
@@ -94,7 +95,9 @@ impl Observed {
         self.terms.resize(hosts.len(), 0);
         for (host, known) in hosts.iter().zip(&mut self.terms) {
             let term = host.disk().hard_state().term.0;
-            if std::mem::replace(known, term) > term {
+            // A server that does not save its term writes term 0, although nothing is erased.
+            let saves_term = !self.rules.contains(&Rule::Raft(CoreRule::SaveTerm));
+            if std::mem::replace(known, term) > term && saves_term {
                 self.forgetful.insert(host.id());
             }
         }
