@@ -52,7 +52,10 @@ impl ElectionHistory {
     pub(super) fn find(&self, term: Term) -> Option<&WonElection> {
         match self.recent.last() {
             Some(last) if last.term == term => Some(last),
-            _ => self.up_to(term).last().filter(|e| e.term == term),
+            _ => self
+                .up_to(term)
+                .last()
+                .filter(|election| election.term == term),
         }
     }
 
@@ -63,7 +66,11 @@ impl ElectionHistory {
         if latest.leader == leader {
             return Some(latest);
         }
-        let same = self.up_to(term).iter().rev().take_while(|e| e.term == term);
+        let same = self
+            .up_to(term)
+            .iter()
+            .rev()
+            .take_while(|election| election.term == term);
         let mut others = same.filter(|election| election.leader == leader);
         Some(others.next().unwrap_or(latest))
     }

@@ -52,22 +52,14 @@ impl KeyVersions {
 
     /// Returns the latest version at or before `index`.
     fn version_at(&self, index: Index) -> Option<&(Index, Arc<str>)> {
-        let (mut low, mut high) = (0, self.versions.len());
-        // Binary search, starting at the last version because that is the usual result.
-        let mut middle = high.saturating_sub(1);
-        while low < high {
-            if self
-                .versions
-                .get(middle)
-                .is_some_and(|(at, _)| *at <= index)
-            {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-            middle = low + (high - low) / 2;
+        // Most responses concern the last version.
+        if let Some(last) = self.versions.last()
+            && last.0 <= index
+        {
+            return Some(last);
         }
-        self.versions.get(low.checked_sub(1)?)
+        let count = self.versions.partition_point(|(at, _)| *at <= index);
+        self.versions.get(count.checked_sub(1)?)
     }
 
     fn version_index(&self, index: Index) -> Index {
@@ -128,8 +120,9 @@ impl ResponseChecker {
 
     fn premature(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
         let mut early = self.premature.iter();
-        let found = early.find(|(sender, n, _)| (*sender, *n) == (client, sequence))?;
-        Some(found.2.clone())
+        let (_, _, effect) =
+            early.find(|(sender, number, _)| *sender == client && *number == sequence)?;
+        Some(effect.clone())
     }
 
     /// Applies a command to the reference store. Called the first time any server applies the
@@ -167,7 +160,8 @@ impl ResponseChecker {
         if self.history.record_effect(command, effect.clone()) {
             return;
         }
-        let (client, sequence) = (command.client(), command.sequence());
+        let client = command.client();
+        let sequence = command.sequence();
         if sequence > 0 && self.premature.len() < MAX_PREMATURE {
             self.premature.push((client, sequence, effect));
         }
@@ -191,7 +185,8 @@ impl ResponseChecker {
     /// Returns whether the command has already taken effect, or its client no longer awaits a
     /// response to it.
     fn is_duplicate(&mut self, index: Index, command: &Command) -> bool {
-        let (client, sequence) = (command.client(), command.sequence());
+        let client = command.client();
+        let sequence = command.sequence();
         if sequence == 0 {
             return false;
         }
@@ -311,11 +306,16 @@ impl ReceivedResponse<'_> {
         let version = key.version_at(self.index);
         let value = version.map(|(_, value)| value);
         let recent_enough = version.map_or(Index::ZERO, |(at, _)| *at) >= self.min_version;
-        let same = matches!(self.outcome, CommandResult::Value { value: returned } if returned.as_ref() == value);
-        let state = match (recent_enough, same) {
-            (true, true) => None,
-            (true, false) => Some(self.wrong_response(self.index)),
-            (false, _) => Some(self.stale_read(self.index)),
+        let same = match self.outcome {
+            CommandResult::Value { value: returned } => returned.as_ref() == value,
+            _ => false,
+        };
+        let state = if !recent_enough {
+            Some(self.stale_read(self.index))
+        } else if !same {
+            Some(self.wrong_response(self.index))
+        } else {
+            None
         };
         ResponseErrors {
             guarantee: Guarantee::Read,
@@ -340,24 +340,31 @@ impl ReceivedResponse<'_> {
     /// Checks that the response carries the result of the command's first application, and that the
     /// command follows every operation that completed before it began.
     fn check_command(&self, key: &KeyVersions, effect: &CommandEffect) -> ResponseErrors {
-        let (index, same) = (effect.index, effect.outcome == *self.outcome);
-        let version = key.version_index(index);
-        let changed = version == index;
-        let recent_enough = version > self.min_version || (version == self.min_version && !changed);
-        let in_order = index > self.must_follow;
+        let index = effect.index;
         let out_of_order = ViolationDetail::WriteOutOfOrder {
             client: self.client,
             sequence: self.sequence,
             index,
             after: self.must_follow.max(self.min_version),
         };
-        let wrong = (!same).then(|| self.wrong_response(index));
-        ResponseErrors {
+        let mut errors = ResponseErrors {
             guarantee: Guarantee::Command,
-            effect: wrong,
-            order: (!in_order).then_some(out_of_order),
-            state: wrong.or_else(|| (!recent_enough).then_some(out_of_order)),
+            ..ResponseErrors::default()
+        };
+        if index <= self.must_follow {
+            errors.order = Some(out_of_order);
         }
+        // A command may read a version that was observed before it began, but not create it.
+        let version = key.version_index(index);
+        let changed = version == index;
+        let recent_enough = version > self.min_version || (version == self.min_version && !changed);
+        if effect.outcome != *self.outcome {
+            errors.effect = Some(self.wrong_response(index));
+            errors.state = errors.effect;
+        } else if !recent_enough {
+            errors.state = Some(out_of_order);
+        }
+        errors
     }
 }
 

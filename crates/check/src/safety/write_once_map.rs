@@ -33,14 +33,11 @@ impl<K: Copy + Ord, T: Copy> WriteOnceMap<K, T> {
     }
 
     fn search(&self, key: K) -> Option<T> {
-        let (mut low, mut high) = (0, self.ascending.len());
-        while low < high {
-            let middle = low + (high - low) / 2;
-            match self.ascending.get(middle) {
-                Some(&(other, value)) if other == key => return Some(value),
-                Some(&(other, _)) if other < key => low = middle + 1,
-                _ => high = middle,
-            }
+        let offset = self.ascending.partition_point(|&(other, _)| other < key);
+        if let Some(&(other, value)) = self.ascending.get(offset)
+            && other == key
+        {
+            return Some(value);
         }
         self.out_of_order.get(&key).copied()
     }

@@ -132,7 +132,8 @@ fn responses_that_match_the_log_need_no_search() {
     fixture.read(1, None, 0);
     fixture.write(ONE, 1, "1");
     fixture.read(2, Some("1"), 1);
-    let (first, second) = (cas(ONE, 2, "1", "2"), cas(TWO, 3, "1", "3"));
+    let first = cas(ONE, 2, "1", "2");
+    let second = cas(TWO, 3, "1", "3");
     let numbers = [fixture.begin(&first), fixture.begin(&second)];
     let indices = [fixture.apply(&first), fixture.apply(&second)];
     fixture.respond(numbers[0], &done(indices[0]));
@@ -244,9 +245,11 @@ fn i21_retry_gets_the_result_of_its_first_entry() {
 #[test]
 fn i22_writes_take_effect_in_real_time_order() {
     let mut fixture = Fixture::new();
-    let (one, two) = (set(ONE, 1, "1"), set(TWO, 1, "2"));
+    let one = set(ONE, 1, "1");
+    let two = set(TWO, 1, "2");
     let numbers = [fixture.begin(&one), fixture.begin(&two)];
-    let (second, first) = (fixture.apply(&two), fixture.apply(&one));
+    let second = fixture.apply(&two);
+    let first = fixture.apply(&one);
     // The writes were concurrent, so either order is valid.
     fixture.respond(numbers[0], &done(first));
     fixture.respond(numbers[1], &done(second));

@@ -124,7 +124,8 @@ fn i18_joint_configuration_must_commit_before_leaving() {
 /// A configuration takes effect when it is appended, and is reverted when it is truncated.
 #[test]
 fn i18_server_uses_the_latest_configuration_in_its_log() {
-    let (three, four) = (configuration(&[1, 2, 3]), configuration(&[1, 2, 3, 4]));
+    let three = configuration(&[1, 2, 3]);
+    let four = configuration(&[1, 2, 3, 4]);
     let mut checker = cluster_with_leader();
     let observe_rule = |checker: &mut Checker, config: &Configuration| {
         let state = observed_state(checker, S3, 1, Role::Follower);
@@ -235,7 +236,7 @@ fn i19_warns_of_configurations_with_disjoint_quorums() {
         checker
             .violations()
             .iter()
-            .all(|v| v.property != Property::OverlapHazard),
+            .all(|violation| violation.property != Property::OverlapHazard),
         "a hazard is no violation"
     );
 }

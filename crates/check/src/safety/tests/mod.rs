@@ -137,14 +137,16 @@ fn deduplicated() -> ApplySummary {
 
 fn all_violations(checker: &Checker) -> Vec<(Property, ViolationDetail)> {
     let violations = checker.violations().iter();
-    violations.map(|v| (v.property, v.detail)).collect()
+    violations
+        .map(|violation| (violation.property, violation.detail))
+        .collect()
 }
 
 /// Returns the violations and warnings of one property.
 fn details_of(checker: &Checker, property: Property) -> Vec<ViolationDetail> {
     let all = checker.violations().iter().chain(checker.warnings());
-    let all = all.filter(|v| v.property == property);
-    all.map(|v| v.detail).collect()
+    let all = all.filter(|violation| violation.property == property);
+    all.map(|violation| violation.detail).collect()
 }
 
 #[test]
@@ -186,10 +188,10 @@ fn violation_records_its_event_and_is_deduplicated() {
     checker.on_elected(S3, Term(1));
     checker.on_elected(S3, Term(1));
     let mut found = checker.violations().iter();
-    let found = found.rfind(|v| v.property == Property::ElectionSafety);
+    let found = found.rfind(|violation| violation.property == Property::ElectionSafety);
     let violation = found.expect("two leaders");
     assert_eq!((violation.event, violation.time), (17, Time(5)));
     let all = checker.violations().iter();
-    let same = all.filter(|v| v.property == Property::ElectionSafety);
+    let same = all.filter(|violation| violation.property == Property::ElectionSafety);
     assert_eq!(same.count(), 1);
 }
