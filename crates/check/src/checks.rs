@@ -2,7 +2,7 @@
 
 #[cfg(feature = "monitor")]
 use raftworks_core::Output;
-use raftworks_core::{Entry, Index, Message, Mode, ReadKind, Role, ServerId, Snapshot, Term, Time};
+use raftworks_core::{Entry, Index, Message, ReadKind, Role, ServerId, Snapshot, Term, Time};
 use raftworks_sim::external::Capabilities;
 #[cfg(feature = "monitor")]
 use raftworks_sim::host::{CoreNode, NodeInput, NodeReply};
@@ -10,8 +10,8 @@ use raftworks_sim::host::{ExternalNode, host_index};
 use raftworks_sim::kv::ApplyResult;
 use raftworks_sim::message::MessageInfo;
 use raftworks_sim::{
-    AbortReason, ClientId, ClusterSettings, Command, Event, FollowerProgress, Host, Invocation,
-    Observer, PendingWrite, ResponseBody, Store,
+    AbortReason, ClientId, ClusterSettings, Command, Event, Host, Invocation, Observer,
+    PendingWrite, ResponseBody, Store,
 };
 
 use crate::coverage::Coverage;
@@ -23,8 +23,8 @@ use crate::safety::{
 
 /// The checks that run during every event, and their results so far.
 ///
-/// Pass this to each call that creates or advances a [`World`](raftworks_sim::World), and clone it with the
-/// world.
+/// Pass this to each call that creates or advances a [`World`](raftworks_sim::World), and clone it
+/// with the world.
 #[derive(Clone, Debug)]
 pub struct Checks {
     pub(crate) safety: Checker,
@@ -296,7 +296,9 @@ impl Observer for Checks {
     fn on_step_finished(&mut self, server: ServerId, hosts: &[Host], settings: &ClusterSettings) {
         let host = &hosts[host_index(server)];
         let node = host.node().core();
-        let followers = node.followers().map(observed_progress);
+        let followers = node
+            .followers()
+            .map(|progress| ObservedProgress::from(&progress));
         self.safety.observe(
             server,
             observed_state(host),
@@ -385,16 +387,6 @@ fn observed_state(host: &Host) -> ObservedState {
         applied: node.last_applied(),
         last: node.log().last().index,
         configuration: node.configuration_index(),
-    }
-}
-
-#[inline]
-fn observed_progress(progress: FollowerProgress) -> ObservedProgress {
-    ObservedProgress {
-        id: progress.id,
-        match_index: progress.match_index,
-        next_index: progress.next_index,
-        regressed: progress.mode == Mode::Regressed,
     }
 }
 

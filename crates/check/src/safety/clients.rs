@@ -99,7 +99,9 @@ impl Checker {
         if let Some(record) = self.responses.history.get(number) {
             self.suspicions.mark_suspect(record.invocation.key().into());
         }
-        if let Some(detail) = mismatch.and_then(|_| self.search_linearization(number, mismatch)) {
+        if mismatch.is_some()
+            && let Some(detail) = self.search_linearization(number, mismatch)
+        {
             self.results
                 .record_failure(Property::Linearizability, detail);
         }
@@ -113,23 +115,15 @@ impl Checker {
             return;
         }
         if errors.guarantee == Guarantee::Command {
-            let mut check = |property, mismatch: Option<ViolationDetail>| match mismatch {
-                None => self.results.record_passes(property, 1),
-                Some(detail) => self.results.record_failure(property, detail),
-            };
-            check(Property::ExactlyOnce, errors.effect);
-            check(Property::RealTimeOrder, errors.order);
+            self.results.record(Property::ExactlyOnce, errors.effect);
+            self.results.record(Property::RealTimeOrder, errors.order);
         }
         if errors.state.is_none() && self.suspicions.suspect_keys.is_empty() {
             self.results.record_passes(Property::Linearizability, 1);
             return;
         }
-        match self.search_linearization(number, errors.state) {
-            None => self.results.record_passes(Property::Linearizability, 1),
-            Some(detail) => self
-                .results
-                .record_failure(Property::Linearizability, detail),
-        }
+        let violation = self.search_linearization(number, errors.state);
+        self.results.record(Property::Linearizability, violation);
     }
 
     /// Searches for a linearization if this response contradicts the log, or if its key is due for
@@ -141,7 +135,8 @@ impl Checker {
         mismatch: Option<ViolationDetail>,
     ) -> Option<ViolationDetail> {
         let record = self.responses.history.get(number)?;
-        let (client, sequence) = (record.client, record.invocation.sequence());
+        let client = record.client;
+        let sequence = record.invocation.sequence();
         let key: Arc<str> = record.invocation.key().into();
         let due = self.suspicions.is_due(&key);
         if mismatch.is_none() && !due {
@@ -167,7 +162,11 @@ impl Checker {
             detail,
             analysis,
         });
-        (result != LinearizabilityResult::Linearizable).then_some(detail)
+        // An order other than the log's explains the response.
+        if result == LinearizabilityResult::Linearizable {
+            return None;
+        }
+        Some(detail)
     }
 
     /// Returns the history of client operations.

@@ -1,28 +1,38 @@
-//! Checks the invariants on external nodes, as far as their reports allow.
+//! Translates the reports of external nodes into calls of the rules that also check the core.
 //!
-//! The checks for the core are stricter than Raft, and assume that a configuration takes effect
-//! when it is appended. These checks accept any safe design:
+//! A rule that applies to both belongs in the file for its subject, such as `logs.rs`. This file
+//! holds only what exists for external nodes alone.
 //!
-//! - An entry enters the ghost log when a server *reports* it as committed. That report must be
-//!   justified by a quorum of the membership that the server reports before or after the step.
+//! **Exemptions.** The core is stricter than Raft, while any safe design must pass here:
+//!
 //! - A commit index or match index that decreases causes only a warning. So does a next index that
-//!   falls below the match index.
+//!   is not above the match index.
 //! - Only the messages that make a promise need durable state: a granted vote, an acknowledgement,
-//!   and a leader's requests. The promises are checked again after a restart.
+//!   and a leader's requests.
+//! - A change of the learners follows no rule, and joint consensus follows fewer.
+//!
+//! **Rules that make up for what the checker cannot see:**
+//!
+//! - A change of membership need not take effect on append, so disk writes do not tell when an
+//!   entry is committed. It enters the ghost log when a node *reports* it as committed, which a
+//!   quorum of the membership that the node reports before or after the step must justify.
+//! - A node's records on disk are opaque, so its promises are checked again after a restart.
+//! - Messages may be undescribed, so a match index is compared with the follower's disk, not with
+//!   its acknowledgements.
+//! - A node reports its log and its applied entries separately, so the two are compared.
+//! - Snapshots are opaque, so only their last index and term are checked.
 
-use raftworks_core::{
-    Configuration, Entry, HardState, Index, Payload, Position, Role, ServerId, Term,
-};
+use raftworks_core::{Entry, Index, Payload, Position, Role, ServerId, Term};
 use raftworks_sim::external::{Capabilities, MembershipModel, MessageInfo};
 use raftworks_sim::host::ExternalNode;
 use raftworks_sim::{Command, PendingWrite};
 
 use super::hashed_log::{HashedEntry, HashedLog};
 use super::quorum::{QuorumConfig, ServerSet, server_bit};
-use super::server_record::{ObservedState, ReceivedVotes};
+use super::server_record::{ObservedState, ReceivedVotes, VoteRequest};
+use super::server_state::report_progress;
 use super::violation::{ConfigurationRule, SnapshotFault, ViolationDetail};
-use super::{ApplySummary, Checker, Property, server_slot};
-use crate::safety::Requirement;
+use super::{ApplySummary, Checker, Property, Requirement, Severity, server_slot};
 
 /// The number of a node's past terms whose acknowledgements can still be verified.
 const PAST_TERMS: usize = 16;
@@ -30,8 +40,10 @@ const PAST_TERMS: usize = 16;
 /// The checker's record of an external node, in addition to its `ServerRecord`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExternalRecord {
-    /// The node's quorums after the last finished step and in its latest report.
-    quorums: [Option<QuorumConfig>; 2],
+    /// The node's quorums after the last finished step.
+    finished_quorums: Option<QuorumConfig>,
+    /// The node's quorums in its latest report.
+    reported_quorums: Option<QuorumConfig>,
     /// The node's state after the last finished step.
     finished: ObservedState,
     /// Whether the current step has reported anything.
@@ -40,8 +52,6 @@ pub(super) struct ExternalRecord {
     highest_commit: Index,
     /// The last entry of the node's snapshot.
     snapshot: Position,
-    /// The match index of each follower in the latest report.
-    matched: Vec<(ServerId, Index)>,
     /// The latest vote request from each candidate.
     vote_requests: Vec<VoteRequest>,
     /// Whether the node has ever reported a vote. Some libraries do not reveal it.
@@ -58,19 +68,30 @@ pub(super) struct ExternalRecord {
     appended: Vec<(Term, QuorumConfig, QuorumConfig)>,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct VoteRequest {
-    candidate: ServerId,
-    term: Term,
-    theirs: Position,
-    /// The end of the voter's log when the request arrived.
-    own: Position,
-}
+impl ExternalRecord {
+    /// Returns the quorums that the node may have used in the current step, oldest first.
+    fn quorums(&self) -> impl DoubleEndedIterator<Item = QuorumConfig> + use<> {
+        self.finished_quorums
+            .into_iter()
+            .chain(self.reported_quorums)
+    }
 
-impl VoteRequest {
-    /// Returns whether the candidate's log is at least as up to date as the voter's (§5.4.1).
-    fn is_up_to_date(&self) -> bool {
-        (self.theirs.term, self.theirs.index) >= (self.own.term, self.own.index)
+    /// Keeps `request`, unless an earlier one from the same candidate takes precedence.
+    fn add_vote_request(&mut self, request: VoteRequest) {
+        let mut requests = self.vote_requests.iter_mut();
+        let Some(earlier) = requests.find(|other| other.candidate == request.candidate) else {
+            self.vote_requests.push(request);
+            return;
+        };
+        if earlier.term > request.term {
+            return;
+        }
+        // A repeated request may be granted without a new comparison. It may also pass one that
+        // the first copy failed, because the voter's log has changed.
+        if earlier.term == request.term && earlier.is_up_to_date() {
+            return;
+        }
+        *earlier = request;
     }
 }
 
@@ -79,8 +100,17 @@ impl VoteRequest {
 struct Promises {
     term: Term,
     vote: Option<(Term, ServerId)>,
-    /// The latest acknowledgement: its leader, term, index and entry.
-    ack: Option<(ServerId, Term, Index, HashedEntry)>,
+    /// The acknowledgement with the highest term and index.
+    ack: Option<Acknowledgement>,
+}
+
+/// A node's claim to `leader` that it has persisted `entry` at `index`.
+#[derive(Clone, Copy, Debug)]
+struct Acknowledgement {
+    leader: ServerId,
+    term: Term,
+    index: Index,
+    entry: HashedEntry,
 }
 
 /// Starts, stops and disk writes.
@@ -121,7 +151,36 @@ impl Checker {
     /// With `is_bootstrap`, the disk was empty. The state is then the library's way to start a
     /// cluster, so its commit index is accepted without a check.
     pub(crate) fn on_external_start(&mut self, node: &ExternalNode, is_bootstrap: bool) {
-        let (server, base) = (node.config.id, node.log.base());
+        let server = node.config.id;
+        self.load_recovered_log(node, is_bootstrap);
+        if is_bootstrap && self.reports_log() {
+            self.extend_committed(server, node.commit, node.term);
+        }
+        if !self.faults.data_lost {
+            self.check_promises_kept(node);
+        }
+        let record = self.record_mut(server);
+        record.durable = record.memory.clone();
+        record.hard_state = node.hard_state();
+        record.observed = ObservedState {
+            term: node.term,
+            ..ObservedState::default()
+        };
+        let old = std::mem::take(&mut *record.external);
+        record.external.finished = record.observed;
+        record.external.snapshot = node.log.base();
+        record.external.reports_votes = old.reports_votes;
+        record.external.promises = old.promises;
+        // The disk may hold the results of a step that the crash interrupted. That step committed
+        // its entries under the membership from before.
+        if !is_bootstrap {
+            record.external.finished_quorums = old.finished_quorums;
+        }
+    }
+
+    fn load_recovered_log(&mut self, node: &ExternalNode, is_bootstrap: bool) {
+        let server = node.config.id;
+        let base = node.log.base();
         if is_bootstrap {
             self.record_mut(server).wipe();
             self.fill_log(server, base);
@@ -136,45 +195,16 @@ impl Checker {
         for entry in node.log.suffix(Index::ZERO) {
             self.append(server, entry);
         }
-        if is_bootstrap && self.reports_log() {
-            self.extend_committed(server, node.commit, node.term);
-        }
-        if !self.faults.data_lost {
-            self.check_promises_kept(node);
-        }
-        let record = self.record_mut(server);
-        record.durable = record.memory.clone();
-        record.hard_state = node.hard_state();
-        record.observed = ObservedState {
-            term: node.term,
-            ..ObservedState::default()
-        };
-        *record.external = ExternalRecord {
-            // The disk may hold the results of a step that the crash interrupted. That step
-            // committed its entries under the membership from before.
-            quorums: [record.external.quorums[0].filter(|_| !is_bootstrap), None],
-            finished: record.observed,
-            snapshot: base,
-            reports_votes: record.external.reports_votes,
-            promises: record.external.promises,
-            ..ExternalRecord::default()
-        };
     }
 
+    /// Checks that a restarted node still has the term, vote and entries that it promised.
     fn check_promises_kept(&mut self, node: &ExternalNode) {
-        let (server, term) = (node.config.id, node.term);
+        let server = node.config.id;
+        let promises = self.record(server).external.promises;
+        self.check_term_monotonic(server, promises.term, node.term);
         let record = &self.servers[server_slot(server)];
-        let promises = record.external.promises;
-        let before = promises.term;
-        self.results
-            .check(Property::TermMonotonicity, term >= before, || {
-                ViolationDetail::TermWrong {
-                    server,
-                    term,
-                    before,
-                }
-            });
-        if let Some((_, candidate)) = promises.vote.filter(|(voted_in, _)| *voted_in == term)
+        if let Some((term, candidate)) = promises.vote
+            && term == node.term
             && record.external.reports_votes
         {
             // Some libraries replace their vote with the leader once they know it.
@@ -189,16 +219,16 @@ impl Checker {
             });
         }
         // Only the leader of a later term may have replaced the acknowledged entries.
-        if let Some((leader, term, claimed, entry)) = promises.ack
-            && record.observed.term == term
+        if let Some(ack) = promises.ack
+            && record.observed.term == ack.term
         {
-            let is_kept = record.memory.get(claimed) == Some(entry);
+            let is_kept = record.memory.get(ack.index) == Some(ack.entry);
             self.results.check(Property::AckTruthful, is_kept, || {
                 ViolationDetail::FalseAck {
                     server,
-                    leader,
-                    term,
-                    claimed,
+                    leader: ack.leader,
+                    term: ack.term,
+                    claimed: ack.index,
                 }
             });
         }
@@ -206,13 +236,13 @@ impl Checker {
 
     /// Records that the state in `write` is durable.
     pub(crate) fn on_external_write(&mut self, server: ServerId, write: &PendingWrite) {
-        let prefix = write.installed().map(|snapshot| snapshot.last);
-        let prefix = prefix.map(|last| self.prefix_up_to(server, last));
+        if let Some(snapshot) = write.installed() {
+            let prefix = self.prefix_up_to(server, snapshot.last);
+            self.record_mut(server).durable =
+                prefix.unwrap_or_else(|| placeholder_log(snapshot.last));
+        }
         let record = &mut self.servers[server_slot(server)];
         record.hard_state = write.hard_state.unwrap_or(record.hard_state);
-        if let Some(prefix) = prefix {
-            record.durable = prefix.unwrap_or_else(|placeholder| placeholder);
-        }
         let Some(log) = write.log else { return };
         record.durable.truncate_from(log.first);
         for entry in &write.entries {
@@ -226,49 +256,47 @@ impl Checker {
 impl Checker {
     /// Checks a node's latest report. Its log has changed from index `first` on.
     pub(crate) fn on_external_report(&mut self, node: &ExternalNode, first: Option<Index>) {
-        let (server, term) = (node.config.id, node.term);
-        let record = &mut self.servers[server_slot(server)];
+        let server = node.config.id;
+        let record = self.record_mut(server);
         let before = record.observed;
-        let quorums = QuorumConfig::new(Index::ZERO, &node.configuration);
-        record.external.quorums[1] = Some(quorums);
+        record.external.reported_quorums =
+            Some(QuorumConfig::new(Index::ZERO, &node.configuration));
         record.external.has_reported = true;
         record.external.reports_votes |= node.voted_for.is_some();
-        if term > before.term {
+        if node.term > before.term {
             let past_logs = &mut record.external.past_logs;
             past_logs.drain(..past_logs.len().saturating_sub(PAST_TERMS - 1));
             past_logs.push((before.term, record.memory.clone()));
         }
-        self.results
-            .check(Property::TermMonotonicity, term >= before.term, || {
-                ViolationDetail::TermWrong {
-                    server,
-                    term,
-                    before: before.term,
-                }
-            });
-        let is_leader = node.role == Role::Leader;
-        let was_leader = (before.role, before.term) == (Role::Leader, term);
+        self.check_term_monotonic(server, before.term, node.term);
         let base = node.log.base();
         if self.reports_log() && base != self.record(server).external.snapshot {
             self.check_snapshot_base(server, base, false);
         }
+        let was_leader = before.role == Role::Leader && before.term == node.term;
+        self.replay_log_change(node, first, was_leader);
+        let record = self.record_mut(server);
+        record.observed.term = node.term;
+        record.observed.role = node.role;
+        record.external.snapshot = base;
+        self.accept_justified_commit(node);
+    }
+
+    /// Records the change to a node's log from `first` on, and any election that it has won.
+    fn replay_log_change(&mut self, node: &ExternalNode, first: Option<Index>, was_leader: bool) {
+        let changed = first.into_iter().flat_map(|first| node.log.suffix(first));
+        let entries: Vec<_> = changed.cloned().collect();
+        let is_leader = node.role == Role::Leader;
         // A leader wins with the log that it has before it appends its first entry.
         if is_leader && !was_leader {
-            let old = first.into_iter().flat_map(|first| node.log.suffix(first));
-            let old: Vec<_> = old.take_while(|entry| entry.term < term).cloned().collect();
-            self.replace_suffix(node, first, &old, false);
-            self.on_external_elected(server, term);
+            let old = entries
+                .iter()
+                .take_while(|entry| entry.term < node.term)
+                .count();
+            self.replace_suffix(node, first, &entries[..old], false);
+            self.on_external_elected(node.config.id, node.term);
         }
-        let entries = first.into_iter().flat_map(|first| node.log.suffix(first));
-        let entries: Vec<_> = entries.cloned().collect();
         self.replace_suffix(node, first, &entries, is_leader);
-        let record = self.record_mut(server);
-        (record.observed.term, record.observed.role) = (term, node.role);
-        record.external.snapshot = base;
-        if !was_leader {
-            record.external.matched.clear();
-        }
-        self.accept_justified_commit(node);
     }
 
     fn replace_suffix(
@@ -290,16 +318,8 @@ impl Checker {
             self.record_vote(leader, term, leader);
             let record = &self.servers[server_slot(leader)];
             let votes = record.received_votes.in_term(term) | server_bit(leader);
-            let possible = votes | record.external.possible_votes.in_term(term);
-            let mut quorums = record.external.quorums.iter().flatten();
-            let elected = quorums.any(|quorums| quorums.is_election_quorum(possible));
-            self.results.check(Property::LeadershipQuorum, elected, || {
-                ViolationDetail::LeadsWithoutQuorum {
-                    leader,
-                    term,
-                    votes,
-                }
-            });
+            let possible = record.external.possible_votes.in_term(term);
+            self.check_election_quorum(leader, term, votes, possible, record.external.quorums());
         }
         self.record_election(leader, term);
     }
@@ -313,9 +333,7 @@ impl Checker {
         if !std::mem::take(&mut record.external.has_reported) && node.applied == before.applied {
             return;
         }
-        let commit = Index(node.status.commit_index).max(node.log.base().index);
-        record.external.highest_commit = record.external.highest_commit.max(commit);
-        self.check_external_indexes(node, before.commit, commit);
+        self.check_external_indexes(node, before.commit);
         if self.reports_log() {
             if node.commit > before.commit {
                 self.check_external_commit(node);
@@ -324,93 +342,60 @@ impl Checker {
             self.check_external_configuration(node);
         }
         let record = self.record_mut(server);
-        (record.observed.commit, record.observed.applied) = (node.commit, node.applied);
+        record.observed.commit = node.commit;
+        record.observed.applied = node.applied;
         record.external.finished = record.observed;
-        record.external.quorums[0] = record.external.quorums[1];
+        record.external.finished_quorums = record.external.reported_quorums;
     }
 
-    fn check_external_indexes(&mut self, node: &ExternalNode, from: Index, commit: Index) {
-        let (server, applied) = (node.config.id, node.applied);
+    fn check_external_indexes(&mut self, node: &ExternalNode, previous_commit: Index) {
+        let server = node.config.id;
+        let commit = Index(node.status.commit_index).max(node.log.base().index);
         let last = if self.reports_log() {
             node.log.last().index
         } else {
             commit.max(Index(node.status.last_index))
         };
-        let highest = self.record(server).external.highest_commit;
-        let ordered = applied <= highest && commit <= last;
-        self.results.check(Property::IndexOrder, ordered, || {
-            ViolationDetail::IndicesOutOfOrder {
-                server,
-                applied,
-                commit,
-                last,
-            }
-        });
-        if commit < from {
-            let detail = ViolationDetail::IndexDecreased {
-                server,
-                from,
-                to: commit,
-            };
-            self.results.warn(Property::IndexOrder, detail);
-        }
+        let external = &mut self.record_mut(server).external;
+        let highest_commit = external.highest_commit.max(commit);
+        external.highest_commit = highest_commit;
+        self.check_index_order(server, node.applied, commit, highest_commit, last);
+        self.check_index_monotonic(Severity::Warning, server, previous_commit, commit);
     }
 
     fn check_external_progress(&mut self, node: &ExternalNode) {
         let leader = node.config.id;
-        let mut matched = std::mem::take(&mut self.record_mut(leader).external.matched);
+        let last = node.log.last().index;
+        self.record_mut(leader).leadership.begin_pass();
         for progress in &node.followers {
-            let (follower, match_index) = (progress.id, progress.match_index);
-            let from = matched.iter().find(|(id, _)| *id == follower);
-            let from = from.map_or(Index::ZERO, |(_, index)| *index);
-            if match_index > from {
-                let entry = self.record(leader).memory.get(match_index);
-                let stored = entry.is_some_and(|it| self.has_stored(follower, match_index, it));
-                self.results.check(Property::MatchTruthful, stored, || {
-                    ViolationDetail::MatchNotStored {
-                        leader,
-                        follower,
-                        match_index,
-                    }
-                });
-            } else if match_index < from {
-                let to = match_index;
-                let detail = ViolationDetail::MatchDecreased {
-                    leader,
-                    follower,
-                    from,
-                    to,
-                };
-                self.results.warn(Property::MatchTruthful, detail);
+            let leadership = &mut self.record_mut(leader).leadership;
+            // Only a next index that is too low is reported, because it causes needless resends.
+            let Some(check) = leadership.check_progress(progress.into(), Index(u64::MAX)) else {
+                continue;
+            };
+            if progress.match_index > check.previous_match_index {
+                self.check_match_stored(leader, progress.id, progress.match_index);
             }
+            report_progress(&mut self.results, Severity::Warning, leader, last, check);
         }
-        self.check_next_indexes(node);
-        matched.clear();
-        matched.extend(node.followers.iter().map(|it| (it.id, it.match_index)));
-        self.record_mut(leader).external.matched = matched;
     }
 
-    /// Warns about a next index that makes the leader resend entries that a follower has.
-    fn check_next_indexes(&mut self, node: &ExternalNode) {
-        for progress in node
-            .followers
-            .iter()
-            .filter(|it| it.next_index <= it.match_index)
-        {
-            let detail = ViolationDetail::NextOutOfRange {
-                leader: node.config.id,
-                follower: progress.id,
-                next_index: progress.next_index,
-                match_index: progress.match_index,
-                last: node.log.last().index,
-            };
-            self.results.warn(Property::MatchTruthful, detail);
-        }
+    /// Checks that `follower` has stored the leader's entry at `match_index`.
+    fn check_match_stored(&mut self, leader: ServerId, follower: ServerId, match_index: Index) {
+        let entry = self.record(leader).memory.get(match_index);
+        let stored = entry.is_some_and(|entry| self.has_stored(follower, match_index, entry));
+        self.results.check(Property::MatchTruthful, stored, || {
+            ViolationDetail::MatchNotStored {
+                leader,
+                follower,
+                match_index,
+            }
+        });
     }
 
     fn reports_log(&self) -> bool {
         self.external
-            .is_some_and(|it| it.reports_status && it.reports_log)
+            .is_some_and(|capabilities| capabilities.reports_status && capabilities.reports_log)
     }
 }
 
@@ -419,32 +404,27 @@ impl Checker {
     /// Adds as much of a node's committed log to the ghost log as is justified already. Its
     /// messages can tell others about it before the step is finished.
     fn accept_justified_commit(&mut self, node: &ExternalNode) {
-        if self.reports_log() {
-            let mut new = (self.committed.last().0 + 1..=node.commit.0)
-                .rev()
-                .map(Index);
-            if let Some(index) = new.find(|&index| self.has_commit_quorum(node, index)) {
-                self.extend_committed(node.config.id, index, node.term);
-            }
+        if !self.reports_log() {
+            return;
+        }
+        let new = self.committed.last().next().0..=node.commit.0;
+        let mut newest_first = new.rev().map(Index);
+        if let Some(index) = newest_first.find(|&index| self.has_commit_quorum(node, index)) {
+            self.extend_committed(node.config.id, index, node.term);
         }
     }
 
     fn check_external_commit(&mut self, node: &ExternalNode) {
-        let (server, commit) = (node.config.id, node.commit);
-        let is_known = self
-            .committed
-            .log()
-            .agrees_with(&self.record(server).memory, commit);
-        let justified = is_known || self.has_commit_quorum(node, commit);
-        let (committed, position) = (self.committed.last(), self.violations().len());
-        self.results
-            .check(Property::CommitJustified, justified, || {
-                ViolationDetail::CommitUnjustified {
-                    server,
-                    commit,
-                    committed,
-                }
-            });
+        let server = node.config.id;
+        let commit = node.commit;
+        let is_known = self.is_committed_up_to(server, commit);
+        let position = self.violations().len();
+        if !is_known && self.has_commit_quorum(node, commit) {
+            // This report is what commits the entries, so the ghost log cannot have them yet.
+            self.results.record_passes(Property::CommitJustified, 1);
+        } else {
+            self.check_commit(server, commit);
+        }
         if self.violations().len() > position {
             let cause = self.unjustified_commit_cause(node);
             self.causes.push((position, cause));
@@ -457,19 +437,23 @@ impl Checker {
 
     /// Explains why the node's commit index is not justified.
     fn unjustified_commit_cause(&self, node: &ExternalNode) -> String {
-        let (server, commit) = (node.config.id, node.commit);
+        let server = node.config.id;
+        let commit = node.commit;
         let record = self.record(server);
         let Some(entry) = record.memory.get(commit) else {
             return format!("The log of server {server} has no entry {commit}.");
         };
         let shared = commit.min(self.committed.last());
-        if !self.committed.log().agrees_with(&record.memory, shared) {
+        if !self.is_committed_up_to(server, shared) {
             return format!("Entry {shared} of server {server} conflicts with the committed log.");
         }
         let holders = self.holders(commit, entry);
         let stored = format!("Entry {commit} has been stored by {}", list(holders));
-        let quorums = || record.external.quorums.iter().flatten();
-        if quorums().any(|it| it.is_commit_quorum(holders)) {
+        if record
+            .external
+            .quorums()
+            .any(|quorums| quorums.is_commit_quorum(holders))
+        {
             return format!(
                 "{stored}, which is a quorum. But it is from term {}, and server {server} is in \
                  term {}. A leader may count replicas only for entries from its own term (§5.4.2, \
@@ -477,9 +461,9 @@ impl Checker {
                 entry.term, node.term
             );
         }
-        let needed = match quorums().next_back() {
-            Some(it) if !it.is_joint() && it.voters() != 0 => list(it.voters()),
-            Some(it) if it.is_joint() => "both the old and the new voters".to_owned(),
+        let needed = match record.external.quorums().next_back() {
+            Some(quorums) if quorums.is_joint() => "both the old and the new voters".to_owned(),
+            Some(quorums) if quorums.voters() != 0 => list(quorums.voters()),
             _ => "the voters".to_owned(),
         };
         format!("{stored}, but a quorum is a majority of {needed}.")
@@ -494,8 +478,9 @@ impl Checker {
         };
         let holders = self.holders(index, entry);
         let is_own_term = [node.term, record.external.finished.term].contains(&entry.term);
-        record.external.quorums.iter().flatten().any(|quorums| {
-            quorums.is_commit_quorum(holders) && (is_own_term || quorums.voters() & !holders == 0)
+        record.external.quorums().any(|quorums| {
+            let is_on_all_voters = quorums.voters() & !holders == 0;
+            quorums.is_commit_quorum(holders) && (is_own_term || is_on_all_voters)
         })
     }
 
@@ -524,61 +509,44 @@ impl Checker {
     /// Checks that a new snapshot ends with an entry of the node's log or with a committed one. In
     /// the second case, the snapshot replaces the log.
     fn check_snapshot_base(&mut self, server: ServerId, last: Position, is_recovered: bool) {
-        let prefix = self.prefix_up_to(server, last);
-        self.results
-            .check(Property::SnapshotConsistency, prefix.is_ok(), || {
-                let fault = SnapshotFault::LastEntry;
-                ViolationDetail::SnapshotWrong {
-                    server,
-                    last,
-                    fault,
-                }
-            });
-        let prefix = prefix.unwrap_or_else(|placeholder| placeholder);
-        let record = self.record(server);
-        if record.memory.agrees_with(&prefix, last.index) {
+        let prefix = if let Some(prefix) = self.prefix_up_to(server, last) {
+            self.check_snapshot(server, last, None);
+            prefix
+        } else {
+            self.check_snapshot(server, last, Some(SnapshotFault::LastEntry));
+            placeholder_log(last)
+        };
+        if self.record(server).memory.agrees_with(&prefix, last.index) {
             return;
         }
-        let mut indexes = (1..=record.memory.len()).map(Index);
-        let conflict = indexes.find(|&index| !record.memory.agrees_with(&prefix, index));
-        if let Some(first) = conflict.filter(|_| !is_recovered) {
-            self.truncate_log(server, last.term, first);
+        if !is_recovered {
+            self.truncate_conflicts(server, last.term, &prefix);
         }
         let quorums = *self.committed.configuration_at(last.index);
-        let record = self.record_mut(server);
-        record.memory = prefix;
-        record.configurations.reset(quorums);
+        self.record_mut(server).replace_log(prefix, quorums);
     }
 
-    /// Returns the log that a snapshot ending at `last` covers, or a placeholder of the same length
-    /// if neither the server nor the committed log has that entry.
-    fn prefix_up_to(&self, server: ServerId, last: Position) -> Result<HashedLog, HashedLog> {
-        let has_last =
-            |log: &&HashedLog| log.get(last.index).is_some_and(|it| it.term == last.term);
+    /// Returns the log that a snapshot ending at `last` covers, or `None` if neither the server nor
+    /// the committed log has that entry.
+    fn prefix_up_to(&self, server: ServerId, last: Position) -> Option<HashedLog> {
         let known = [self.committed.log(), &self.record(server).memory];
-        let mut log = known.into_iter().find(has_last).cloned().ok_or_else(|| {
-            let mut log = HashedLog::default();
-            for _ in 0..last.index.0 {
-                log.append_hashed(last.term, 0);
-            }
-            log
-        })?;
-        log.truncate_from(last.index.next());
-        Ok(log)
+        let mut prefix = known
+            .into_iter()
+            .find(|log| log.has_position(last))?
+            .clone();
+        prefix.truncate_from(last.index.next());
+        Some(prefix)
     }
 
     /// Appends no-op entries up to `last`, for the snapshot that a cluster starts from.
     fn fill_log(&mut self, server: ServerId, last: Position) {
         for index in (1..=last.index.0).map(Index) {
-            let (term, payload) = (last.term, Payload::Noop);
-            self.append(
-                server,
-                &Entry {
-                    index,
-                    term,
-                    payload,
-                },
-            );
+            let entry = Entry {
+                index,
+                term: last.term,
+                payload: Payload::Noop,
+            };
+            self.append(server, &entry);
         }
     }
 
@@ -590,7 +558,8 @@ impl Checker {
         effect: ApplySummary,
         digest: u64,
     ) {
-        let (server, index) = (node.config.id, entry.index);
+        let server = node.config.id;
+        let index = entry.index;
         if let Some(logged) = node.log.get(index) {
             let is_same = logged.command() == entry.command();
             self.results
@@ -609,53 +578,34 @@ impl Checker {
         previous: Index,
         index: Index,
     ) {
-        let server = node.config.id;
-        self.record_mut(server).applied = index;
-        let fault = if index < previous {
-            Some(SnapshotFault::LowersIndices)
-        } else {
-            (index.0 > self.applied.len() as u64).then_some(SnapshotFault::State)
-        };
         let entry = self.committed.log().get(index);
         let term = entry.map_or(node.log.base().term, |entry| entry.term);
-        self.results
-            .check(Property::SnapshotConsistency, fault.is_none(), || {
-                let (last, fault) = (
-                    Position { term, index },
-                    fault.unwrap_or(SnapshotFault::State),
-                );
-                ViolationDetail::SnapshotWrong {
-                    server,
-                    last,
-                    fault,
-                }
-            });
+        let was_applied = index.0 <= self.applied.len() as u64;
+        let fault = if was_applied {
+            None
+        } else {
+            Some(SnapshotFault::State)
+        };
+        self.check_restore(node.config.id, previous, Position { term, index }, fault);
     }
 }
 
 /// Membership changes that take effect on append.
 impl Checker {
-    /// Checks a configuration entry that `leader` has just appended.
-    ///
-    /// Joint consensus is safe without an entry from the leader's own term, and a change to the
-    /// learners is always safe.
+    /// Records a change that `leader` has just appended, to check it at the end of the step.
     pub(super) fn on_external_configuration(
         &mut self,
         leader: ServerId,
         term: Term,
-        index: Index,
-        configuration: &Configuration,
+        before: QuorumConfig,
+        next: QuorumConfig,
     ) {
-        let record = self.record(leader);
-        let next = QuorumConfig::new(index, configuration);
-        let before = *record.configurations.at(index.previous());
+        // A change to the learners is always safe, and the first voters have no predecessors.
         if !self.appends_configurations() || next.has_same_voters(&before) || before.voters() == 0 {
             return;
         }
-        self.record_mut(leader)
-            .external
-            .appended
-            .push((term, before, next));
+        let external = &mut self.record_mut(leader).external;
+        external.appended.push((term, before, next));
     }
 
     /// Checks the configurations that a node has appended in this step, now that its commit index
@@ -666,74 +616,42 @@ impl Checker {
         }
         let server = node.config.id;
         for (term, before, next) in std::mem::take(&mut self.record_mut(server).external.appended) {
-            let rule = self.broken_change_rule(server, term, &before, &next);
-            self.check_configuration_rule(server, next.index, rule);
-            self.check_overlap(server, &next);
+            let broken = self.broken_external_change_rule(server, term, &before, &next);
+            self.check_change(server, &next, broken);
         }
         let record = self.record(server);
-        let latest = *record.configurations.latest();
-        if let Some(in_use) = record.external.quorums[1].filter(|_| latest.index > Index::ZERO) {
-            let rule = ConfigurationRule::EffectiveOnAppend;
-            let rule = (!in_use.has_same_voters(&latest)).then_some(rule);
-            self.check_configuration_rule(server, latest.index, rule);
+        if let Some(in_use) = record.external.reported_quorums
+            && record.configurations.latest().index > Index::ZERO
+        {
+            self.check_uses_latest_configuration(server, |latest| in_use.has_same_voters(latest));
         }
     }
 
-    fn broken_change_rule(
+    /// Exempts joint consensus from the rules that it does not need, and applies the others.
+    fn broken_external_change_rule(
         &self,
         leader: ServerId,
         term: Term,
         before: &QuorumConfig,
         next: &QuorumConfig,
     ) -> Option<ConfigurationRule> {
-        let (committed, log) = (self.committed.log(), &self.record(leader).memory);
-        let own_term_committed = self
-            .elections
-            .find(term)
-            .is_none_or(|election| committed.agrees_with(log, Index(election.log.len()).next()));
         // A joint configuration needs a quorum of its predecessor, so it need not wait for that.
         if next.is_joint() && next.may_follow(before) {
-            None
-        } else if !committed.agrees_with(log, before.index) {
-            let is_joint = before.is_joint();
-            Some(if is_joint {
-                ConfigurationRule::JointCommitted
-            } else {
-                ConfigurationRule::OneAtATime
-            })
-        } else if before.is_joint() || next.is_joint() {
-            next.has_overlap_hazard(before)
-                .then_some(ConfigurationRule::OneVoter)
-        } else if !own_term_committed {
-            Some(ConfigurationRule::OwnTermFirst)
-        } else {
-            (!next.may_follow(before)).then_some(ConfigurationRule::OneVoter)
+            return None;
         }
-    }
-
-    fn check_configuration_rule(
-        &mut self,
-        server: ServerId,
-        index: Index,
-        broken: Option<ConfigurationRule>,
-    ) {
-        match broken {
-            None => self.results.record_passes(Property::ConfigurationRules, 1),
-            Some(rule) => {
-                let detail = ViolationDetail::ConfigurationBreaksRule {
-                    server,
-                    index,
-                    rule,
-                };
-                self.results
-                    .record_failure(Property::ConfigurationRules, detail);
+        // Joint consensus is safe without an entry from the leader's term, if the quorums overlap.
+        if (before.is_joint() || next.is_joint()) && self.is_committed_up_to(leader, before.index) {
+            if next.has_overlap_hazard(before) {
+                return Some(ConfigurationRule::OneVoter);
             }
+            return None;
         }
+        self.broken_change_rule(leader, term, before, next)
     }
 
     fn appends_configurations(&self) -> bool {
         self.external
-            .is_some_and(|it| it.membership == MembershipModel::OnAppend)
+            .is_some_and(|capabilities| capabilities.membership == MembershipModel::OnAppend)
     }
 }
 
@@ -748,23 +666,12 @@ impl Checker {
                 last_log_index,
                 last_log_term,
             } => {
-                let (term, requests) = (Term(term), &mut record.external.vote_requests);
-                // A repeated request may be granted without a new comparison. It may also pass one
-                // that the first copy failed, because the voter's log has changed.
-                let is_settled =
-                    |it: &VoteRequest| it.term > term || (it.term == term && it.is_up_to_date());
-                if !requests
-                    .iter()
-                    .any(|it| it.candidate == from && is_settled(it))
-                {
-                    requests.retain(|request| request.candidate != from);
-                    requests.push(VoteRequest {
-                        candidate: from,
-                        term,
-                        theirs: position(last_log_index, last_log_term),
-                        own: record.memory.last(),
-                    });
-                }
+                record.external.add_vote_request(VoteRequest {
+                    candidate: from,
+                    term: Term(term),
+                    theirs: position(last_log_index, last_log_term),
+                    own: record.memory.last(),
+                });
             }
             MessageInfo::RequestVoteReply {
                 term,
@@ -783,14 +690,17 @@ impl Checker {
 
     /// Checks a message that a node sends.
     pub(crate) fn on_external_send(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {
-        if !self.external.is_some_and(|it| it.reports_status) {
+        if !self
+            .external
+            .is_some_and(|capabilities| capabilities.reports_status)
+        {
             return;
         }
         self.record_sent_entries(from, info);
         match info {
             // A candidate's own vote binds it once that vote is durable or has elected it.
             MessageInfo::RequestVote { term, .. }
-                if self.record(from).hard_state == vote(Term(term), from) =>
+                if self.record(from).has_durable_vote(Term(term), from) =>
             {
                 self.record_vote(from, Term(term), from);
             }
@@ -806,12 +716,12 @@ impl Checker {
                 prev_log_term,
                 ..
             } => {
-                self.check_term_durable(from, Term(term));
+                self.promise_term(from, Term(term));
                 let previous = position(prev_log_index, prev_log_term);
                 self.check_append_sent(from, Term(term), previous, &[]);
             }
             MessageInfo::Heartbeat { term } | MessageInfo::InstallSnapshot { term, .. } => {
-                self.check_term_durable(from, Term(term));
+                self.promise_term(from, Term(term));
                 self.check_append_sent(from, Term(term), Position::default(), &[]);
             }
             MessageInfo::AppendEntriesReply {
@@ -844,60 +754,51 @@ impl Checker {
         record.external.highest_sent = record.external.highest_sent.max(last);
     }
 
-    fn check_term_durable(&mut self, server: ServerId, term: Term) {
-        let record = self.record_mut(server);
-        let durable = record.hard_state.term;
-        record.external.promises.term = term.max(record.external.promises.term);
-        self.results
-            .check(Property::TermMonotonicity, term <= durable, || {
-                ViolationDetail::TermNotDurable {
-                    server,
-                    term,
-                    durable,
-                }
-            });
+    /// Records that a message relies on `term`, which must therefore be durable.
+    fn promise_term(&mut self, server: ServerId, term: Term) {
+        let promises = &mut self.record_mut(server).external.promises;
+        promises.term = promises.term.max(term);
+        self.check_term_durable(server, term);
     }
 
     fn check_external_vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
-        let record = &mut self.servers[server_slot(voter)];
+        let earlier_vote = self.record(voter).votes.get(term);
         // Another vote for a server that has already won the term cannot elect a second leader.
-        let has_voted_for_other = record.votes.get(term).is_some_and(|it| it != candidate);
+        let has_voted_for_other = earlier_vote.is_some_and(|other| other != candidate);
         if has_voted_for_other && self.elections.leader(term) == Some(candidate) {
             return;
         }
-        let (stored, external) = (record.hard_state, &mut record.external);
-        let durable = stored.term > term
-            || stored == vote(term, candidate)
-            || (stored.term == term && !external.reports_votes);
-        external.promises.term = term.max(external.promises.term);
-        external.promises.vote = external.promises.vote.max(Some((term, candidate)));
-        // If the node hides its vote, a durable term proves too little to count as an evaluation.
-        if external.reports_votes || !durable {
-            self.results.check(Property::VoteDurable, durable, || {
-                ViolationDetail::VoteNotDurable {
-                    voter,
-                    candidate,
-                    term,
-                }
-            });
-        }
-        let mut requests = external.vote_requests.iter();
-        let request = requests.find(|it| (it.candidate, it.term) == (candidate, term));
+        self.promise_vote(voter, term, candidate);
+        let mut requests = self.record(voter).external.vote_requests.iter();
+        let request =
+            requests.find(|request| request.candidate == candidate && request.term == term);
         // A voter with entries from this term already follows the candidate.
-        if let Some(request) = request.filter(|it| it.own.term < term)
-            && record.votes.get(term).is_none()
+        if let Some(&request) = request
+            && request.own.term < term
+            && earlier_vote.is_none()
         {
-            let (theirs, own, up_to_date) = (request.theirs, request.own, request.is_up_to_date());
-            self.results.check(Property::UpToDateVote, up_to_date, || {
-                ViolationDetail::VoteForOutdated {
-                    voter,
-                    candidate,
-                    theirs,
-                    own,
-                }
-            });
+            self.check_vote_up_to_date(voter, request);
         }
         self.record_vote(voter, term, candidate);
+    }
+
+    /// Records that a message grants a vote, which must therefore be durable.
+    fn promise_vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+        let record = self.record_mut(voter);
+        let promises = &mut record.external.promises;
+        promises.term = promises.term.max(term);
+        promises.vote = promises.vote.max(Some((term, candidate)));
+        let durable_term = record.hard_state.term;
+        // If the node hides its vote, a durable term proves too little to count as an evaluation.
+        if !record.external.reports_votes && durable_term >= term {
+            return;
+        }
+        // A node with a later term on its disk can never vote in this one again.
+        if durable_term > term {
+            self.results.record_passes(Property::VoteDurable, 1);
+            return;
+        }
+        self.check_vote_durable(voter, term, candidate);
     }
 
     fn check_external_ack(
@@ -908,11 +809,14 @@ impl Checker {
         claimed: Index,
     ) {
         // A reply to a deposed leader only tells it the new term, whatever else it contains.
-        let is_deposed = self.elections.leader(term).is_some_and(|it| it != leader);
+        let is_deposed = self
+            .elections
+            .leader(term)
+            .is_some_and(|winner| winner != leader);
         if claimed == Index::ZERO || is_deposed || !self.reports_log() {
             return;
         }
-        self.check_term_durable(server, term);
+        self.promise_term(server, term);
         if let Some(entry) = self.superseded_entry(server, leader, term, claimed) {
             self.ghost_entries.add_holder(claimed, entry, server);
             return self.results.record_passes(Property::AckTruthful, 1);
@@ -920,11 +824,14 @@ impl Checker {
         self.check_acknowledgement(server, leader, term, claimed);
         let record = self.record_mut(server);
         let promised = &mut record.external.promises.ack;
-        if promised.is_none_or(|(_, acked_in, index, _)| (term, claimed) > (acked_in, index)) {
-            *promised = record
-                .durable
-                .get(claimed)
-                .map(|entry| (leader, term, claimed, entry));
+        if promised.is_none_or(|ack| (term, claimed) > (ack.term, ack.index)) {
+            let entry = record.durable.get(claimed);
+            *promised = entry.map(|entry| Acknowledgement {
+                leader,
+                term,
+                index: claimed,
+                entry,
+            });
         }
     }
 
@@ -940,10 +847,21 @@ impl Checker {
         term: Term,
         index: Index,
     ) -> Option<HashedEntry> {
-        let record = Some(self.record(server)).filter(|it| it.hard_state.term > term)?;
-        let (_, log) = record.external.past_logs.iter().find(|it| it.0 == term)?;
-        let election = self.elections.won_by(term, leader)?;
-        log.get(index).filter(|&it| election.leader_had(index, it))
+        let record = self.record(server);
+        if record.hard_state.term <= term {
+            return None;
+        }
+        let mut past_logs = record.external.past_logs.iter();
+        let (_, log) = past_logs.find(|(past_term, _)| *past_term == term)?;
+        let entry = log.get(index)?;
+        if !self
+            .elections
+            .won_by(term, leader)?
+            .leader_had(index, entry)
+        {
+            return None;
+        }
+        Some(entry)
     }
 }
 
@@ -960,11 +878,17 @@ fn list(servers: ServerSet) -> String {
 }
 
 fn position(index: u64, term: u64) -> Position {
-    let (index, term) = (Index(index), Term(term));
-    Position { term, index }
+    Position {
+        term: Term(term),
+        index: Index(index),
+    }
 }
 
-fn vote(term: Term, candidate: ServerId) -> HardState {
-    let voted_for = Some(candidate);
-    HardState { term, voted_for }
+/// Returns a log that ends at `last`, to stand in for the unknown entries of a snapshot.
+fn placeholder_log(last: Position) -> HashedLog {
+    let mut log = HashedLog::default();
+    for _ in 0..last.index.0 {
+        log.append_hashed(last.term, 0);
+    }
+    log
 }

@@ -28,8 +28,10 @@ struct ForcedEntry {
 impl ForcedEntries {
     /// Returns the server on which an entry of `log`, up to `last`, was forced.
     pub(super) fn origin_in(&self, log: &HashedLog, last: Index) -> Option<ServerId> {
-        let is_in_log = |it: &&ForcedEntry| it.index <= last && log.get(it.index) == Some(it.entry);
-        self.0.iter().find(is_in_log).map(|forced| forced.server)
+        let mut entries = self.0.iter();
+        let forced = entries
+            .find(|forced| forced.index <= last && log.get(forced.index) == Some(forced.entry))?;
+        Some(forced.server)
     }
 
     /// Returns whether the leader of `term` may have been elected with a forced entry.
@@ -63,10 +65,8 @@ impl Checker {
     /// Reports and discards the committed entries that `log` lacks. Called when an entry that was
     /// forced on `server` is about to be committed as part of `log`.
     pub(super) fn discard_lost_entries(&mut self, server: ServerId, log: &HashedLog) {
-        let committed = self.committed.log();
-        let mut common = (0..=committed.len().min(log.len())).rev().map(Index);
-        let kept = common.find(|&index| committed.agrees_with(log, index));
-        let (kept, last) = (kept.unwrap_or_default(), self.committed.last());
+        let kept = self.committed.log().last_common_index(log);
+        let last = self.committed.last();
         let complete = self
             .results
             .check(Property::LeaderCompleteness, kept == last, || {

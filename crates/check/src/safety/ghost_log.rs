@@ -99,19 +99,16 @@ impl GhostLog {
             }
         }
         // A commit in an older term can be discovered late. Lower the recorded terms to match.
-        let mut offset = last_known.0 as usize;
-        while offset > 0
-            && self
-                .terms
-                .get(offset - 1)
-                .is_some_and(|known| *known > term)
-        {
-            if let Some(known) = self.terms.get_mut(offset - 1) {
+        for offset in (0..last_known.0 as usize).rev() {
+            if self.terms.get(offset).is_none_or(|known| *known <= term) {
+                break;
+            }
+            if let Some(known) = self.terms.get_mut(offset) {
                 *known = term;
                 changed = true;
             }
-            offset -= 1;
         }
+        debug_assert_eq!(self.terms.len() as u64, self.log.len());
         ExtendResult {
             changed,
             conflict: None,
@@ -128,29 +125,14 @@ impl GhostLog {
     /// Returns the index and commit term of the first entry that was committed before `term` and is
     /// missing from `log`.
     pub(super) fn first_missing(&self, log: &HashedLog, term: Term) -> Option<(Index, Term)> {
-        // Commit terms are sorted, so binary search for the last one below `term`.
-        let (mut low, mut high) = (0, self.terms.len());
-        if self.latest_term() < term {
-            low = high;
-        }
-        while low < high {
-            let middle = low + (high - low) / 2;
-            if self
-                .terms
-                .get(middle)
-                .is_some_and(|commit_term| *commit_term < term)
-            {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        if self.log.agrees_with(log, Index(low as u64)) {
+        // Commit terms are sorted, so the entries that were committed before `term` form a prefix.
+        let required = self
+            .terms
+            .partition_point(|&committed_in| committed_in < term);
+        if self.log.agrees_with(log, Index(required as u64)) {
             return None;
         }
-        let lacks = |&index: &Index| !self.log.agrees_with(log, index);
-        let first = (1..=low as u64).map(Index).find(lacks)?;
-        let committed_in = self.terms.get(first.0 as usize - 1)?;
-        Some((first, *committed_in))
+        let first = self.log.last_common_index(log).next();
+        Some((first, self.commit_term_at(first)?))
     }
 }

@@ -69,6 +69,19 @@ impl HashedLog {
         }
     }
 
+    /// Returns the last index up to which both logs are identical.
+    pub(super) fn last_common_index(&self, other: &HashedLog) -> Index {
+        let mut indexes = (1..=self.len().min(other.len())).rev().map(Index);
+        let common = indexes.find(|&index| self.agrees_with(other, index));
+        common.unwrap_or(Index::ZERO)
+    }
+
+    /// Returns whether the log has an entry with this index and term.
+    pub(super) fn has_position(&self, position: Position) -> bool {
+        self.get(position.index)
+            .is_some_and(|entry| entry.term == position.term)
+    }
+
     /// Returns whether the log contains exactly this entry.
     pub(super) fn contains(&self, entry: &Entry<Command>) -> bool {
         let Some(record) = self.get(entry.index) else {
@@ -159,10 +172,13 @@ impl GhostEntries {
 
     /// Returns the servers that persisted the entry while in its term.
     pub(super) fn holders(&self, index: Index, record: HashedEntry) -> ServerSet {
-        let first = self.first.get(index.0 as usize - 1);
-        let others = || self.others.get(&(index, record.term));
-        let ghost = first.filter(|g| g.record == record).or_else(others);
-        ghost.map_or(0, |ghost| ghost.holders)
+        if let Some(ghost) = self.first.get(index.0 as usize - 1)
+            && ghost.record == record
+        {
+            return ghost.holders;
+        }
+        let other = self.others.get(&(index, record.term));
+        other.map_or(0, |ghost| ghost.holders)
     }
 
     /// Records that `server` persisted the entry, and returns the updated set of holders.

@@ -11,7 +11,7 @@ use raftworks_sim::{Command, PendingWrite};
 use super::election_history::WonElection;
 use super::hashed_log::{self, HashedLog};
 use super::property::Property;
-use super::quorum::{QuorumConfig, server_bit};
+use super::quorum::{QuorumConfig, ServerSet, server_bit};
 use super::violation::ViolationDetail;
 use super::{Checker, ObservedState, server_slot};
 
@@ -65,7 +65,7 @@ impl Checker {
         entries: &[Entry<Command>],
     ) {
         self.faults.data_lost = true;
-        self.wipe_disk(server);
+        self.record_mut(server).wipe();
         if let Some(snapshot) = snapshot {
             self.on_snapshot_persisted(server, snapshot);
         }
@@ -82,11 +82,6 @@ impl Checker {
         self.faults.data_lost = true;
         let term = self.record(server).hard_state.term;
         self.truncate_log(server, term, first);
-    }
-
-    /// Records that a server's disk was erased.
-    fn wipe_disk(&mut self, server: ServerId) {
-        self.record_mut(server).wipe();
     }
 }
 
@@ -220,19 +215,19 @@ impl Checker {
         let Some(log) = self.snapshot_prefix(server, snapshot, false) else {
             return;
         };
-        let memory = &self.record(server).memory;
-        let common = memory.len().min(log.len());
-        let agree = (0..=common).rev().map(Index);
-        let mut agree = agree.skip_while(|&index| !memory.agrees_with(&log, index));
-        let first = agree.next().unwrap_or(Index::ZERO).next();
-        if first.0 <= memory.len() {
-            self.truncate_log(server, snapshot.last.term, first);
-        }
-        let record = self.record_mut(server);
-        record.memory = log;
+        self.truncate_conflicts(server, snapshot.last.term, &log);
         let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
-        record.configurations.reset(quorum_config);
-        record.configuration_dirty = true;
+        self.record_mut(server).replace_log(log, quorum_config);
+    }
+
+    /// Truncates a server's in-memory log to what it has in common with `prefix`, which a snapshot
+    /// that ends in `term` covers (§7).
+    pub(super) fn truncate_conflicts(&mut self, server: ServerId, term: Term, prefix: &HashedLog) {
+        let memory = &self.record(server).memory;
+        let first = memory.last_common_index(prefix).next();
+        if first.0 <= memory.len() {
+            self.truncate_log(server, term, first);
+        }
     }
 
     /// Returns the log prefix that `snapshot` covers, or `None` if the server keeps its own log
@@ -243,17 +238,13 @@ impl Checker {
         snapshot: &Snapshot,
         durable: bool,
     ) -> Option<HashedLog> {
-        let has_last = |log: &&HashedLog| {
-            let record = log.get(snapshot.last.index);
-            record.is_some_and(|record| record.term == snapshot.last.term)
-        };
         let record = self.record(server);
         let own = if durable {
             &record.durable
         } else {
             &record.memory
         };
-        if has_last(&own) {
+        if own.has_position(snapshot.last) {
             return None;
         }
         // The prefix is usually committed. If not, the server that took the snapshot had the
@@ -262,7 +253,8 @@ impl Checker {
         let others = taker.into_iter().chain(&self.servers);
         let others = others.flat_map(|record| [&record.memory, &record.durable]);
         let mut all = std::iter::once(self.committed.log()).chain(others);
-        let mut log = all.find(has_last).cloned().unwrap_or_default();
+        let source = all.find(|log| log.has_position(snapshot.last));
+        let mut log = source.cloned().unwrap_or_default();
         log.truncate_from(snapshot.last.index.next());
         Some(log)
     }
@@ -278,7 +270,9 @@ impl Checker {
         if let Some(snapshot) = write.installed() {
             self.on_snapshot_persisted(server, snapshot);
         }
-        if let Some(log) = write.log.filter(|_| !write.removes_stale_log) {
+        if let Some(log) = write.log
+            && !write.removes_stale_log
+        {
             self.on_log_persisted(server, write.term, log.first, &write.entries);
         }
     }
@@ -288,15 +282,7 @@ impl Checker {
         let record = self.record_mut(server);
         let before = record.hard_state.term;
         record.hard_state = hard_state;
-        let term = hard_state.term;
-        self.results
-            .check(Property::TermMonotonicity, term >= before, || {
-                ViolationDetail::TermWrong {
-                    server,
-                    term,
-                    before,
-                }
-            });
+        self.check_term_monotonic(server, before, hard_state.term);
     }
 
     /// Records that a snapshot replaced the log on a server's disk.
@@ -353,7 +339,7 @@ impl Checker {
         &self,
         index: Index,
         record: hashed_log::HashedEntry,
-        holders: u128,
+        holders: ServerSet,
     ) -> bool {
         let leader = self.elections.leader(record.term);
         let Some(leader) = leader.map(|leader| self.record(leader)) else {
@@ -427,15 +413,13 @@ impl Checker {
     /// won with.
     pub(crate) fn on_elected(&mut self, leader: ServerId, term: Term) {
         let record = &mut self.servers[server_slot(leader)];
-        let self_vote = HardState {
-            term,
-            voted_for: Some(leader),
-        };
-        if record.hard_state == self_vote {
+        if record.has_durable_vote(term, leader) {
             record.received_votes.add(term, leader);
             self.record_vote(leader, term, leader);
         }
-        self.check_election_quorum(leader, term);
+        let votes = self.delivered_votes(leader, term);
+        let configuration = *self.record(leader).configurations.latest();
+        self.check_election_quorum(leader, term, votes, 0, [configuration]);
         self.record_election(leader, term);
     }
 
@@ -460,18 +444,27 @@ impl Checker {
             });
     }
 
-    /// Checks that a quorum voted for `leader` in `term`, counting only votes that were delivered
-    /// to it.
-    fn check_election_quorum(&mut self, leader: ServerId, term: Term) {
-        let record = self.record(leader);
-        let arrived = record.received_votes.in_term(term);
+    /// Returns the servers that voted for `leader` in `term`, and whose votes were delivered to it.
+    fn delivered_votes(&self, leader: ServerId, term: Term) -> ServerSet {
+        let arrived = self.record(leader).received_votes.in_term(term);
         let servers = (1..=self.servers.len() as u64).map(ServerId);
-        let voted = servers.filter(|&voter| {
-            let vote = self.record(voter).votes.get(term);
-            arrived & server_bit(voter) != 0 && vote == Some(leader)
-        });
-        let votes = voted.fold(0, |votes, voter| votes | server_bit(voter));
-        let elected = record.configurations.latest().is_election_quorum(votes);
+        let voted = servers.filter(|&voter| self.record(voter).votes.get(term) == Some(leader));
+        arrived & voted.fold(0, |votes, voter| votes | server_bit(voter))
+    }
+
+    /// Checks that a quorum of one of `configurations` has elected `leader` (§5.2).
+    /// `possible_votes` count toward the quorum, but a violation lists only `votes`.
+    pub(super) fn check_election_quorum(
+        &mut self,
+        leader: ServerId,
+        term: Term,
+        votes: ServerSet,
+        possible_votes: ServerSet,
+        configurations: impl IntoIterator<Item = QuorumConfig>,
+    ) {
+        let elected = configurations
+            .into_iter()
+            .any(|quorums| quorums.is_election_quorum(votes | possible_votes));
         self.results.check(Property::LeadershipQuorum, elected, || {
             ViolationDetail::LeadsWithoutQuorum {
                 leader,

@@ -18,47 +18,64 @@ impl Checker {
         index: Index,
         configuration: &Configuration,
     ) {
-        if self.external.is_some() {
-            return self.on_external_configuration(leader, term, index, configuration);
-        }
-        let record = self.record(leader);
         let next = QuorumConfig::new(index, configuration);
-        let before = *record.configurations.at(index.previous());
-        let committed = self.committed.log();
-        let previous_committed = committed.agrees_with(&record.memory, before.index);
-        let own_term_committed = self.elections.find(term).map(|election| {
-            let first = Index(election.log.len()).next();
-            committed.agrees_with(&record.memory, first)
-        });
-        let violated_rule = if before.is_joint() && !previous_committed {
-            Some(ConfigurationRule::JointCommitted)
-        } else if !previous_committed {
-            Some(ConfigurationRule::OneAtATime)
-        } else if own_term_committed == Some(false) {
-            Some(ConfigurationRule::OwnTermFirst)
-        } else if !next.may_follow(&before) {
-            Some(ConfigurationRule::OneVoter)
-        } else {
-            None
-        };
-        self.results.check(
-            Property::ConfigurationRules,
-            violated_rule.is_none(),
-            || ViolationDetail::ConfigurationBreaksRule {
-                server: leader,
-                index,
-                rule: violated_rule.unwrap_or(ConfigurationRule::OneAtATime),
-            },
-        );
-        self.check_overlap(leader, &next);
+        let before = *self.record(leader).configurations.at(index.previous());
+        if self.external.is_some() {
+            return self.on_external_configuration(leader, term, before, next);
+        }
+        let broken = self.broken_change_rule(leader, term, &before, &next);
+        self.check_change(leader, &next, broken);
         self.recheck_commitment(leader, term, index);
+    }
+
+    /// Returns the first rule that `leader` breaks by changing from `before` to `next`.
+    pub(super) fn broken_change_rule(
+        &self,
+        leader: ServerId,
+        term: Term,
+        before: &QuorumConfig,
+        next: &QuorumConfig,
+    ) -> Option<ConfigurationRule> {
+        // A change must wait until the previous one is committed (dissertation §4.1, §4.3).
+        if !self.is_committed_up_to(leader, before.index) {
+            if before.is_joint() {
+                return Some(ConfigurationRule::JointCommitted);
+            }
+            return Some(ConfigurationRule::OneAtATime);
+        }
+        // Until the leader commits an entry of its term, an earlier leader's change may still win.
+        if let Some(election) = self.elections.find(term)
+            && !self.is_committed_up_to(leader, election.log.last().index.next())
+        {
+            return Some(ConfigurationRule::OwnTermFirst);
+        }
+        if !next.may_follow(before) {
+            return Some(ConfigurationRule::OneVoter);
+        }
+        None
+    }
+
+    /// Reports the rule that the change to `next` has `broken`, if any, and checks its quorums.
+    pub(super) fn check_change(
+        &mut self,
+        leader: ServerId,
+        next: &QuorumConfig,
+        broken: Option<ConfigurationRule>,
+    ) {
+        let violation = broken.map(|rule| ViolationDetail::ConfigurationBreaksRule {
+            server: leader,
+            index: next.index,
+            rule,
+        });
+        self.results.record(Property::ConfigurationRules, violation);
+        self.check_overlap(leader, next);
     }
 
     /// Warns if the quorums of `next` need not overlap with those of another configuration in use.
     ///
     /// A server's latest configuration is in use unless it is committed and a later committed one
     /// has superseded it.
-    pub(super) fn check_overlap(&mut self, leader: ServerId, next: &QuorumConfig) {
+    fn check_overlap(&mut self, leader: ServerId, next: &QuorumConfig) {
         let latest_committed = *self.committed.latest_configuration();
         for other in (1..=self.servers.len() as u64).map(ServerId) {
             let record = &self.servers[server_slot(other)];
@@ -69,11 +86,8 @@ impl Checker {
                 *record.configurations.latest()
             };
             let superseded = theirs.index < latest_committed.index
-                && self
-                    .committed
-                    .log()
-                    .agrees_with(&record.memory, theirs.index);
-            if superseded || theirs.hash == next.hash {
+                && self.is_committed_up_to(other, theirs.index);
+            if superseded || theirs.is_identical(next) {
                 continue;
             }
             let hazard = theirs.has_overlap_hazard(next);

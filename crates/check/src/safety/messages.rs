@@ -3,9 +3,10 @@
 //!
 //! These are properties I2, I3, I6, I15 and I17.
 
-use raftworks_core::{Body, Entry, HardState, Index, Message, Position, ServerId, Term};
+use raftworks_core::{Body, Entry, Index, Message, Position, ServerId, Term};
 use raftworks_sim::Command;
 
+use super::hashed_log::HashedLog;
 use super::property::Property;
 use super::violation::ViolationDetail;
 use super::{Checker, server_slot};
@@ -14,16 +15,8 @@ impl Checker {
     /// Checks a message that a server has just sent.
     #[inline]
     pub(crate) fn on_sent(&mut self, message: &Message<Command>) {
-        let (from, to, term) = (message.from, message.to, message.term);
-        let durable = self.record(from).hard_state.term;
-        self.results
-            .check(Property::TermMonotonicity, term <= durable, || {
-                ViolationDetail::TermNotDurable {
-                    server: from,
-                    term,
-                    durable,
-                }
-            });
+        let Message { from, to, term, .. } = *message;
+        self.check_term_durable(from, term);
         match &message.body {
             Body::AppendEntries {
                 previous, entries, ..
@@ -60,11 +53,30 @@ impl Checker {
 
     /// Checks a granted vote, or the self-vote implied by a `RequestVote` request.
     fn check_vote_sent(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
-        let vote = HardState {
-            term,
-            voted_for: Some(candidate),
-        };
-        let durable = self.record(voter).hard_state == vote;
+        self.check_vote_durable(voter, term, candidate);
+        self.record_vote(voter, term, candidate);
+    }
+}
+
+/// The rules for both the core and external nodes.
+impl Checker {
+    /// Checks that a server has persisted the term of a message that it sends (Figure 2).
+    #[inline]
+    pub(super) fn check_term_durable(&mut self, server: ServerId, term: Term) {
+        let durable = self.record(server).hard_state.term;
+        self.results
+            .check(Property::TermMonotonicity, term <= durable, || {
+                ViolationDetail::TermNotDurable {
+                    server,
+                    term,
+                    durable,
+                }
+            });
+    }
+
+    /// Checks that a server has persisted a vote that it sends (Figure 2).
+    pub(super) fn check_vote_durable(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
+        let durable = self.record(voter).has_durable_vote(term, candidate);
         self.results.check(Property::VoteDurable, durable, || {
             ViolationDetail::VoteNotDurable {
                 voter,
@@ -72,7 +84,6 @@ impl Checker {
                 term,
             }
         });
-        self.record_vote(voter, term, candidate);
     }
 
     /// Records a vote that was sent or counted, and checks that it is the voter's only one in
@@ -132,33 +143,31 @@ impl Checker {
         previous: Position,
         entries: &[Entry<Command>],
     ) {
-        let is_leader = self.elections.leader(term) == Some(server);
-        let log = &self.servers[server_slot(server)].memory;
-        let previous_matches = match previous.index {
-            Index::ZERO => previous.term == Term(0),
-            index => log
-                .get(index)
-                .is_some_and(|entry| entry.term == previous.term),
-        };
-        let absent = if previous_matches {
-            let mut absent = entries.iter().filter(|entry| !log.contains(entry));
-            absent.next().map(|entry| entry.index)
+        let violation = if self.elections.leader(term) != Some(server) {
+            Some(ViolationDetail::AppendFromNonLeader { server, term })
+        } else if self.record(server).observed.term > term {
+            // With batched inputs, a later leader can overwrite the log while a request awaits the
+            // poll.
+            None
         } else {
-            Some(previous.index)
+            let absent = first_absent(&self.record(server).memory, previous, entries);
+            absent.map(|index| ViolationDetail::AppendNotInLog {
+                server,
+                term,
+                index,
+            })
         };
-        // With batched inputs, a later leader can overwrite the log while a request awaits the poll.
-        let absent = absent.filter(|_| self.record(server).observed.term <= term);
-        self.results.check(
-            Property::AppendsFromLeaders,
-            is_leader && absent.is_none(),
-            || match absent {
-                Some(index) if is_leader => ViolationDetail::AppendNotInLog {
-                    server,
-                    term,
-                    index,
-                },
-                _ => ViolationDetail::AppendFromNonLeader { server, term },
-            },
-        );
+        self.results.record(Property::AppendsFromLeaders, violation);
     }
+}
+
+/// Returns the first index at which an `AppendEntries` request differs from `log`.
+#[inline]
+fn first_absent(log: &HashedLog, previous: Position, entries: &[Entry<Command>]) -> Option<Index> {
+    let is_log_start = previous == Position::default();
+    if !is_log_start && !log.has_position(previous) {
+        return Some(previous.index);
+    }
+    let absent = entries.iter().find(|entry| !log.contains(entry))?;
+    Some(absent.index)
 }

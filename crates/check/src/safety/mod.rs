@@ -5,6 +5,9 @@
 //! (messages, log changes, completed disk writes, elections, applied entries and public getters)
 //! and keeps its own records, including a *ghost log* of the entries that are really committed.
 //!
+//! Each rule is one function, in the file for its subject. The core reaches it through the `on_…`
+//! methods of that file, and an external node through `external`.
+//!
 //! Checking is incremental. Each entry is examined once when it is appended, persisted, sent or
 //! applied, so the cost of an event does not grow with the length of the run.
 //!
@@ -157,7 +160,10 @@ impl Checker {
 
     /// Returns the explanation of the violation at `position`, if it has one.
     pub(crate) fn cause(&self, position: usize) -> Option<&str> {
-        let (_, cause) = self.causes.iter().find(|it| it.0 == position)?;
+        let (_, cause) = self
+            .causes
+            .iter()
+            .find(|(violation, _)| *violation == position)?;
         Some(cause)
     }
 
@@ -179,12 +185,8 @@ impl Checker {
     /// Ends the current event, reporting a violation of I24 if it aborted the run.
     pub(crate) fn end_event(&mut self, abort_reason: Option<&AbortReason>) {
         let abort_reason = abort_reason.filter(|reason| reason.is_violation());
-        self.results
-            .check(Property::RunsOn, abort_reason.is_none(), || {
-                ViolationDetail::Aborted(
-                    *abort_reason.expect("the check fails only after an abort"),
-                )
-            });
+        let violation = abort_reason.map(|&reason| ViolationDetail::Aborted(reason));
+        self.results.record(Property::RunsOn, violation);
     }
 
     /// Records a clock fault or a change of settings, after which leases may overlap.
@@ -211,6 +213,14 @@ impl Checker {
 
     fn record_mut(&mut self, server: ServerId) -> &mut ServerRecord {
         &mut self.servers[server_slot(server)]
+    }
+
+    /// Returns whether a server's in-memory log reaches `index` and is committed up to it.
+    #[inline]
+    fn is_committed_up_to(&self, server: ServerId, index: Index) -> bool {
+        self.committed
+            .log()
+            .agrees_with(&self.record(server).memory, index)
     }
 
     /// Returns the lowest persisted term, ignoring servers that are still in term 0.

@@ -33,20 +33,16 @@ impl VoterSet {
         let count = voters.len() as u32;
         let majority = count / 2 + 1;
         let quorums = members.quorums();
-        let (election, commit) = (quorums.election as u32, quorums.commit as u32);
+        let election = quorums.election as u32;
+        let commit = quorums.commit as u32;
         // Accept custom quorum sizes only if they are safe: every election quorum must intersect
         // every other election quorum and every commit quorum.
         let is_safe = 2 * election > count && election + commit > count;
-        let (election, commit) = if is_safe {
-            (election, commit)
-        } else {
-            (majority, majority)
-        };
         VoterSet {
             bits: voters.iter().fold(0, |bits, &id| bits | server_bit(id)),
             count,
-            election_quorum: election,
-            commit_quorum: commit,
+            election_quorum: if is_safe { election } else { majority },
+            commit_quorum: if is_safe { commit } else { majority },
         }
     }
 
@@ -81,7 +77,7 @@ pub(super) struct QuorumConfig {
     /// Index of the configuration entry, or 0 for the initial configuration.
     pub(super) index: Index,
     /// Hash of the entire configuration.
-    pub(super) hash: u64,
+    hash: u64,
     members: Option<VoterSet>,
     outgoing: Option<VoterSet>,
 }
@@ -98,6 +94,11 @@ impl QuorumConfig {
 
     pub(super) fn is_joint(&self) -> bool {
         self.outgoing.is_some()
+    }
+
+    /// Returns whether the two configurations are equal, apart from their indexes.
+    pub(super) fn is_identical(&self, other: &QuorumConfig) -> bool {
+        self.hash == other.hash
     }
 
     /// Returns whether the two configurations differ at most in their learners.

@@ -55,8 +55,10 @@ impl CheckResults {
     }
 
     pub(super) fn evaluations(&self, property: Property) -> u64 {
-        let is_enabled = !self.disabled.contains(&property);
-        self.evaluated[property.ordinal()] * u64::from(is_enabled)
+        if self.disabled.contains(&property) {
+            return 0;
+        }
+        self.evaluated[property.ordinal()]
     }
 
     /// Discards all results for `properties`.
@@ -86,15 +88,36 @@ impl CheckResults {
         self.evaluated[property.ordinal()] += times;
     }
 
+    /// Counts one evaluation of `property` and reports `violation`, if there is one.
+    #[inline]
+    pub(super) fn record(&mut self, property: Property, violation: Option<ViolationDetail>) {
+        match violation {
+            None => self.record_passes(property, 1),
+            Some(detail) => self.record_failure(property, detail),
+        }
+    }
+
     /// Counts one failed evaluation of `property` and reports the violation.
     pub(super) fn record_failure(&mut self, property: Property, detail: ViolationDetail) {
         self.evaluated[property.ordinal()] += 1;
         self.report(property, detail);
     }
 
-    /// Reports a warning, whatever the severity of `property`.
-    pub(super) fn warn(&mut self, property: Property, detail: ViolationDetail) {
-        self.report_as(Severity::Warning, property, detail);
+    /// Checks a rule that the core follows, but that safety does not need. As a warning, it does
+    /// not count as an evaluation of `property`.
+    #[inline]
+    pub(super) fn check_as(
+        &mut self,
+        severity: Severity,
+        property: Property,
+        holds: bool,
+        detail: impl FnOnce() -> ViolationDetail,
+    ) {
+        if severity == Severity::Violation {
+            self.check(property, holds, detail);
+        } else if !holds {
+            self.report_as(Severity::Warning, property, detail());
+        }
     }
 
     #[cold]
@@ -103,16 +126,19 @@ impl CheckResults {
     }
 
     fn report_as(&mut self, severity: Severity, property: Property, detail: ViolationDetail) {
+        if self.disabled.contains(&property) {
+            return;
+        }
         let list = match severity {
-            _ if self.disabled.contains(&property) => return,
             Severity::Warning => &mut self.warnings,
             Severity::Violation => &mut self.violations,
         };
-        let same = list.iter().filter(|v| v.property == property);
-        let already_reported = list
-            .iter()
-            .any(|v| v.property == property && v.detail == detail);
-        if !already_reported && same.count() < MAX_VIOLATIONS_PER_PROPERTY {
+        let earlier = || {
+            list.iter()
+                .filter(|violation| violation.property == property)
+        };
+        let is_new = earlier().all(|violation| violation.detail != detail);
+        if is_new && earlier().count() < MAX_VIOLATIONS_PER_PROPERTY {
             list.push(Violation {
                 property,
                 event: self.event,

@@ -1,7 +1,8 @@
 //! The state that the invariant checker tracks for each server. It is built only from what is
 //! visible outside the server, such as its term, role and commit index.
 
-use raftworks_core::{HardState, Index, Position, Role, ServerId, Term};
+use raftworks_core::{HardState, Index, Mode, Position, Role, ServerId, Term};
+use raftworks_sim::FollowerProgress;
 
 use super::external::ExternalRecord;
 use super::hashed_log::HashedLog;
@@ -55,6 +56,36 @@ pub(crate) struct ObservedProgress {
     pub(crate) regressed: bool,
 }
 
+impl From<&FollowerProgress> for ObservedProgress {
+    #[inline]
+    fn from(progress: &FollowerProgress) -> ObservedProgress {
+        ObservedProgress {
+            id: progress.id,
+            match_index: progress.match_index,
+            next_index: progress.next_index,
+            regressed: progress.mode == Mode::Regressed,
+        }
+    }
+}
+
+/// A vote request, as the voter received it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct VoteRequest {
+    pub(super) candidate: ServerId,
+    pub(super) term: Term,
+    /// The end of the candidate's log.
+    pub(super) theirs: Position,
+    /// The end of the voter's log.
+    pub(super) own: Position,
+}
+
+impl VoteRequest {
+    /// Returns whether the candidate's log is at least as up to date as the voter's (§5.4.1).
+    pub(super) fn is_up_to_date(&self) -> bool {
+        (self.theirs.term, self.theirs.index) >= (self.own.term, self.own.index)
+    }
+}
+
 /// Votes delivered to a candidate in its latest term.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ReceivedVotes {
@@ -106,13 +137,13 @@ struct FollowerRecord {
 pub(super) struct ProgressCheck {
     pub(super) progress: ObservedProgress,
     pub(super) acknowledged: Index,
-    /// Match index at the previous observation.
+    /// Match index at the previous observation, or 0 if it was allowed to restart.
     pub(super) previous_match_index: Index,
     /// Whether the follower has truthfully acknowledged at least the match index.
     pub(super) truthful: bool,
     /// Whether the match index did not decrease, or was allowed to.
     pub(super) monotonic: bool,
-    /// Whether the next index is above the match index and at most one past the end of the log.
+    /// Whether the next index is above the match index and at most the given maximum.
     pub(super) in_range: bool,
 }
 
@@ -154,23 +185,28 @@ impl LeaderRecord {
     pub(super) fn check_progress(
         &mut self,
         progress: ObservedProgress,
-        last: Index,
+        max_next_index: Index,
     ) -> Option<ProgressCheck> {
         let slot = (progress.id.0 as usize).checked_sub(1)?;
         let follower = self.followers.get_mut(slot)?;
         // The match index may restart if the follower lost its disk, or was removed and added
         // again.
         let restarted = progress.regressed || follower.last_pass + 1 != self.pass;
-        let before = std::mem::replace(&mut follower.matched, progress.match_index);
+        let before = if restarted {
+            Index::ZERO
+        } else {
+            follower.matched
+        };
+        follower.matched = progress.match_index;
         follower.last_pass = self.pass;
         Some(ProgressCheck {
             progress,
             acknowledged: follower.acknowledged,
             previous_match_index: before,
             truthful: progress.match_index <= follower.acknowledged,
-            monotonic: restarted || progress.match_index >= before,
+            monotonic: progress.match_index >= before,
             in_range: progress.next_index > progress.match_index
-                && progress.next_index <= last.next(),
+                && progress.next_index <= max_next_index,
         })
     }
 }
@@ -220,6 +256,18 @@ impl ServerRecord {
             configuration_dirty: true,
             external: Box::default(),
         }
+    }
+
+    /// Returns whether the disk holds a vote for `candidate` in `term`.
+    pub(super) fn has_durable_vote(&self, term: Term, candidate: ServerId) -> bool {
+        self.hard_state.term == term && self.hard_state.voted_for == Some(candidate)
+    }
+
+    /// Replaces the in-memory log with the prefix that a snapshot covers.
+    pub(super) fn replace_log(&mut self, prefix: HashedLog, configuration: QuorumConfig) {
+        self.memory = prefix;
+        self.configurations.reset(configuration);
+        self.configuration_dirty = true;
     }
 
     /// Erases the disk and resets the in-memory state.

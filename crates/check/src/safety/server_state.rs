@@ -3,12 +3,12 @@
 //!
 //! These are properties I4, I6, I9, I14 and I16, and the use of the latest configuration (I18).
 
-use raftworks_core::{Configuration, Role, ServerId};
+use raftworks_core::{Configuration, Index, Role, ServerId, Term};
 
-use super::property::Property;
+use super::property::{Property, Severity};
 use super::quorum::QuorumConfig;
 use super::results::CheckResults;
-use super::server_record::{ObservedProgress, ObservedState, ProgressCheck};
+use super::server_record::{ObservedProgress, ObservedState, ProgressCheck, VoteRequest};
 use super::violation::{ConfigurationRule, ViolationDetail};
 use super::{Checker, server_slot};
 
@@ -26,79 +26,126 @@ impl Checker {
         let vote_request = record.vote_request.take();
         let configuration_dirty =
             record.configuration_dirty || observed.configuration != before.configuration;
-        self.results.check(
-            Property::TermMonotonicity,
-            observed.term >= before.term,
-            || ViolationDetail::TermWrong {
-                server,
-                term: observed.term,
-                before: before.term,
-            },
-        );
-        let voted = (observed.term, observed.voted_for) != (before.term, before.voted_for);
-        if voted && let Some((candidate, term, theirs)) = vote_request {
-            let granted = observed.term == term && observed.voted_for == Some(candidate);
-            if granted {
-                self.check_vote(server, candidate, theirs);
+        self.check_term_monotonic(server, before.term, observed.term);
+        if let Some((candidate, term, theirs)) = vote_request {
+            let vote = (term, Some(candidate));
+            // The server may repeat an earlier vote without comparing the logs again.
+            let had_voted = (before.term, before.voted_for) == vote;
+            if !had_voted && (observed.term, observed.voted_for) == vote {
+                let own = self.record(server).memory.last();
+                self.check_vote_up_to_date(
+                    server,
+                    VoteRequest {
+                        candidate,
+                        term,
+                        theirs,
+                        own,
+                    },
+                );
             }
         }
-        self.check_index_order(server, before, observed);
-        if observed.commit > before.commit {
-            self.check_commit(server, observed);
-        }
+        self.check_indexes(server, before, observed);
         if observed.role == Role::Leader {
-            let leadership = &mut self.servers[server_slot(server)].leadership;
-            leadership.begin_pass();
-            let mut passed = 0;
-            for progress in followers {
-                match leadership.check_progress(progress, observed.last) {
-                    Some(check) if check.truthful && check.monotonic && check.in_range => {
-                        passed += 3;
-                    }
-                    Some(check) => {
-                        report_progress_violations(&mut self.results, server, observed, check);
-                    }
-                    None => {}
-                }
-            }
-            self.results.record_passes(Property::MatchTruthful, passed);
+            self.check_followers(server, observed.last, followers);
         }
         if configuration_dirty {
             self.check_configuration(server, configuration);
         }
     }
 
-    fn check_vote(
-        &mut self,
-        voter: ServerId,
-        candidate: ServerId,
-        theirs: raftworks_core::Position,
-    ) {
-        let own = self.record(voter).memory.last();
-        let up_to_date = (theirs.term, theirs.index) >= (own.term, own.index);
-        self.results.check(Property::UpToDateVote, up_to_date, || {
-            ViolationDetail::VoteForOutdated {
-                voter,
-                candidate,
-                theirs,
-                own,
-            }
-        });
+    #[inline]
+    fn check_indexes(&mut self, server: ServerId, before: ObservedState, observed: ObservedState) {
+        let commit = observed.commit;
+        self.check_index_order(server, observed.applied, commit, commit, observed.last);
+        // Both indexes share one evaluation, which reports the commit index first.
+        if commit < before.commit {
+            self.check_index_monotonic(Severity::Violation, server, before.commit, commit);
+        } else {
+            self.check_index_monotonic(
+                Severity::Violation,
+                server,
+                before.applied,
+                observed.applied,
+            );
+        }
+        if commit > before.commit {
+            self.check_commit(server, commit);
+        }
     }
 
-    fn check_index_order(
+    /// Checks a leader's progress for each follower. `last` is the end of its log.
+    #[inline]
+    fn check_followers(
+        &mut self,
+        leader: ServerId,
+        last: Index,
+        followers: impl Iterator<Item = ObservedProgress>,
+    ) {
+        let leadership = &mut self.servers[server_slot(leader)].leadership;
+        leadership.begin_pass();
+        let mut passed = 0;
+        for progress in followers {
+            let Some(check) = leadership.check_progress(progress, last.next()) else {
+                continue;
+            };
+            if check.truthful && check.monotonic && check.in_range {
+                passed += 3;
+            } else {
+                report_match_acknowledged(&mut self.results, leader, check);
+                report_progress(&mut self.results, Severity::Violation, leader, last, check);
+            }
+        }
+        self.results.record_passes(Property::MatchTruthful, passed);
+    }
+
+    pub(super) fn check_configuration(&mut self, server: ServerId, in_use: &Configuration) {
+        self.record_mut(server).configuration_dirty = false;
+        let in_use = QuorumConfig::new(Index::ZERO, in_use);
+        self.check_uses_latest_configuration(server, |latest| in_use.is_identical(latest));
+    }
+}
+
+/// The rules for both the core and external nodes.
+impl Checker {
+    /// Checks that a server's term has not decreased (§5.1).
+    #[inline]
+    pub(super) fn check_term_monotonic(&mut self, server: ServerId, before: Term, term: Term) {
+        self.results
+            .check(Property::TermMonotonicity, term >= before, || {
+                ViolationDetail::TermWrong {
+                    server,
+                    term,
+                    before,
+                }
+            });
+    }
+
+    /// Checks the election restriction for a request that `voter` has granted (§5.4.1).
+    pub(super) fn check_vote_up_to_date(&mut self, voter: ServerId, request: VoteRequest) {
+        self.results
+            .check(Property::UpToDateVote, request.is_up_to_date(), || {
+                ViolationDetail::VoteForOutdated {
+                    voter,
+                    candidate: request.candidate,
+                    theirs: request.theirs,
+                    own: request.own,
+                }
+            });
+    }
+
+    /// Checks that a server has applied only entries that it committed, and committed only entries
+    /// that it has. `highest_commit` exceeds `commit` if the server may lower its commit index.
+    #[inline]
+    pub(super) fn check_index_order(
         &mut self,
         server: ServerId,
-        before: ObservedState,
-        observed: ObservedState,
+        applied: Index,
+        commit: Index,
+        highest_commit: Index,
+        last: Index,
     ) {
-        let ObservedState {
-            applied,
-            commit,
-            last,
-            ..
-        } = observed;
-        let ordered = applied <= commit && commit <= last;
+        debug_assert!(commit <= highest_commit);
+        let ordered = applied <= highest_commit && commit <= last;
         self.results.check(Property::IndexOrder, ordered, || {
             ViolationDetail::IndicesOutOfOrder {
                 server,
@@ -107,39 +154,47 @@ impl Checker {
                 last,
             }
         });
-        let monotonic = applied >= before.applied && commit >= before.commit;
-        self.results.check(Property::IndexOrder, monotonic, || {
-            let (from, to) = if commit < before.commit {
-                (before.commit, commit)
-            } else {
-                (before.applied, applied)
-            };
-            ViolationDetail::IndexDecreased { server, from, to }
-        });
     }
 
-    fn check_commit(&mut self, server: ServerId, observed: ObservedState) {
-        let committed = self.committed.log();
-        let justified = committed.agrees_with(&self.record(server).memory, observed.commit);
-        let last_committed = self.committed.last();
+    /// Checks that a commit index or applied index has not decreased (Figure 2).
+    #[inline]
+    pub(super) fn check_index_monotonic(
+        &mut self,
+        severity: Severity,
+        server: ServerId,
+        from: Index,
+        to: Index,
+    ) {
+        self.results
+            .check_as(severity, Property::IndexOrder, to >= from, || {
+                ViolationDetail::IndexDecreased { server, from, to }
+            });
+    }
+
+    /// Checks that the entries up to a server's commit index are really committed.
+    #[inline]
+    pub(super) fn check_commit(&mut self, server: ServerId, commit: Index) {
+        let justified = self.is_committed_up_to(server, commit);
+        let committed = self.committed.last();
         self.results
             .check(Property::CommitJustified, justified, || {
                 ViolationDetail::CommitUnjustified {
                     server,
-                    commit: observed.commit,
-                    committed: last_committed,
+                    commit,
+                    committed,
                 }
             });
     }
 
-    /// Checks that the server uses the latest configuration in its log.
-    pub(super) fn check_configuration(&mut self, server: ServerId, in_use: &Configuration) {
-        let record = self.record_mut(server);
-        record.configuration_dirty = false;
-        let latest = *record.configurations.latest();
-        let uses_latest = QuorumConfig::new(latest.index, in_use).hash == latest.hash;
+    /// Checks that a server uses the latest configuration in its log, committed or not (§6).
+    pub(super) fn check_uses_latest_configuration(
+        &mut self,
+        server: ServerId,
+        is_in_use: impl FnOnce(&QuorumConfig) -> bool,
+    ) {
+        let latest = *self.record(server).configurations.latest();
         self.results
-            .check(Property::ConfigurationRules, uses_latest, || {
+            .check(Property::ConfigurationRules, is_in_use(&latest), || {
                 ViolationDetail::ConfigurationBreaksRule {
                     server,
                     index: latest.index,
@@ -149,12 +204,26 @@ impl Checker {
     }
 }
 
-/// Reports the I16 violations in a leader's progress for one follower.
+/// Reports a match index that the follower has not acknowledged (I16).
 #[cold]
-fn report_progress_violations(
+fn report_match_acknowledged(results: &mut CheckResults, leader: ServerId, check: ProgressCheck) {
+    results.check(Property::MatchTruthful, check.truthful, || {
+        ViolationDetail::MatchUnacknowledged {
+            leader,
+            follower: check.progress.id,
+            match_index: check.progress.match_index,
+            acknowledged: check.acknowledged,
+        }
+    });
+}
+
+/// Reports a match index that has decreased, and a next index that is out of range (I16). `last` is
+/// the end of the leader's log.
+pub(super) fn report_progress(
     results: &mut CheckResults,
+    severity: Severity,
     leader: ServerId,
-    observed: ObservedState,
+    last: Index,
     check: ProgressCheck,
 ) {
     let ObservedProgress {
@@ -163,15 +232,7 @@ fn report_progress_violations(
         next_index,
         ..
     } = check.progress;
-    results.check(Property::MatchTruthful, check.truthful, || {
-        ViolationDetail::MatchUnacknowledged {
-            leader,
-            follower,
-            match_index,
-            acknowledged: check.acknowledged,
-        }
-    });
-    results.check(Property::MatchTruthful, check.monotonic, || {
+    results.check_as(severity, Property::MatchTruthful, check.monotonic, || {
         ViolationDetail::MatchDecreased {
             leader,
             follower,
@@ -179,13 +240,13 @@ fn report_progress_violations(
             to: match_index,
         }
     });
-    results.check(Property::MatchTruthful, check.in_range, || {
+    results.check_as(severity, Property::MatchTruthful, check.in_range, || {
         ViolationDetail::NextOutOfRange {
             leader,
             follower,
             next_index,
             match_index,
-            last: observed.last,
+            last,
         }
     });
 }

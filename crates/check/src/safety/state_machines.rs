@@ -3,7 +3,7 @@
 //!
 //! These are properties I13 and I20, and the parts of I14 and I21 that concern applying entries.
 
-use raftworks_core::{Entry, Index, ServerId, Snapshot};
+use raftworks_core::{Entry, Index, Position, ServerId, Snapshot};
 use raftworks_sim::Command;
 use raftworks_sim::hash::payload_hash;
 
@@ -106,7 +106,8 @@ impl Checker {
         index: Index,
         result: Result<(), DuplicateError>,
     ) {
-        let (client, sequence) = (command.client(), command.sequence());
+        let client = command.client();
+        let sequence = command.sequence();
         self.results
             .check(Property::ExactlyOnce, result.is_ok(), || match result {
                 Err(DuplicateError::DifferentResponse) => ViolationDetail::ResponsesDiffer {
@@ -130,7 +131,7 @@ impl Checker {
     /// Checks a snapshot that a server has just taken. `digest` is the hash of its state machine.
     pub(crate) fn on_snapshot_taken(&mut self, server: ServerId, snapshot: &Snapshot, digest: u64) {
         let fault = self.snapshot_fault(snapshot, Some(digest));
-        self.check_snapshot(server, snapshot, fault);
+        self.check_snapshot(server, snapshot.last, fault);
     }
 
     /// Checks a received snapshot and installs it in the in-memory log. Called when the last chunk
@@ -138,16 +139,15 @@ impl Checker {
     pub(crate) fn on_snapshot_installed(&mut self, server: ServerId, snapshot: &Snapshot) {
         let record = self.record(server);
         let last = snapshot.last.index;
-        let kept = record.memory.get(last);
-        let kept = kept.is_some_and(|entry| entry.term == snapshot.last.term);
+        let kept = record.memory.has_position(snapshot.last);
         let fault = if record.observed.commit > last || record.observed.applied > last {
             Some(SnapshotFault::LowersIndices)
-        } else if kept && !self.committed.log().agrees_with(&record.memory, last) {
+        } else if kept && !self.is_committed_up_to(server, last) {
             Some(SnapshotFault::Suffix)
         } else {
             self.snapshot_fault(snapshot, None)
         };
-        self.check_snapshot(server, snapshot, fault);
+        self.check_snapshot(server, snapshot.last, fault);
         self.replace_log_with_snapshot(server, snapshot);
     }
 
@@ -158,48 +158,59 @@ impl Checker {
         snapshot: &Snapshot,
         digest: u64,
     ) {
-        let record = self.record_mut(server);
-        let before = std::mem::replace(&mut record.applied, snapshot.last.index);
-        let fault = if before > snapshot.last.index {
-            Some(SnapshotFault::LowersIndices)
-        } else {
-            self.snapshot_fault(snapshot, Some(digest))
-        };
-        self.check_snapshot(server, snapshot, fault);
+        let previous = self.record(server).applied;
+        let fault = self.snapshot_fault(snapshot, Some(digest));
+        self.check_restore(server, previous, snapshot.last, fault);
     }
 
-    fn check_snapshot(
+    /// Records that a state machine at index `previous` was restored from a snapshot that ends at
+    /// `last`, and checks that it did not go back. `fault` is any flaw in the snapshot itself.
+    pub(super) fn check_restore(
         &mut self,
         server: ServerId,
-        snapshot: &Snapshot,
+        previous: Index,
+        last: Position,
         fault: Option<SnapshotFault>,
     ) {
+        self.record_mut(server).applied = last.index;
+        if last.index < previous {
+            self.check_snapshot(server, last, Some(SnapshotFault::LowersIndices));
+        } else {
+            self.check_snapshot(server, last, fault);
+        }
+    }
+
+    pub(super) fn check_snapshot(
+        &mut self,
+        server: ServerId,
+        last: Position,
+        fault: Option<SnapshotFault>,
+    ) {
+        let violation = fault.map(|fault| ViolationDetail::SnapshotWrong {
+            server,
+            last,
+            fault,
+        });
         self.results
-            .check(Property::SnapshotConsistency, fault.is_none(), || {
-                ViolationDetail::SnapshotWrong {
-                    server,
-                    last: snapshot.last,
-                    fault: fault.unwrap_or(SnapshotFault::LastEntry),
-                }
-            });
+            .record(Property::SnapshotConsistency, violation);
     }
 
     /// Returns the first mismatch between a snapshot and the committed log, if any.
     fn snapshot_fault(&self, snapshot: &Snapshot, digest: Option<u64>) -> Option<SnapshotFault> {
         let last = snapshot.last;
-        let committed = self.committed.log().get(last.index);
-        if committed.is_none_or(|entry| entry.term != last.term) {
+        if !self.committed.log().has_position(last) {
             return Some(SnapshotFault::LastEntry);
         }
-        let quorum_config = self.committed.configuration_at(last.index);
-        if QuorumConfig::new(last.index, &snapshot.configuration).hash != quorum_config.hash {
+        let committed = self.committed.configuration_at(last.index);
+        if !QuorumConfig::new(last.index, &snapshot.configuration).is_identical(committed) {
             return Some(SnapshotFault::Configuration);
         }
-        let expected = self.applied.get(last.index.0 as usize - 1);
-        let differs = match (digest, expected) {
-            (Some(digest), Some(expected)) => digest != expected.digest,
-            _ => false,
-        };
-        differs.then_some(SnapshotFault::State)
+        if let Some(digest) = digest
+            && let Some(expected) = self.applied.get(last.index.0 as usize - 1)
+            && digest != expected.digest
+        {
+            return Some(SnapshotFault::State);
+        }
+        None
     }
 }
