@@ -5,14 +5,14 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_check::Property;
+use raftworks_check::{Property, ViolationDetail};
 use raftworks_fuzz::Verdict;
 use raftworks_fuzz::shrink::{FailurePoint, Search};
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{EventKind, Host, Role, ServerId, Time};
 
-use crate::api::{Call, Cluster, Rpc, Trigger};
+use crate::api::{Call, Cluster, EffectKind, Rpc, Trigger};
 use crate::check::{Failure, GoalChecker, GoalStatus, MAX_CALLS, Mistake, Problem, RuleChecker};
 use crate::program::{Playback, Program, ProgramError, Transcript};
 use crate::stage::Stage;
@@ -329,7 +329,8 @@ impl Runner<'_> {
         if needs_restriction && self.plan.stage < Stage::Restriction {
             return Some(Verdict::Inconclusive);
         }
-        Some(self.fail(problem, position, None))
+        let line = call.and_then(|call| line_at_fault(call, violation.detail));
+        Some(self.fail(problem, position, line))
     }
 
     /// Returns the position of the call that has violated a property.
@@ -467,6 +468,18 @@ impl Runner<'_> {
         let goal = self.goal.as_ref();
         !goal.is_some_and(|goal| goal.is_election_overdue(&self.world))
     }
+}
+
+/// Returns the line of the learner's code that has caused a violation, if it is a single effect.
+fn line_at_fault(call: &Call, detail: ViolationDetail) -> Option<u32> {
+    let ViolationDetail::AppliedOutOfOrder { index, .. } = detail else {
+        return None;
+    };
+    // If the call has applied the entry twice, the later effect is the wrong one.
+    let effect = call.effects.iter().rfind(
+        |effect| matches!(effect.kind, EffectKind::Apply(applied, _) if applied == index.0),
+    )?;
+    effect.line
 }
 
 /// Returns whether `host` could win a vote that only the election restriction would deny it.

@@ -291,6 +291,7 @@ fn the_marked_line_has_the_wrong_value() {
         ("entries-off-by-one", Some("entries:")),
         ("peers-by-key", Some("send(peer,")),
         ("applies-the-entry", Some("apply(")),
+        ("applies-again", Some("apply(")),
         ("prev-beyond-the-end", Some("if (log[prevLogIndex].term")),
         // Here `send` only shows the symptom.
         ("no-vote-for-self", None),

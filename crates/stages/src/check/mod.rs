@@ -110,13 +110,6 @@ pub enum Mistake {
     AcknowledgedEntryRemoved(u64),
     /// The leader committed the entry at this index, from an earlier term, by counting replicas.
     OldTermCommitted(u64),
-    /// The server applied an entry that does not follow the last one that it applied.
-    AppliedOutOfOrder {
-        /// The applied index.
-        index: u64,
-        /// The last index that it had applied since its start, or 0.
-        previous: u64,
-    },
     /// The server applied the entry at this index, which is beyond its `commitIndex`.
     AppliedUncommitted(u64),
     /// The server applied a command for this index that is not the one in its log.

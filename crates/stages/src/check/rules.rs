@@ -1,4 +1,10 @@
-//! Checks each call against Figure 2 of the paper and the contract of the API.
+//! Checks each call against the rules of the handler API, which fixes the variables and RPCs of
+//! Figure 2 of the paper.
+//!
+//! Safety rules belong in `raftworks_check`, which checks these servers like any external node. A
+//! rule here must need what only this API reveals: the request behind a reply, the entries in a
+//! request, or the arguments of `save` and `apply`. Where one resembles a safety rule, its comment
+//! gives the difference.
 //!
 //! No check may reject a safe design that is in common use.
 
@@ -231,7 +237,7 @@ impl RuleChecker {
         }
     }
 
-    /// A follower that has just voted gives the candidate time to win (§5.2).
+    /// Checks that a follower that has just voted gives the candidate time to win (§5.2).
     fn check_vote_timer(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
         if let Some((candidate, time)) = self.record(call).volatile.untimed_vote
             && call.trigger == (Trigger::ElectionTimeout { is_forced: false })
@@ -268,7 +274,8 @@ impl RuleChecker {
         }
         check_appended_entries(call, after, request, reply)?;
         let (term, acknowledged) = self.record(call).acknowledged;
-        // The leader of this term may have counted those entries toward a commit (§5.3).
+        // The leader of this term may have counted those entries toward a commit (§5.3). The
+        // safety checks object to the removal itself only if they are committed.
         if term == after.term
             && let Some(index) = after.log.first_difference(&call.before.log)
             && index <= acknowledged
@@ -387,19 +394,18 @@ impl RuleChecker {
         index: u64,
         command: Option<u64>,
     ) -> Result<(), Mistake> {
-        let volatile = &mut self.record_mut(call).volatile;
-        let previous = std::mem::replace(&mut volatile.applied, index);
-        let logged = |index| after.log.get(index).and_then(|entry| entry.command);
-        // No-op entries may be skipped.
-        if index <= previous || (previous + 1..index).any(|skipped| logged(skipped).is_some()) {
-            return Err(Mistake::AppliedOutOfOrder { index, previous });
-        }
+        // The safety checks allow a node to apply up to the highest commit index that it has had.
+        // Here, `commitIndex` itself is the limit (Figure 2).
         if index > after.commit_index.max(call.before.commit_index) {
             return Err(Mistake::AppliedUncommitted(index));
         }
-        if command != logged(index) {
+        // This argument may be any value. The safety checks never see one that no client proposed,
+        // because the simulator rejects it as an error of the adapter.
+        if command != after.log.get(index).and_then(|entry| entry.command) {
             return Err(Mistake::AppliedWrongCommand(index));
         }
+        let volatile = &mut self.record_mut(call).volatile;
+        volatile.applied = index;
         if let Some(command) = command {
             volatile.applied_command = index;
             if volatile.commands.remove(&command) {
@@ -409,6 +415,8 @@ impl RuleChecker {
         Ok(())
     }
 
+    /// Checks that `answer` is called for an accepted read, and late enough. The linearizability
+    /// check notices an early answer only if the key of the read has changed.
     fn check_answer(&mut self, call: &Call, read: u64) -> Result<(), Mistake> {
         let volatile = &self.record(call).volatile;
         let required = volatile.reads.get(&read);
@@ -426,6 +434,9 @@ impl RuleChecker {
 }
 
 /// The disk. Before stage 7, memory counts as disk.
+///
+/// The safety checks cannot read what a node saves, and assume that it is the whole state after the
+/// call. These rules inspect the argument of `save`.
 impl RuleChecker {
     fn check_term_saved(&self, state: &State) -> Result<(), Mistake> {
         let saved = state.saved.as_ref().map_or(0, |saved| saved.term);
@@ -457,7 +468,7 @@ impl RuleChecker {
         Ok(())
     }
 
-    /// A leader may count itself toward a majority only for entries that it has saved.
+    /// Checks that a leader counts itself toward a majority only for entries that it has saved.
     fn check_commit_saved(&self, call: &Call, after: &State) -> Result<(), Mistake> {
         let index = after.commit_index;
         if after.role != Role::Leader || index <= call.before.commit_index {
@@ -481,6 +492,8 @@ fn first_unsaved(saved: Option<&Saved>, log: &Log) -> Option<u64> {
     }
 }
 
+/// Checks that the server starts with exactly what it saved. The safety checks require only what
+/// its messages have promised.
 fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
     let Some(saved) = &call.before.saved else {
         return check_created_entries(call, after);
@@ -501,7 +514,7 @@ fn keeps_candidacy(call: &Call, after: &State) -> bool {
     call.before.role == Role::Candidate && after.role == Role::Candidate
 }
 
-/// A message with a higher `term` makes the server a follower in that term (§5.1).
+/// Checks that a message with a higher `term` makes the server a follower in that term (§5.1).
 fn check_adopted(call: &Call, after: &State, term: u64) -> Result<(), Mistake> {
     if after.term < term {
         Err(Mistake::TermIgnored(term))
@@ -512,8 +525,8 @@ fn check_adopted(call: &Call, after: &State, term: u64) -> Result<(), Mistake> {
     }
 }
 
-/// A request from an older `term` is refused, and does not depose a leader. The reply may have the
-/// term from before the call, because that is harmless.
+/// Checks that a request from an older `term` is refused, and does not depose a leader. The reply
+/// may have the term from before the call, because that is harmless.
 fn check_reply_term(call: &Call, after: &State, term: u64, reply: &Reply) -> Result<(), Mistake> {
     let is_stale = term < call.before.term;
     if is_stale && reply.is_positive {
@@ -542,6 +555,8 @@ fn check_created_entries(call: &Call, after: &State) -> Result<(), Mistake> {
     Ok(())
 }
 
+/// Checks the log against the request that changed it (§5.3). The safety checks do not see the
+/// entries of a request.
 fn check_appended_entries(
     call: &Call,
     after: &State,
@@ -600,6 +615,9 @@ fn check_vote_request(me: ServerId, state: &State, request: &RequestVote) -> Res
     check_fields("RequestVote", fields)
 }
 
+/// Checks a request against its sender's state. The safety checks compare `prevLogIndex` and
+/// `prevLogTerm` with the log too, but run later, and a wrong `prevLogIndex` would then be blamed
+/// on the entries.
 fn check_append_request(
     me: ServerId,
     state: &State,

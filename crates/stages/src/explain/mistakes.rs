@@ -4,7 +4,6 @@ use raftworks_sim::{Role, ServerId};
 use raftworks_view::describe::servers;
 
 use super::history::{History, Record};
-use super::narrate::entries;
 use super::panel::{role_value, vote_value};
 use super::story::{Story, Target, cause, story};
 use super::stuck;
@@ -145,9 +144,6 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             removal(history, call, index, story)
         }
         Mistake::OldTermCommitted(index) => old_term_commit(history, call, index),
-        Mistake::AppliedOutOfOrder { index, previous } => {
-            out_of_order(history, call, index, previous)
-        }
         Mistake::AppliedUncommitted(index) => {
             story!(
                 call,
@@ -355,31 +351,6 @@ fn resent(history: &History<'_>, call: &Record, follower: ServerId, index: u64) 
     match matches.find(|&&(id, found)| id == follower && found < index) {
         Some((_, found)) => story.because(cause!("cause-match-behind", follower, found)),
         None => story,
-    }
-}
-
-fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
-    let calls = history.since_start(call);
-    let applies = |index| {
-        calls
-            .iter()
-            .find(|record| record.applied().any(|applied| applied == index))
-    };
-    let (story, earlier) = if index > previous {
-        let skipped = entries(previous + 1, index - 1);
-        (
-            story!(call, "apply-skipped", "rule-apply", index, skipped),
-            previous,
-        )
-    } else {
-        (
-            story!(call, "applied-again", "rule-apply", index, previous),
-            index,
-        )
-    };
-    match applies(earlier) {
-        Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
-        None => story.after(calls.first().copied().filter(|start| start.moment > 0)),
     }
 }
 

@@ -7,6 +7,7 @@ use raftworks_view::i18n::join;
 
 use super::history::{History, Record};
 use super::mistakes::{old_term_commit, removal};
+use super::narrate::entries;
 use super::panel::{role_value, vote_value};
 use super::story::{Cause, Story, cause, story};
 use crate::api::Trigger;
@@ -150,6 +151,11 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
                 .after_outcome(first, t!("outcome-applies-other", index))
                 .flagging("commitIndex")
         }
+        ViolationDetail::AppliedOutOfOrder {
+            server,
+            index,
+            before,
+        } if server == call.server => out_of_order(history, call, index.0, before.0),
         ViolationDetail::CommitUnjustified { server, commit, .. } if server == call.server => {
             early_commit(history, call, commit.0)?.flagging("commitIndex")
         }
@@ -308,6 +314,31 @@ fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
             .after_entry(history, index, Some(entry))
             .flagging("log"),
     )
+}
+
+fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
+    let calls = history.since_start(call);
+    let applies = |index| {
+        calls
+            .iter()
+            .find(|record| record.applied().any(|applied| applied == index))
+    };
+    let (story, earlier) = if index > previous {
+        let skipped = entries(previous + 1, index - 1);
+        (
+            story!(call, "apply-skipped", "rule-apply", index, skipped),
+            previous,
+        )
+    } else {
+        (
+            story!(call, "applied-again", "rule-apply", index, previous),
+            index,
+        )
+    };
+    match applies(earlier) {
+        Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
+        None => story.after(calls.first().copied().filter(|start| start.moment > 0)),
+    }
 }
 
 /// Checks whether a leader would commit `index` if it sorted its servers' indexes as strings.
