@@ -49,9 +49,11 @@ fn reports_skipped_and_untriggered_steps() {
                 when fall-back crash 1\nthen restart 1\nat 2s crash 3\nat 2500ms crash 3\nat 4s heal\n";
     let path = file("in-vain.raft", text.as_bytes());
     let output = raftworks(&["run", &path]);
-    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
     let text = stdout(&output);
     let expected = [
+        "\nINCONCLUSIVE: ",
+        "the run ended before every step was reached",
         "skipped at 1.000 s, line 5: add voter 4\n    reason: server 4 must first catch up as a learner",
         "skipped at 2.500 s, one of lines 8, 9: crash 3\n    reason: the action would change nothing\n",
         "\nline 6 never triggered\n",

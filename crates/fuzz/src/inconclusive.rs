@@ -20,6 +20,8 @@ pub enum InconclusiveReason {
     UncheckedRecovery,
     /// The run ended before the result of an expectation was known.
     UndecidedExpectation,
+    /// The scenario has no expectations, and the run ended before one of its steps.
+    UnreachedStep,
 }
 
 impl InconclusiveReason {
@@ -46,6 +48,11 @@ impl InconclusiveReason {
                 return Some(InconclusiveReason::UncheckedRecovery);
             }
         }
+        // Expectations state what a run must achieve, and a step may well wait for something that
+        // they rule out. Without them, the steps are all there is to test.
+        if scenario.expectations.is_empty() && !world.unreached_steps().is_empty() {
+            return Some(InconclusiveReason::UnreachedStep);
+        }
         let mut verdicts = expectations.iter().map(Verdict::of_expectation);
         if verdicts.any(|verdict| verdict == Verdict::Inconclusive) {
             return Some(InconclusiveReason::UndecidedExpectation);
@@ -57,7 +64,9 @@ impl InconclusiveReason {
     /// it is `None`.
     pub fn matters_to(self, target: Option<ShrinkTarget>) -> bool {
         match self {
-            InconclusiveReason::EventLimit | InconclusiveReason::Aborted => true,
+            InconclusiveReason::EventLimit
+            | InconclusiveReason::Aborted
+            | InconclusiveReason::UnreachedStep => true,
             InconclusiveReason::UncheckedRecovery => {
                 matches!(target, None | Some(ShrinkTarget::DoesNotRecover))
             }
@@ -77,6 +86,7 @@ impl fmt::Display for InconclusiveReason {
             InconclusiveReason::UndecidedExpectation => {
                 "the run ended before every expectation was decided"
             }
+            InconclusiveReason::UnreachedStep => "the run ended before every step was reached",
         })
     }
 }

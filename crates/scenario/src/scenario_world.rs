@@ -9,7 +9,7 @@ use raftworks_core::Time;
 use raftworks_sim::{Action, Event, World};
 
 use crate::significant::{SignificantEvent, SignificantEvents};
-use crate::{Caption, Invitation, Scenario, Script, UpcomingStep};
+use crate::{Caption, Invitation, Scenario, Schedule, Script, UpcomingStep};
 
 /// A [`World`] together with the [`Script`] that drives it and the [`Checks`] that watch it.
 ///
@@ -177,6 +177,20 @@ impl ScenarioWorld {
     /// Returns the scheduled steps in order, followed by those that are waiting for a trigger.
     pub fn upcoming_steps(&self) -> Vec<UpcomingStep> {
         self.script.scheduler.upcoming(self.now())
+    }
+
+    /// Returns the upcoming steps except those of `every` lines, which always have a next turn.
+    pub fn unreached_steps(&self) -> Vec<UpcomingStep> {
+        let repeats = |line: u32| {
+            // A `then` line repeats if the line that starts its chain does.
+            let backwards = self.scenario().steps.iter().rev();
+            let mut chain = backwards.skip_while(|step| step.line != line);
+            let first = chain.find(|step| !step.then);
+            first.is_some_and(|step| matches!(step.when, Schedule::Every { .. }))
+        };
+        let mut steps = self.upcoming_steps();
+        steps.retain(|next| next.at.is_none() || !repeats(next.step.line));
+        steps
     }
 
     /// Returns the current caption, if any.

@@ -48,21 +48,10 @@ fn lines_of(action: &Action, scenario: &Scenario) -> Vec<u32> {
 /// Returns the sorted lines whose trigger never fired or is due after the end of the run. The
 /// `then` lines that depend on them are not included.
 pub(crate) fn untriggered_lines(world: &ScenarioWorld) -> Vec<u32> {
-    let scenario = world.scenario();
-    let is_untriggered = |next: &UpcomingStep| match next.at {
-        None => true,
-        Some(time) => time > scenario.until && !repeats(scenario, next.step.line),
-    };
-    let untriggered = world.upcoming_steps().into_iter().filter(is_untriggered);
+    let until = world.scenario().until;
+    let steps = world.unreached_steps().into_iter();
+    let untriggered = steps.filter(|next| next.at.is_none_or(|time| time > until));
     let mut lines: Vec<u32> = untriggered.map(|next| next.step.line).collect();
     lines.sort_unstable();
     lines
-}
-
-/// Returns whether the line is part of an `every` step, which always has a next occurrence.
-fn repeats(scenario: &Scenario, line: u32) -> bool {
-    let before = scenario.steps.iter().rev();
-    let mut own = before.skip_while(|step| step.line != line);
-    let first = own.find(|step| !step.then);
-    first.is_some_and(|step| matches!(step.when, Schedule::Every { .. }))
 }
