@@ -7,6 +7,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raftworks_fuzz::Verdict;
 use raftworks_scenario::replay::export::{as_scenario, as_test};
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario, format};
 use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
@@ -235,13 +236,21 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
             { actions(&state, &view, run) }
             <ul class="seed-results" aria-live="polite" data-part="tried">
                 { for state.trial_results.iter().enumerate().map(|(index, result)| html! {
-                    <li key={index} class={if result.passed { "holds" } else { "fails" }}>
-                        { if result.passed { "\u{2713} " } else { "\u{2717} " } }{ &result.text }
+                    <li key={index} class={if result.verdict == Verdict::Passed { "holds" } else { "fails" }}>
+                        { verdict_mark(result.verdict) }{ &result.text }
                     </li>
                 }) }
             </ul>
             { export_buttons(&state, props) }
         </div>
+    }
+}
+
+fn verdict_mark(verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Passed => "\u{2713} ",
+        Verdict::Failed => "\u{2717} ",
+        Verdict::Inconclusive => "? ",
     }
 }
 

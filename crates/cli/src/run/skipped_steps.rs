@@ -1,7 +1,7 @@
 //! Finds the steps of a scenario that did not run. Either the step's action was impossible when it
 //! was due, or its time or trigger condition was never reached.
 
-use raftworks_scenario::{Scenario, ScenarioWorld, Schedule, UpcomingStep};
+use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{Action, Author, Event, EventKind};
 use serde::Serialize;
 

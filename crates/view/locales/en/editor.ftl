@@ -18,6 +18,7 @@ editor-file-unreadable = This file cannot be read as text.
 editor-at-line = line { $line }: { $expectation }
 editor-properties-hold = no unexpected property violations
 editor-failed = { $expectation }: failed with seed { $seed } ({ $count } of { $seeds } seeds failed): { $actual }
+editor-inconclusive = { $expectation }: inconclusive ({ $count } of { $seeds } runs ended too early)
 editor-run = Play scenario
 editor-run-title = Close the editor and play this scenario in the playground (Ctrl + Enter)
 editor-format = Format

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario};
+use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
+use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, ScenarioWorld};
 
 use crate::{describe, t};
 
@@ -17,101 +19,161 @@ const MAX_EVENTS: u64 = 150_000;
 /// The result of one check across all seeds tried.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SeedCheckResult {
-    /// Whether the check passed with every seed.
-    pub passed: bool,
+    /// The verdict on all seeds together.
+    pub verdict: Verdict,
     /// Description of the result.
     pub text: String,
 }
 
-/// The first failing seed, the failure seen with it, and the number of failing seeds. `None` if no
-/// seed has failed.
-type SeedFailures = Option<(u64, String, u64)>;
-
-fn record_failure(failure: &mut SeedFailures, seed: u64, actual: &str) {
-    match failure {
-        Some((_, _, count)) => *count += 1,
-        None => *failure = Some((seed, actual.to_owned(), 1)),
-    }
-}
-
 /// Runs `scenario` with several seeds. Returns one result per expectation, and a final one for
-/// unexpected violations and aborted runs.
+/// unexpected violations, failed recoveries and aborted runs.
 pub fn check_with_seeds(scenario: Scenario) -> Vec<SeedCheckResult> {
     let scenario = Arc::new(scenario);
-    let mut failures: Vec<SeedFailures> = vec![None; scenario.expectations.len()];
-    let mut unexpected = None;
+    let mut expectations = vec![Tally::default(); scenario.expectations.len()];
+    let mut properties = Tally::default();
+    let mut events = 0;
     let others = FIRST_OTHER_SEED..FIRST_OTHER_SEED + OTHER_SEEDS;
-    let (mut seeds, mut events) = (0_u64, 0);
     for seed in std::iter::once(scenario.seed).chain(others) {
-        if seeds > 0 && events >= MAX_EVENTS {
+        let run = SeedRun::new(&scenario, seed);
+        for (tally, result) in expectations.iter_mut().zip(&run.expectations) {
+            tally.add_expectation(&run, result);
+        }
+        properties.add_properties(&run);
+        events += run.world.events();
+        if events >= MAX_EVENTS {
             break;
         }
-        let (run, results) = run_with_seed(&scenario, seed);
-        for (failure, result) in failures.iter_mut().zip(results) {
-            if let Some(actual) = &result.failure {
-                record_failure(failure, seed, &describe::expectation_failure(actual));
+    }
+
+    let mut results = Vec::new();
+    for (expectation, tally) in scenario.expectations.iter().zip(&expectations) {
+        let text = expectation.to_string();
+        let description = t!(
+            "editor-at-line",
+            line = expectation.line,
+            expectation = &text
+        );
+        results.push(tally.summarize(&description));
+    }
+    results.push(properties.summarize(t!("editor-properties-hold")));
+    results
+}
+
+/// The finished run of one seed.
+struct SeedRun {
+    world: ScenarioWorld,
+    recovery: RecoveryMonitor,
+    expectations: Vec<ExpectationResult>,
+    /// Whether the run was stopped at [`MAX_EVENTS`].
+    is_cut_short: bool,
+}
+
+impl SeedRun {
+    fn new(scenario: &Arc<Scenario>, seed: u64) -> SeedRun {
+        let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
+        let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+        let mut recovery = RecoveryMonitor::default();
+        checker.observe(&world);
+        while world.events() < MAX_EVENTS && world.next_event_by(scenario.until).is_some() {
+            checker.observe(&world);
+            recovery.observe(&world);
+        }
+        let expectations = checker.finish(&world);
+        // An undecided liveness check extends the run.
+        while world.events() < MAX_EVENTS && recovery.is_pending() && world.step().is_some() {
+            recovery.observe(&world);
+        }
+        SeedRun {
+            is_cut_short: world.events() >= MAX_EVENTS,
+            world,
+            recovery,
+            expectations,
+        }
+    }
+
+    /// Describes the first unexpected violation, the failed recovery or the abort, if there is one.
+    fn failure(&self) -> Option<String> {
+        let scenario = self.world.scenario();
+        if let Some(violation) = scenario
+            .unexpected_violations(self.world.violations())
+            .next()
+        {
+            return Some(describe::violation(violation));
+        }
+        if let Some(liveness) = self.recovery.verdict()
+            && let Some(missed) = liveness.missed()
+            && let Some(failure) = &missed.failure
+        {
+            return Some(describe::liveness_failure(failure));
+        }
+        self.world.abort_reason().map(describe::abort_reason)
+    }
+}
+
+/// The results of one check so far.
+#[derive(Clone, Default)]
+struct Tally {
+    verdicts: VerdictCounts,
+    /// The first seed that failed, and the state that was observed with it.
+    first_failure: Option<(u64, String)>,
+}
+
+impl Tally {
+    fn add_expectation(&mut self, run: &SeedRun, result: &ExpectationResult) {
+        // The rest of the run could have met the expectation, or broken it.
+        if run.is_cut_short {
+            return self.verdicts.add(Verdict::Inconclusive);
+        }
+        match (Verdict::of_expectation(result), &result.failure) {
+            (Verdict::Failed, Some(actual)) => {
+                self.add_failure(run, describe::expectation_failure(actual));
             }
+            (verdict, _) => self.verdicts.add(verdict),
         }
-        let world = run.world();
-        let violation = scenario.unexpected_violations(world.violations()).next();
-        let abort = world.abort_reason().map(describe::abort_reason);
-        if let Some(actual) = violation.map(describe::violation).or(abort) {
-            record_failure(&mut unexpected, seed, &actual);
+    }
+
+    fn add_properties(&mut self, run: &SeedRun) {
+        if let Some(actual) = run.failure() {
+            return self.add_failure(run, actual);
         }
-        seeds += 1;
-        events += run.moment();
+        let undone = if run.is_cut_short {
+            Some(InconclusiveReason::EventLimit)
+        } else {
+            InconclusiveReason::of_run(&run.world, &run.recovery, &[])
+        };
+        self.verdicts.add(Verdict::of_run(false, undone));
     }
-    let expectations = scenario.expectations.iter().zip(failures);
-    let expectations = expectations.map(|(expectation, failure)| {
-        let description = with_line(expectation.line, &expectation.to_string());
-        summarize(&description, failure, seeds)
-    });
-    let properties = summarize(t!("editor-properties-hold"), unexpected, seeds);
-    expectations.chain([properties]).collect()
-}
 
-fn summarize(description: &str, failure: SeedFailures, seeds: u64) -> SeedCheckResult {
-    SeedCheckResult {
-        passed: failure.is_none(),
-        text: match failure {
-            None => passed_text(description, seeds),
-            Some((seed, actual, count)) => failed_text(description, seed, &actual, count, seeds),
-        },
+    fn add_failure(&mut self, run: &SeedRun, actual: String) {
+        self.verdicts.add(Verdict::Failed);
+        self.first_failure.get_or_insert((run.world.seed(), actual));
     }
-}
 
-fn run_with_seed(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<ExpectationResult>) {
-    let mut run = Run::new(Arc::clone(scenario), seed);
-    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
-    checker.observe(run.world());
-    while run.moment() < MAX_EVENTS && run.next_event_by(scenario.until).is_some() {
-        checker.observe(run.world());
+    fn summarize(&self, expectation: &str) -> SeedCheckResult {
+        let seeds = self.verdicts.total();
+        let (verdict, text) = if let Some((seed, actual)) = &self.first_failure {
+            let count = self.verdicts.failed;
+            let text = t!(
+                "editor-failed",
+                expectation,
+                seed = *seed,
+                actual,
+                count,
+                seeds
+            );
+            (Verdict::Failed, text)
+        } else if self.verdicts.inconclusive > 0 {
+            let count = self.verdicts.inconclusive;
+            let text = t!("editor-inconclusive", expectation, count, seeds);
+            (Verdict::Inconclusive, text)
+        } else {
+            (
+                Verdict::Passed,
+                t!("editor-passed", expectation, count = seeds),
+            )
+        };
+        SeedCheckResult { verdict, text }
     }
-    let results = checker.finish(run.world());
-    (run, results)
-}
-
-/// Prefixes an expectation with its line number.
-fn with_line(line: u32, check: &str) -> String {
-    t!("editor-at-line", line, expectation = check)
-}
-
-/// Reports that a check passed with all `seeds` seeds.
-fn passed_text(check: &str, seeds: u64) -> String {
-    t!("editor-passed", expectation = check, count = seeds)
-}
-
-/// Reports that a check failed with `count` of `seeds` seeds. `actual` is the state observed with
-/// `seed`, the first that failed.
-fn failed_text(check: &str, seed: u64, actual: &str, count: u64, seeds: u64) -> String {
-    t!(
-        "editor-failed",
-        expectation = check,
-        seed,
-        actual,
-        count,
-        seeds
-    )
 }
 
 #[cfg(test)]
@@ -121,7 +183,9 @@ mod tests {
     fn summarize(text: &str) -> Vec<(bool, String)> {
         let scenario = Scenario::parse(text).unwrap();
         let results = check_with_seeds(scenario).into_iter();
-        results.map(|result| (result.passed, result.text)).collect()
+        results
+            .map(|result| (result.verdict == Verdict::Passed, result.text))
+            .collect()
     }
 
     #[test]
@@ -159,10 +223,28 @@ mod tests {
     /// The event limit keeps the check short.
     #[test]
     fn a_long_run_is_tried_with_fewer_seeds() {
-        let all = summarize("servers 7\nuntil 3600s\nexpect leader by 1s\n");
-        assert!(
-            all[0].1.ends_with("passed with the scenario's own seed"),
-            "{all:?}"
-        );
+        let all = summarize("servers 7\nuntil 200s\nexpect leader by 1s\n");
+        assert!(all[0].0 && !all[0].1.contains("21 seeds"), "{all:?}");
+    }
+
+    #[test]
+    fn a_run_that_ends_too_early_is_inconclusive() {
+        let at_the_event_limit = "servers 5\nclient pause 0ms\nuntil 600s\nat 590s crash leader\n";
+        let before_a_step = "servers 3\nuntil 1s\nwhen commit 5000 crash leader\n";
+        for text in [at_the_event_limit, before_a_step] {
+            let results = check_with_seeds(Scenario::parse(text).unwrap());
+            assert_eq!(results[0].verdict, Verdict::Inconclusive, "{text}");
+            assert!(results[0].text.contains("inconclusive"), "{results:?}");
+        }
+    }
+
+    #[test]
+    fn a_cluster_that_does_not_recover_fails() {
+        // The new leader cannot find where the log of the restarted server ends.
+        let text = "servers 3\nuntil 5s\nclient pause 20ms\nrule next-moves-back off\n\
+                    at 10ms timeout 1\nat 1s settle all\nat 2s crash 3\nat 3s restart 3\n\
+                    at 3s crash 1\n";
+        let results = check_with_seeds(Scenario::parse(text).unwrap());
+        assert_eq!(results[0].verdict, Verdict::Failed, "{results:?}");
     }
 }
