@@ -169,24 +169,23 @@ pub(super) fn settings(selected: &Links<'_>) -> Vec<Control> {
     let Some(longest) = latencies.max_by_key(|latency| latency.max_us) else {
         return Vec::new();
     };
-    let cycle = format!(
+    let default_cycle = format!(
         "{} up {}",
         DisplayMicros(DEFAULT_DUTY_CYCLE.period_us),
         Percent(DEFAULT_DUTY_CYCLE.up_ppm)
     );
     let flap = selected.each(|from, to| {
-        let cycle = DEFAULT_DUTY_CYCLE;
         Action::Fault(Fault::Flap {
             from,
             to,
-            duty_cycle: cycle,
+            duty_cycle: DEFAULT_DUTY_CYCLE,
         })
     });
     let mut controls = latency(selected, longest);
     controls.extend(probabilities(selected));
-    controls.extend(delays(selected));
+    controls.extend(delays_and_limits(selected));
     controls.extend([
-        Control::field(ControlId::Flap, cycle, flap),
+        Control::field(ControlId::Flap, default_cycle, flap),
         Control::button(ControlId::ResetLink, selected.change(defaults())),
     ]);
     controls
@@ -241,7 +240,7 @@ impl Display for Stragglers {
 }
 
 /// Returns the sliders for jitter, stragglers, bandwidth and capacity.
-fn delays(selected: &Links<'_>) -> [Control; 4] {
+fn delays_and_limits(selected: &Links<'_>) -> [Control; 4] {
     let unchanged = LinkChange::default;
     let jitter = |DisplayMicros(us)| LinkChange {
         jitter_us: Some(us),
@@ -259,7 +258,7 @@ fn delays(selected: &Links<'_>) -> [Control; 4] {
         capacity: Some(max_messages as u32),
         ..unchanged()
     };
-    let presets = [
+    let percents_and_ms = [
         (0, 0),
         (1, 100),
         (1, 1_000),
@@ -268,9 +267,9 @@ fn delays(selected: &Links<'_>) -> [Control; 4] {
         (20, 100),
         (20, 1_000),
     ];
-    let presets = presets
+    let straggler_presets = percents_and_ms
         .map(|(percent, ms)| Stragglers(percent * 10_000, DelayDistribution::exactly(ms * 1_000)));
-    let bytes = [
+    let bytes_per_second = [
         0, 1_000_000, 100_000, 50_000, 20_000, 10_000, 5_000, 2_000, 1_000,
     ]
     .map(OrOff);
@@ -285,11 +284,16 @@ fn delays(selected: &Links<'_>) -> [Control; 4] {
             &jitters,
             jitter,
         ),
-        selected.slider(ControlId::Stragglers, stragglers_of, &presets, stragglers),
+        selected.slider(
+            ControlId::Stragglers,
+            stragglers_of,
+            &straggler_presets,
+            stragglers,
+        ),
         selected.slider(
             ControlId::Bandwidth,
             |s| OrOff(s.bandwidth),
-            &bytes,
+            &bytes_per_second,
             bandwidth,
         ),
         selected.slider(ControlId::Capacity, capacity_of, &max_messages, capacity),
@@ -313,13 +317,13 @@ fn defaults() -> LinkChange {
 
 /// Returns the latency slider and the drop-down for its distribution.
 fn latency(selected: &Links<'_>, longest: DelayDistribution) -> Vec<Control> {
-    let latency = |delay| {
+    let set_latency = |delay| {
         selected.change(LinkChange {
             latency: Some(delay),
             ..LinkChange::default()
         })
     };
-    let all = || selected.links.iter().map(|link| link.settings.latency);
+    let latencies = || selected.links.iter().map(|link| link.settings.latency);
     let (model, centre_us) = (LatencyModel::of(longest), centre_us(longest));
     let presets = [0, 1, 2, 5, 10, 20, 40, 60, 80, 120, 200, 400, 1_000];
     let mut presets = presets.map(|ms| model.around(ms * 1_000)).to_vec();
@@ -329,12 +333,17 @@ fn latency(selected: &Links<'_>, longest: DelayDistribution) -> Vec<Control> {
         ControlChoice {
             value: delay.to_string(),
             name: labels::latency_model(model).to_owned(),
-            effect: latency(delay),
+            effect: set_latency(delay),
         }
     });
-    let current = common_value(all().map(|delay| LatencyModel::of(delay).around(centre_us)));
+    let current = common_value(latencies().map(|delay| LatencyModel::of(delay).around(centre_us)));
     vec![
-        Control::slider(ControlId::Latency, common_value(all()), &presets, latency),
+        Control::slider(
+            ControlId::Latency,
+            common_value(latencies()),
+            &presets,
+            set_latency,
+        ),
         Control::select(ControlId::LatencyModel, current, models.to_vec()),
     ]
 }

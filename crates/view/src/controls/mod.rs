@@ -344,7 +344,15 @@ pub fn slider_values(current: &str, choices: &[ControlChoice]) -> (Vec<String>, 
     if let Some(index) = values.iter().position(|value| value == current) {
         return (values, index);
     }
-    let after = |value: &String| magnitude(value) > magnitude(current);
+    // The sliders for limits start with "off", and then descend.
+    let descends = matches!(&values[..], [.., a, b] if magnitude(a) > magnitude(b));
+    let after = |value: &String| {
+        if descends {
+            (1..magnitude(current)).contains(&magnitude(value))
+        } else {
+            magnitude(value) > magnitude(current)
+        }
+    };
     let index = values.iter().position(after).unwrap_or(values.len());
     values.insert(index, current.to_owned());
     (values, index)

@@ -346,6 +346,16 @@ fn custom_value_is_inserted_in_order_among_presets() {
     assert_eq!(values_for("500us").1, 1);
     assert_eq!(values_for("2s").1, 4);
     assert_eq!(values_for("2s").0.len(), 5);
+
+    let limits = ["off", "100", "10", "1"].map(|value| ControlChoice {
+        value: value.to_owned(),
+        ..choices[0].clone()
+    });
+    assert_eq!(
+        slider_values("7", &limits).0,
+        ["off", "100", "10", "7", "1"]
+    );
+    assert_eq!(slider_values("500", &limits).1, 1);
 }
 
 #[test]
