@@ -62,6 +62,8 @@ const REGRESSION_SEEDS: &[u64] = &[
     7_300_016_022,
     // A vote was called refused because the deposed leader refused a read in the same event.
     7_300_013_434,
+    // Followers append a request, which the oracle did not expect.
+    7_400_000_121,
 ];
 
 /// The results of checking some runs.

@@ -49,7 +49,9 @@ impl Reports {
                 self.members.insert(id);
             }
         }
-        for host in world.hosts().iter().filter(|host| host.is_leader()) {
+        // With a rule disabled, followers may append requests too.
+        let may_append = |host: &&Host| host.is_leader() || !world.ever_disabled_rules().is_empty();
+        for host in world.hosts().iter().filter(may_append) {
             let at = (host.id(), host.node().log().last());
             if let Some(sequence) = user_request(world, at) {
                 let known = self.requests.entry(at).or_default();
