@@ -26,6 +26,8 @@ struct Observed {
     committed: bool,
     crashed: bool,
     requests: usize,
+    /// The total time from each run's first commit until its end.
+    serving_us: u64,
     /// The latency of each successful request, in ascending order.
     latencies_us: Vec<u64>,
 }
@@ -34,11 +36,17 @@ fn observe(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Observed {
     let mut seen = Observed::default();
     for seed in seeds {
         let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
+        let mut first_commit = None;
         while let Some(event) = world.next_event_by(scenario.until) {
-            for (_, note) in &event.notes {
-                seen.committed |= matches!(note, Note::CommitAdvanced { .. });
+            let mut notes = event.notes.iter();
+            if notes.any(|(_, note)| matches!(note, Note::CommitAdvanced { .. })) {
+                first_commit.get_or_insert(event.time);
             }
             seen.had_leader = seen.had_leader || world.leader().is_some();
+        }
+        if let Some(time) = first_commit {
+            seen.committed = true;
+            seen.serving_us += scenario.until.0 - time.0;
         }
         seen.crashed |= world.hosts().iter().any(|host| !host.is_up());
         for record in world.history().records() {
@@ -131,13 +139,10 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
         let Some(rate) = report.max_sustained_rate() else {
             return Ok(format!("not sustained: {:?}", report.failure));
         };
-        // The first election can take much of a short run, so a small sample would be too noisy.
-        let fresh_seeds = 1_000..1_050;
-        let runs = (fresh_seeds.end - fresh_seeds.start) as f64;
-        let offered = rate as f64 * runs * test.scenario.until.0 as f64 / 1e6;
-        let served = observe(&test.scenario_at(rate), fresh_seeds)
-            .latencies_us
-            .len() as f64;
+        // The length of the first election varies widely, and says nothing about the capacity.
+        let seen = observe(&test.scenario_at(rate), 1_000..1_050);
+        let offered = rate as f64 * seen.serving_us as f64 / 1e6;
+        let served = seen.latencies_us.len() as f64;
         // The margin allows for sampling error, and for the requests in flight at the end.
         if served < 0.7 * offered - 3.0 * offered.sqrt() {
             return Err(format!(
