@@ -87,9 +87,13 @@ impl ProgramSearch {
         let kinds = self.failed.iter().filter_map(failure_kind);
         let mut names: Vec<String> = kinds.map(|kind| kind.name().to_owned()).collect();
         for failure in failures {
-            if self.failed.len() < limit && !names.contains(&failure.property) {
+            // A resumed seed may no longer fail. The next seed of its kind is then tried.
+            if self.failed.len() < limit
+                && !names.contains(&failure.property)
+                && let Some(trial) = repeat(source, failure.seed)
+            {
                 names.push(failure.property.clone());
-                self.failed.extend(repeat(source, failure.seed));
+                self.failed.push(trial);
             }
         }
         let trials = self.failed.iter().take(limit);
