@@ -138,21 +138,35 @@ impl<'a> CommandLine<'a> {
                 let members = members.with_quorums(quorums);
                 members.unwrap_or_else(|error| self.fail(&error.to_string()))
             }
-            _ => members,
+            (None, None) => members,
+            _ => self.fail("both elect= and commit="),
         })
     }
 }
 
+/// The words that may follow the number in a `cluster` or `switch` command.
+const FLAGS: [&str; 7] = [
+    "pre-vote",
+    "pre-vote-off",
+    "check-quorum",
+    "stickiness",
+    "lease",
+    "no-catch-up",
+    "timers",
+];
+
 fn configure(line: &CommandLine<'_>, config: &mut Config) {
+    if !line.args[1..].iter().all(|word| FLAGS.contains(word)) {
+        line.fail::<()>(&format!("flags among {FLAGS:?}"));
+    }
     config.pre_vote |= line.has("pre-vote");
     config.check_quorum |= line.has("check-quorum");
     config.leader_stickiness |= line.has("stickiness") || line.has("lease");
     config.lease_reads |= line.has("lease");
     config.require_catch_up &= !line.has("no-catch-up");
-    let own = |key: &str| {
-        line.option(&format!("{key}-{}", config.id))
-            .or_else(|| line.option(key))
-    };
+    // An option such as `batch-2=1` applies to one server, and overrides `batch=`.
+    let id = config.id;
+    let own = |key: &str| line.option(&format!("{key}-{id}")).or(line.option(key));
     let limits: [(&str, &mut u64); 10] = [
         ("batch", &mut config.max_entries_per_message),
         ("trailing", &mut config.trailing_entries),
@@ -175,7 +189,7 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
         ("window", &mut config.max_messages_in_flight),
     ];
     for (key, limit) in counts {
-        *limit = line.option(key).map_or(*limit, |count| count as u32);
+        *limit = own(key).map_or(*limit, |count| count as u32);
     }
     if line.has("pre-vote-off") {
         config.pre_vote = false;
@@ -322,7 +336,8 @@ fn run_disk_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             Some(members) => world.force(id, members),
             None => line.fail("voters="),
         },
-        _ => world.restart(id),
+        "restart" => world.restart(id),
+        _ => line.fail("a disk command"),
     }
 }
 
@@ -337,11 +352,12 @@ fn run_network_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             }
         }
         "deliver" => {
-            let message = world.take_from_link(line.link(), line.has("oldest"), line.has("newest"));
-            if message.is_empty() {
+            let messages =
+                world.take_from_link(line.link(), line.has("oldest"), line.has("newest"));
+            if messages.is_empty() {
                 line.fail::<()>("a message there");
             }
-            for message in message {
+            for message in messages {
                 world.deliver(message);
             }
         }
@@ -369,13 +385,14 @@ fn run_network_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             world.take_matching(|message| message.from.0 == id || message.to.0 == id);
         }
         "heal" => world.cut_links.clear(),
-        _ => {
+        "flying" => {
             let flying = world.in_flight.clone();
             for message in flying {
                 let (from, to, what) = (message.from, message.to, format::body(&message.body));
                 world.record(format!("{from} -> {to} flies: {what}"));
             }
         }
+        _ => line.fail("a network command"),
     }
 }
 

@@ -89,7 +89,7 @@ fn user_client_supports_cas_and_all_read_modes() {
     }
     assert_eq!(run.world().violations(), []);
     let leader = run.world().leader().expect("a leader");
-    let log = run.world().host(leader).expect("it").node().log();
+    let log = run.world().host(leader).expect("a host").node().log();
     let reads = log.range(raftworks_sim::Index(1), log.last().index);
     let reads = reads.filter(|entry| match &entry.payload {
         Payload::Command(command) => command.to_string().ends_with('?'),
@@ -110,7 +110,7 @@ fn duplicate_request_gets_the_cached_response() {
     request(&mut run, "cas x 1 2");
     let last = |run: &Run| {
         let leader = run.world().leader().expect("a leader");
-        let host = run.world().host(leader).expect("it");
+        let host = run.world().host(leader).expect("a host");
         (
             host.node().log().last().index,
             host.store().get("x").map(str::to_owned),

@@ -7,7 +7,7 @@ mod servers;
 
 use raftworks_scenario::Run;
 use raftworks_sim::{
-    Address, EventKind, InFlightMessage, Index, LossReason, ServerId, SkipReason, Term, Time,
+    Address, EventKind, Host, InFlightMessage, Index, LossReason, ServerId, SkipReason, Term, Time,
 };
 
 use crate::support::{act, run_to, step_until};
@@ -34,14 +34,12 @@ fn leader_and_follower(run: &Run) -> (ServerId, ServerId) {
     )
 }
 
+fn host(run: &Run, id: ServerId) -> &Host {
+    run.world().host(id).expect("a host")
+}
+
 fn last_index(run: &Run, id: ServerId) -> Index {
-    run.world()
-        .host(id)
-        .expect("a host")
-        .node()
-        .log()
-        .last()
-        .index
+    host(run, id).node().log().last().index
 }
 
 fn max_term(run: &Run) -> Term {

@@ -162,7 +162,8 @@ fn digest_covers_every_link_parameter() {
 fn curly_quotes_are_accepted() {
     let straight_quotes = "title \"It says “no”\"\nservers 3\n";
     let curly = "title “It says 'no'”\nservers 3\nat 1s say „Hallo“\n";
-    let titles = [straight_quotes, curly].map(|text| Scenario::parse(text).expect("it").title);
+    let titles =
+        [straight_quotes, curly].map(|text| Scenario::parse(text).expect("a scenario").title);
     assert_eq!(titles, ["It says “no”", "It says 'no'"]);
 }
 

@@ -57,7 +57,7 @@ fn snapshot_survives_log_loss() {
         let run = run_to(&text, 10_000_000);
         assert_no_violations(&run);
         let applied = |id| {
-            let host = run.world().host(ServerId(id)).expect("it");
+            let host = run.world().host(ServerId(id)).expect("a host");
             host.node().last_applied().0
         };
         // Server 3 keeps its snapshot and receives the remaining entries again.
@@ -84,9 +84,9 @@ fn rollback_requires_a_backup() {
         )))
     );
     assert_applied(&mut run, "backup 2");
-    assert!(run.world().host(ServerId(2)).expect("it").has_backup());
+    assert!(run.world().host(ServerId(2)).expect("a host").has_backup());
     assert_applied(&mut run, "rollback 2");
-    assert!(!run.world().host(ServerId(2)).expect("it").is_up());
+    assert!(!run.world().host(ServerId(2)).expect("a host").is_up());
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn clock_faults_apply_per_server() {
     assert_no_effect(&mut run, &format!("clock {follower} rate 200%"));
     run.seek_time(Time(3_000_000));
     let offset_us = |run: &Run| {
-        let clock = run.world().host(follower).expect("it").clock().clone();
+        let clock = run.world().host(follower).expect("a host").clock().clone();
         clock.local_time(run.world().now()).0 - run.world().now().0
     };
     assert!((1_900_000..2_100_000).contains(&offset_us(&run)));

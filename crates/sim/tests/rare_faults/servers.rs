@@ -1,12 +1,14 @@
 //! Tests for server and disk faults: unsynced and torn writes, slow servers, and stuck, full,
 //! failing or corrupt disks.
 
+use std::collections::BTreeSet;
+
 use raftworks_scenario::Run;
 use raftworks_sim::{Address, DiskState, EventKind, Index, ServerId, SkipReason, Time};
 
 use super::{
-    act, assert_applied, assert_no_effect, assert_no_violations, last_index, leader_and_follower,
-    max_term, run_to, step_until,
+    act, assert_applied, assert_no_effect, assert_no_violations, host, last_index,
+    leader_and_follower, max_term, run_to, step_until,
 };
 
 /// Returns a run whose leader has three single-entry writes pending on a slow disk, along with the
@@ -18,7 +20,7 @@ fn leader_with_three_pending_writes() -> (Run, ServerId, Index) {
     let before = last_index(&run, leader);
     for value in 1..=3 {
         // A client waits for each write before sending the next, so every write is abandoned once
-        // the leader has appended it.
+        // the leader has appended it. The cut keeps the followers from committing it first.
         assert_applied(&mut run, &format!("cut {leader} -> all"));
         assert_applied(&mut run, &format!("write x={value} to {leader}"));
         step_until(&mut run, "the entry", |run| {
@@ -27,15 +29,7 @@ fn leader_with_three_pending_writes() -> (Run, ServerId, Index) {
         act(&mut run, "abandon");
         act(&mut run, "heal");
     }
-    assert_eq!(
-        run.world()
-            .host(leader)
-            .expect("it")
-            .disk()
-            .pending()
-            .count(),
-        3
-    );
+    assert_eq!(host(&run, leader).disk().pending().count(), 3);
     (run, leader, before)
 }
 
@@ -60,15 +54,32 @@ fn crash_keeps_the_specified_number_of_unsynced_writes() {
 }
 
 #[test]
-fn torn_write_keeps_only_complete_records() {
-    let (mut run, leader, before) = leader_with_three_pending_writes();
-    assert_applied(&mut run, &format!("crash {leader} keeping 1 torn"));
-    // The torn second write held a single entry, which is discarded as incomplete.
-    assert_eq!(last_index(&run, leader).0, before.0 + 1);
-    assert_applied(&mut run, &format!("restart {leader}"));
-    let now = run.world().now().0;
-    run.seek_time(Time(now + 2_000_000));
-    assert_no_violations(&run);
+fn torn_write_keeps_a_proper_prefix_of_its_entries() {
+    let mut kept_counts = BTreeSet::new();
+    for seed in 0..20 {
+        // Server 2 has missed five entries, and receives them in one message.
+        let text = format!(
+            "servers 3\nseed {seed}\nlog 1: 1 1 1 1 1\nlog 3: 1 1 1 1 1\n\
+             at 0s disk 2 latency 50ms\nat 1ms timeout 1\n"
+        );
+        let mut run = run_to(&text, 0);
+        let follower = ServerId(2);
+        let next_write_len = |run: &Run| {
+            let write = host(run, follower).disk().pending().next();
+            write.map_or(0, |write| write.entries.len() as u64)
+        };
+        step_until(&mut run, "the write", |run| next_write_len(run) > 1);
+        let written = next_write_len(&run);
+        assert_applied(&mut run, "crash 2 keeping 0 torn");
+        let kept = last_index(&run, follower).0;
+        assert!(kept < written, "seed {seed}: {kept} of {written}");
+        kept_counts.insert(kept);
+
+        assert_applied(&mut run, "restart 2");
+        run.seek_time(Time(2_000_000));
+        assert_no_violations(&run);
+    }
+    assert!(kept_counts.len() > 1, "always {kept_counts:?}");
 }
 
 #[test]
@@ -99,18 +110,12 @@ fn slow_server_handles_messages_sequentially() {
 }
 
 #[test]
-fn stuck_disk_writes_nothing_and_full_disk_only_hard_state() {
+fn stuck_disk_writes_nothing() {
     let mut run = run_to("servers 3\nlatency 1ms\nclient pause 5ms\n", 1_000_000);
-    let (leader, follower) = leader_and_follower(&run);
+    let (_, follower) = leader_and_follower(&run);
     assert_applied(&mut run, &format!("disk {follower} stuck"));
     assert_no_effect(&mut run, &format!("disk {follower} stuck"));
-    let written = |run: &Run| {
-        run.world()
-            .host(follower)
-            .expect("it")
-            .node()
-            .stable_index()
-    };
+    let written = |run: &Run| host(run, follower).node().stable_index();
     let before = written(&run);
     let now = run.world().now().0;
     run.seek_time(Time(now + 500_000));
@@ -118,43 +123,33 @@ fn stuck_disk_writes_nothing_and_full_disk_only_hard_state() {
     assert_applied(&mut run, &format!("disk {follower} ok"));
     run.seek_time(Time(now + 1_000_000));
     assert!(written(&run) > before);
+    assert_no_violations(&run);
+}
 
+#[test]
+fn full_disk_writes_only_hard_state() {
+    let mut run = run_to("servers 3\nlatency 1ms\nclient pause 5ms\n", 1_000_000);
+    let (leader, follower) = leader_and_follower(&run);
     assert_applied(&mut run, &format!("disk {leader} full"));
-    assert_eq!(
-        run.world().host(leader).expect("it").disk().state(),
-        DiskState::Full
-    );
+    assert_eq!(host(&run, leader).disk().state(), DiskState::Full);
     assert_applied(&mut run, &format!("write late=1 to {leader}"));
-    run.seek_time(Time(now + 1_300_000));
-    let refused = run
-        .world()
-        .host(leader)
-        .expect("it")
-        .node()
-        .log()
-        .last()
-        .index;
-    run.seek_time(Time(now + 1_600_000));
+    run.seek_time(Time(1_300_000));
+    let last_before = last_index(&run, leader);
+    run.seek_time(Time(1_600_000));
     assert_eq!(
         last_index(&run, leader),
-        refused,
-        "clients are told to come back"
+        last_before,
+        "the leader refuses new writes"
     );
-    // Persisting a vote needs no extra space, so a server with a full disk can still take part in
+    // Persisting a term needs no extra space, so a server with a full disk can still take part in
     // elections.
     let old = max_term(&run);
     assert_applied(&mut run, &format!("timeout {follower}"));
-    run.seek_time(Time(now + 2_600_000));
-    let voted = run
-        .world()
-        .host(leader)
-        .expect("it")
-        .disk()
-        .hard_state()
-        .term;
-    assert!(voted > old, "{voted} after {old}");
+    run.seek_time(Time(2_600_000));
+    let saved_term = host(&run, leader).disk().hard_state().term;
+    assert!(saved_term > old, "{saved_term} after {old}");
     assert_applied(&mut run, &format!("disk {leader} ok"));
-    run.seek_time(Time(now + 4_000_000));
+    run.seek_time(Time(4_000_000));
     for host in run.world().hosts() {
         assert_eq!(host.store().get("late"), Some("1"));
     }
@@ -170,12 +165,12 @@ fn failed_write_stops_the_server() {
         let event = run.world().last_event().expect("an event");
         matches!(event.kind, EventKind::WriteFailed { server, .. } if server == leader)
     });
-    assert!(!run.world().host(leader).expect("it").is_up());
+    assert!(!host(&run, leader).is_up());
     assert_applied(&mut run, &format!("disk {leader} ok"));
     assert_applied(&mut run, &format!("restart {leader}"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 2_000_000));
-    assert!(run.world().host(leader).expect("it").is_up());
+    assert!(host(&run, leader).is_up());
     assert_no_violations(&run);
 }
 
@@ -186,14 +181,11 @@ fn server_cannot_restart_from_a_corrupt_disk() {
     assert_applied(&mut run, &format!("disk {leader} corrupt"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 100_000));
-    assert!(
-        run.world().host(leader).expect("it").is_up(),
-        "nobody has read it"
-    );
+    assert!(host(&run, leader).is_up(), "nobody has read it");
     assert_applied(&mut run, &format!("crash {leader}"));
     let refused = act(&mut run, &format!("restart {leader}"));
     assert_eq!(refused, Some(SkipReason::CorruptDisk(leader)));
-    assert!(refused.expect("it").to_string().contains("checksum"));
+    assert!(refused.expect("a reason").to_string().contains("checksum"));
     assert_applied(&mut run, &format!("disk {leader} ok"));
     assert_applied(&mut run, &format!("restart {leader}"));
     assert_no_violations(&run);
