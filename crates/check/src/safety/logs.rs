@@ -161,8 +161,8 @@ impl Checker {
         self.on_log_changed(server, term, is_leader, first, &changed);
     }
 
-    /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is the
-    /// server's term.
+    /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is a term
+    /// whose leader asked for the truncation: entries that were committed later are exempt.
     pub(super) fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
         let record = &mut self.servers[server_slot(server)];
         let commit = record.observed.commit;
@@ -191,6 +191,7 @@ impl Checker {
         record.configuration_dirty |= record.configurations.truncate_from(first);
     }
 
+    /// Appends `entry` to a server's in-memory log, and checks Log Matching.
     pub(super) fn append(&mut self, server: ServerId, entry: &Entry<Command>) {
         let record = &mut self.servers[server_slot(server)];
         let appended = record.memory.append(entry);
@@ -212,9 +213,11 @@ impl Checker {
     /// Replaces a server's in-memory log with the prefix that `snapshot` covers, truncating any
     /// conflicting entries.
     pub(super) fn replace_log_with_snapshot(&mut self, server: ServerId, snapshot: &Snapshot) {
-        let Some(log) = self.snapshot_prefix(server, snapshot, false) else {
+        let Some(log) = self.snapshot_prefix(&self.record(server).memory, snapshot) else {
             return;
         };
+        // The prefix is the log of the leader that created its last entry, so the entries
+        // committed up to that leader's term must be in it (§5.4.3).
         self.truncate_conflicts(server, snapshot.last.term, &log);
         let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
         self.record_mut(server).replace_log(log, quorum_config);
@@ -230,20 +233,9 @@ impl Checker {
         }
     }
 
-    /// Returns the log prefix that `snapshot` covers, or `None` if the server keeps its own log
+    /// Returns the log prefix that `snapshot` covers, or `None` if the server keeps its `own` log
     /// because it contains the snapshot's last entry.
-    fn snapshot_prefix(
-        &self,
-        server: ServerId,
-        snapshot: &Snapshot,
-        durable: bool,
-    ) -> Option<HashedLog> {
-        let record = self.record(server);
-        let own = if durable {
-            &record.durable
-        } else {
-            &record.memory
-        };
+    fn snapshot_prefix(&self, own: &HashedLog, snapshot: &Snapshot) -> Option<HashedLog> {
         if own.has_position(snapshot.last) {
             return None;
         }
@@ -287,7 +279,7 @@ impl Checker {
 
     /// Records that a snapshot replaced the log on a server's disk.
     pub(crate) fn on_snapshot_persisted(&mut self, server: ServerId, snapshot: &Snapshot) {
-        if let Some(log) = self.snapshot_prefix(server, snapshot, true) {
+        if let Some(log) = self.snapshot_prefix(&self.record(server).durable, snapshot) {
             let record = self.record_mut(server);
             record.durable = log;
             let quorum_config = QuorumConfig::new(snapshot.last.index, &snapshot.configuration);
@@ -319,14 +311,15 @@ impl Checker {
         let own = entries.iter().rev().take_while(|entry| entry.term == term);
         for entry in own {
             let index = entry.index;
-            let record = self.servers[server_slot(server)].durable.get(index);
-            let Some(record) = record else { continue };
-            let holders = self.ghost_entries.add_holder(index, record, server);
+            let Some(hashed) = self.record(server).durable.get(index) else {
+                continue;
+            };
+            let holders = self.ghost_entries.add_holder(index, hashed, server);
             let quorum_config = self.servers[server_slot(server)]
                 .durable_configurations
                 .at(index);
             if quorum_config.is_commit_quorum(holders)
-                || self.commits_under_leader_configuration(index, record, holders)
+                || self.commits_under_leader_configuration(index, hashed, holders)
             {
                 self.commit(server, index, term);
             }
@@ -338,19 +331,19 @@ impl Checker {
     fn commits_under_leader_configuration(
         &self,
         index: Index,
-        record: hashed_log::HashedEntry,
+        entry: hashed_log::HashedEntry,
         holders: ServerSet,
     ) -> bool {
-        let leader = self.elections.leader(record.term);
+        let leader = self.elections.leader(entry.term);
         let Some(leader) = leader.map(|leader| self.record(leader)) else {
             return false;
         };
         let is_leader = leader.observed.role == raftworks_core::Role::Leader
-            && leader.observed.term == record.term;
+            && leader.observed.term == entry.term;
         let latest = leader.configurations.latest();
         is_leader
             && latest.index > index
-            && leader.memory.get(index) == Some(record)
+            && leader.memory.get(index) == Some(entry)
             && latest.is_commit_quorum(holders)
     }
 
@@ -362,6 +355,7 @@ impl Checker {
             self.discard_lost_entries(origin, &durable.clone());
         }
         self.forced.on_commit(term);
+        // The followers alone can form the quorum, before the leader has written the entry.
         let is_durable = self.record(server).durable.len() >= index.0;
         self.commit_log(server, index, term, is_durable);
     }
@@ -419,7 +413,9 @@ impl Checker {
         }
         let votes = self.delivered_votes(leader, term);
         let configuration = *self.record(leader).configurations.latest();
-        self.check_election_quorum(leader, term, votes, 0, [configuration]);
+        // Every vote of the core is observed, so none has to be assumed.
+        let possible_votes = 0;
+        self.check_election_quorum(leader, term, votes, possible_votes, [configuration]);
         self.record_election(leader, term);
     }
 

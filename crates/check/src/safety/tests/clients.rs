@@ -214,7 +214,7 @@ fn i21_retry_gets_the_result_of_its_first_entry() {
     fixture.respond(number, &done(Index(3)));
     assert_eq!(details_of(&fixture.checker, Property::RealTimeOrder), []);
     assert_eq!(details_of(&fixture.checker, Property::Linearizability), []);
-    let record = fixture.checker.history().get(number).expect("it");
+    let record = fixture.checker.history().get(number).expect("a record");
     assert_eq!(
         record.effect.as_ref().map(|effect| effect.index),
         Some(Index(2))
