@@ -98,7 +98,7 @@ class Editor {
 
   #apply(transactions) {
     this.#view.update(transactions);
-    const isEdit = !this.#isUpdating && transactions.some((it) => it.docChanged);
+    const isEdit = !this.#isUpdating && transactions.some((transaction) => transaction.docChanged);
     if (isEdit) this.#onEdit(this.#view.state.doc.toString());
   }
 
@@ -149,7 +149,7 @@ class Editor {
     const lines = markedLines(view.state);
     if (!lines) return;
     const { top, bottom } = view.scrollDOM.getBoundingClientRect();
-    const [first, last] = [lines.first, lines.last].map((it) => view.lineBlockAt(it.from));
+    const [first, last] = [lines.first, lines.last].map((line) => view.lineBlockAt(line.from));
     const isVisible = view.documentTop + first.top >= top && view.documentTop + last.bottom <= bottom;
     if (!isVisible) view.dispatch({ effects: this.#scrollToTop(first.from, last.bottom - first.top) });
   }

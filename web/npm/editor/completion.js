@@ -63,10 +63,10 @@ function strings(before) {
 function members(state, before, from) {
   const owner = /\blog\[[^\]]*\]\??\.$/.test(before) ? "entry" : /([\w$]*)\??\.$/.exec(before)[1];
   const items = state.facet(apiItems);
-  const own = items.filter((it) => it.owners.includes(owner)).map(documented);
+  const own = items.filter((item) => item.owners.includes(owner)).map(documented);
   if (MEMBERS.has(owner)) return [...own, ...MEMBERS.get(owner).map(plain)];
   if (own.length) return [...own, ...propertiesInFile(state, from, owner).map(plain)];
-  const fields = items.filter((it) => it.kind === "field" && !it.owners.some((name) => MEMBERS.has(name)));
+  const fields = items.filter((item) => item.kind === "field" && !item.owners.some((name) => MEMBERS.has(name)));
   return [...fields.map(documented), ...[...propertiesInFile(state, from), ...OTHER_MEMBERS].map(plain)];
 }
 
@@ -87,18 +87,18 @@ function propertiesInFile(state, from, owner) {
 function names(context, node, before) {
   const { state } = context;
   const items = state.facet(apiItems);
-  const ofKind = (...kinds) => items.filter((it) => kinds.includes(it.kind));
-  const missingHandlers = () => ofKind("handler").filter((it) => !findDefinition(state, it.name));
+  const ofKind = (...kinds) => items.filter((item) => kinds.includes(item.kind));
+  const missingHandlers = () => ofKind("handler").filter((handler) => !findDefinition(state, handler.name));
   if (/(^|\n)function\s+$/.test(before)) {
     const hasParameters = /^[\w$]*\s*\(/.test(state.sliceDoc(context.pos, context.pos + 100));
-    return missingHandlers().map((it) => (hasParameters ? documented(it) : stub(it, "")));
+    return missingHandlers().map((handler) => (hasParameters ? documented(handler) : stub(handler, "")));
   }
   // The user is choosing a new name.
   if (node.name === "VariableDefinition") return [];
   if (node.parent?.name === "PatternProperty") return ofKind("field").map(documented);
 
   const describe = ({ label }) => {
-    const item = items.find((it) => it.name === label && it.kind !== "method");
+    const item = items.find((known) => known.name === label && known.kind !== "method");
     const applies = item && (isMember(item) || item.kind === "parameter" || !isLocal(state, node, label));
     return applies ? documented(item) : { label, boost: 1 };
   };
@@ -106,7 +106,7 @@ function names(context, node, before) {
     ...(localCompletionSource(context)?.options ?? []).map(describe),
     ...ofKind("function", "constant").map(documented),
     ...(node.name === "PropertyDefinition" ? ofKind("field").map(documented) : []),
-    ...(/(^|\n)$/.test(before) ? missingHandlers().map((it) => stub(it, "function ")) : []),
+    ...(/(^|\n)$/.test(before) ? missingHandlers().map((handler) => stub(handler, "function ")) : []),
     ...GLOBALS.map(plain),
   ];
 }

@@ -30,7 +30,7 @@ function itemAt(state, position, side) {
   if (!range || (range.from === position && side < 0) || (range.to === position && side > 0)) return null;
   const node = syntaxTree(state).resolveInner(range.from, 1);
   const name = textOf(state, range);
-  const find = (wanted) => state.facet(apiItems).find((it) => it.name === wanted);
+  const find = (wanted) => state.facet(apiItems).find((item) => item.name === wanted);
   if (node.name === "PropertyName" && node.parent.name === "MemberExpression") {
     const owner = textOf(state, node.parent.firstChild);
     // `console.log` is not the replicated log, but `saved.log` is.
@@ -62,7 +62,7 @@ const pin = StateEffect.define();
 const pinned = StateField.define({
   create: () => null,
   update(tooltip, { effects, docChanged, selection }) {
-    const effect = effects.findLast((it) => it.is(pin));
+    const effect = effects.findLast((candidate) => candidate.is(pin));
     return effect ? effect.value : docChanged || selection ? null : tooltip;
   },
   provide: (field) => showTooltip.from(field),

@@ -18,7 +18,7 @@ const result = StateField.define({
   create: () => ({}),
   update(value, { changes, docChanged, effects, newDoc, startState }) {
     if (docChanged && value.tested) value = { ...value, edits: value.edits.composeDesc(changes.desc) };
-    for (const effect of effects.filter((it) => it.is(setMarks))) {
+    for (const effect of effects.filter((candidate) => candidate.is(setMarks))) {
       const { mark, error } = effect.value;
       const tested = effect.value.tested == null ? newDoc : startState.toText(effect.value.tested);
       const edits = value.tested?.eq(tested) ? value.edits : difference(tested, newDoc).desc;
@@ -97,7 +97,7 @@ class StepMarker extends GutterMarker {
 
 function stepMarkers(state) {
   const step = state.field(result).mark?.step;
-  const [first, second] = markedRows(state).filter((it) => it.isHead);
+  const [first, second] = markedRows(state).filter((row) => row.isHead);
   if (!first || step == null) return RangeSet.empty;
   if (!second) return RangeSet.of(new StepMarker(step, "step").range(first.from));
   return RangeSet.of([new StepMarker(step, "step is-between").range(first.from), new StepMarker("", "").range(second.from)]);
@@ -138,7 +138,7 @@ function findTodos(state) {
 const todos = StateField.define({
   create: findTodos,
   update: (value, { startState, state }) => (syntaxTree(startState) === syntaxTree(state) ? value : findTodos(state)),
-  provide: (field) => [EditorView.decorations.from(field, (it) => it.text), gutterLineClass.from(field, (it) => it.gutter)],
+  provide: (field) => [EditorView.decorations.from(field, (marks) => marks.text), gutterLineClass.from(field, (marks) => marks.gutter)],
 });
 
 const forRows = (facet, make) =>

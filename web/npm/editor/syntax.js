@@ -9,9 +9,9 @@ export const textOf = (state, { from, to }) => state.sliceDoc(from, to);
 // Returns the node that names the top-level function or variable `name`, if there is one.
 export function findDefinition(state, name) {
   const tree = ensureSyntaxTree(state, state.doc.length, PARSE_TIMEOUT_MS) ?? syntaxTree(state);
-  const declarations = ["FunctionDeclaration", "VariableDeclaration"].flatMap((it) => tree.topNode.getChildren(it));
-  const definitions = declarations.flatMap((it) => it.getChildren("VariableDefinition"));
-  return definitions.find((it) => textOf(state, it) === name);
+  const declarations = ["FunctionDeclaration", "VariableDeclaration"].flatMap((type) => tree.topNode.getChildren(type));
+  const definitions = declarations.flatMap((declaration) => declaration.getChildren("VariableDefinition"));
+  return definitions.find((definition) => textOf(state, definition) === name);
 }
 
 // Returns whether the top-level statement around `node` has a parameter or local variable `name`.
@@ -19,12 +19,12 @@ export function isLocal(state, node, name) {
   let statement = node;
   while (statement.parent?.parent) statement = statement.parent;
   let isFound = false;
-  statement.cursor().iterate((it) => {
-    if (it.name !== "VariableDefinition" && it.name !== "PropertyName") return;
-    if (textOf(state, it) !== name) return;
-    const { parent, nextSibling } = it.node;
+  statement.cursor().iterate((inner) => {
+    if (inner.name !== "VariableDefinition" && inner.name !== "PropertyName") return;
+    if (textOf(state, inner) !== name) return;
+    const { parent, nextSibling } = inner.node;
     const isShorthand = parent.name === "PatternProperty" && nextSibling?.name !== ":";
-    isFound ||= it.name === "PropertyName" ? isShorthand : !parent.parent?.type.isTop;
+    isFound ||= inner.name === "PropertyName" ? isShorthand : !parent.parent?.type.isTop;
   });
   return isFound;
 }
