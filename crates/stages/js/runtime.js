@@ -1,4 +1,4 @@
-// The runtime that surrounds the learner's file inside QuickJS. src/javascript.rs describes its
+// The runtime that surrounds the learner's file inside QuickJS. src/javascript describes its
 // functions, and src/program.rs the JSON that they exchange.
 //
 // This is not a security boundary: the learner's code can tamper with it. The engine is the

@@ -14,7 +14,7 @@ use crate::program::{Invocation, Program, ProgramError};
 
 /// A script whose value is an object with the functions `load`, `call`, `drop` and `abort`. Each
 /// takes and returns one string.
-pub const RUNTIME: &str = include_str!("../js/runtime.js");
+pub const RUNTIME: &str = include_str!("../../js/runtime.js");
 
 /// The size of the largest file.
 pub const MAX_SOURCE_BYTES: usize = 200_000;

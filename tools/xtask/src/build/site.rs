@@ -13,12 +13,13 @@ use crate::install::tools;
 use crate::process::{cargo, copy_folder, files_in, run as run_command};
 
 /// Crates whose API documentation is published.
-const CRATES: [&str; 7] = [
+const CRATES: [&str; 8] = [
     "raftworks-core",
     "raftworks-sim",
     "raftworks-check",
     "raftworks-scenario",
     "raftworks-fuzz",
+    "raftworks-diagnose",
     "raftworks-harness",
     "raftworks-labs",
 ];

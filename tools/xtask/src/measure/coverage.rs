@@ -5,7 +5,7 @@ use crate::install::tools;
 use crate::process::run;
 
 const CARGO_LLVM_COV: &str = "0.8.5";
-const OTHER_CRATES: &str = "/(sim|scenarios|fuzzer|registry|rustc|rustlib)/";
+const OTHER_CRATES: &str = "/(crates|scenarios|fuzzer|registry|rustc|rustlib)/";
 
 /// Fuzzes for `COVERAGE_SECONDS` (60 by default), then prints the line coverage of each file of the
 /// core and the lines that were not reached.
