@@ -26,7 +26,8 @@ struct Observed {
     committed: bool,
     crashed: bool,
     requests: usize,
-    /// The total time from each run's first commit until its end.
+    /// The total time from each run's first commit until its end. A run without a commit counts in
+    /// full, so that a cluster that serves nothing cannot pass.
     serving_us: u64,
     /// The latency of each successful request, in ascending order.
     latencies_us: Vec<u64>,
@@ -44,10 +45,8 @@ fn observe(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Observed {
             }
             seen.had_leader = seen.had_leader || world.leader().is_some();
         }
-        if let Some(time) = first_commit {
-            seen.committed = true;
-            seen.serving_us += scenario.until.0 - time.0;
-        }
+        seen.committed |= first_commit.is_some();
+        seen.serving_us += scenario.until.0 - first_commit.map_or(0, |time| time.0);
         seen.crashed |= world.hosts().iter().any(|host| !host.is_up());
         for record in world.history().records() {
             seen.requests += 1;
