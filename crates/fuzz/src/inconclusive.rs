@@ -86,7 +86,7 @@ impl fmt::Display for InconclusiveReason {
             InconclusiveReason::UndecidedExpectation => {
                 "the run ended before every expectation was decided"
             }
-            InconclusiveReason::UnreachedStep => "the run ended before every step was reached",
+            InconclusiveReason::UnreachedStep => "a step of the scenario was never reached",
         })
     }
 }
