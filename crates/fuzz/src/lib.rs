@@ -7,11 +7,10 @@
 //! - [`Verdict`]: the result of a run or a search.
 
 pub mod external;
-mod inconclusive;
 pub mod shrink;
 pub mod swarm;
+mod target;
 mod verdict;
 
-pub use inconclusive::InconclusiveReason;
 pub use swarm::SwarmProfile;
-pub use verdict::{Verdict, VerdictCounts};
+pub use verdict::{InconclusiveReason, Verdict, VerdictCounts};

@@ -7,7 +7,7 @@ use raftworks_core::Time;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::{NodeError, NodeErrorKind};
 
-use crate::shrink::ShrinkTarget;
+use crate::target::ShrinkTarget;
 
 /// A failure in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]

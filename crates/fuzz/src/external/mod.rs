@@ -1,8 +1,9 @@
 //! Runs scenarios against an [external](raftworks_sim::external) Raft implementation, and finds the
 //! first failure of each run.
 //!
-//! [`generate`] runs the random scenario of a seed, and [`run`] runs a given one. A [`Filter`]
-//! excludes known failures. To minimize a failure, pass the scenario and the filter to
+//! [`run`] runs a given scenario, and [`generate`](crate::swarm::external::generate) runs the random
+//! scenario of a seed. A [`Filter`] excludes known failures. To minimize a failure, pass the
+//! scenario and the filter to
 //! [`Shrinker::with_filter`](super::shrink::Shrinker::with_filter). The `raftworks-harness` crate
 //! adds threads, files and reports.
 
@@ -17,7 +18,6 @@ use raftworks_scenario::{ExpectationChecker, ExpectationResult, Scenario, Scenar
 use raftworks_sim::external::NodeErrorKind;
 
 use self::failure::Treatment;
-pub use super::swarm::external::generate;
 use super::{InconclusiveReason, Verdict};
 
 /// Event limit for a given scenario. It bounds the memory that the nodes' tapes take.

@@ -25,8 +25,9 @@ use raftworks_scenario::{Condition, Expectation, Scenario, TimeConstraint};
 use raftworks_sim::{ClientSettings, ReadMode};
 
 use self::passes::{PASSES, PassResult};
-pub use self::target_failure::{FailurePoint, ShrinkTarget};
+pub use self::target_failure::FailurePoint;
 use crate::external::Filter;
+pub use crate::target::ShrinkTarget;
 
 /// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
 const EVENT_BUDGET_FACTOR: u64 = 2;

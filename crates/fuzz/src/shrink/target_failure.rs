@@ -1,30 +1,18 @@
-//! Defines the failure that a scenario must keep reproducing while the fuzzer shrinks (minimizes)
-//! it, and tests runs for that failure. An example is a violation of Election Safety.
+//! Tests whether a run reproduces the failure that the shrinker must preserve, such as a violation
+//! of Election Safety.
 
 use std::sync::Arc;
 
 use raftworks_check::liveness::LivenessRequirement;
-use raftworks_check::{PROPERTIES, Property, ViolationDetail, liveness};
+use raftworks_check::{Property, ViolationDetail};
 use raftworks_core::Time;
 use raftworks_scenario::{Scenario, ScenarioStep, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Host};
 
 use crate::external::{FailureKind, Filter};
 use crate::swarm::SwarmResult;
+use crate::target::ShrinkTarget;
 use crate::{external, swarm};
-
-/// A failure that a shrunk scenario must reproduce.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ShrinkTarget {
-    /// The given property is violated.
-    Violates(Property),
-    /// The run aborts because simulated time stops advancing.
-    TimeStalled,
-    /// The run aborts because messages pile up on a link without bound.
-    LinkFlooded,
-    /// The healed quorum misses a liveness deadline in the recovery phase.
-    DoesNotRecover,
-}
 
 /// The point in a run at which the target failure occurs.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -87,30 +75,6 @@ impl ShrinkTarget {
             return Some(ShrinkTarget::DoesNotRecover);
         }
         None
-    }
-
-    /// Looks up a target by its [`name`](Self::name).
-    pub fn from_name(name: &str) -> Option<ShrinkTarget> {
-        let others = [
-            ShrinkTarget::TimeStalled,
-            ShrinkTarget::LinkFlooded,
-            ShrinkTarget::DoesNotRecover,
-        ];
-        let all = PROPERTIES
-            .map(ShrinkTarget::Violates)
-            .into_iter()
-            .chain(others);
-        all.into_iter().find(|target| target.name() == name)
-    }
-
-    /// Returns the display name.
-    pub fn name(self) -> &'static str {
-        match self {
-            ShrinkTarget::Violates(property) => property.name(),
-            ShrinkTarget::TimeStalled => "Simulated Time Stalled",
-            ShrinkTarget::LinkFlooded => "Link Flooded",
-            ShrinkTarget::DoesNotRecover => liveness::NAME,
-        }
     }
 
     fn from_abort_reason(abort_reason: &AbortReason) -> ShrinkTarget {

@@ -29,7 +29,7 @@
 //! ```
 
 mod cluster_settings;
-pub(super) mod external;
+pub mod external;
 mod faults;
 mod injector;
 mod membership;

@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use raftworks_fuzz::external;
 use raftworks_fuzz::external::{Filter, Outcome};
 use raftworks_fuzz::shrink::ShrinkTarget;
+use raftworks_fuzz::swarm;
 use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 use raftworks_sim::external::{External, Implementation};
 
@@ -305,7 +306,7 @@ impl Harness {
     }
 
     pub(crate) fn generate(&self, seed: u64) -> Outcome {
-        external::generate(&self.implementation, seed, &self.filter)
+        swarm::external::generate(&self.implementation, seed, &self.filter)
     }
 
     /// Returns `scenario` with this implementation on its servers.

@@ -1,10 +1,12 @@
 //! The result of a test: of one run, or of a search that consists of many.
 
+mod inconclusive;
+
 use std::fmt;
 
 use raftworks_scenario::{ExpectationFailure, ExpectationResult};
 
-use super::InconclusiveReason;
+pub use self::inconclusive::InconclusiveReason;
 
 /// The result of a run or a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

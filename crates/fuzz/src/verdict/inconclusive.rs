@@ -7,7 +7,7 @@ use raftworks_scenario::{Directive, ExpectationResult, ScenarioWorld};
 use raftworks_sim::Action;
 
 use super::Verdict;
-use super::shrink::ShrinkTarget;
+use crate::target::ShrinkTarget;
 
 /// The part of its test that a run left undone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
