@@ -33,7 +33,9 @@ static ALLOCATOR: CountingAllocator = CountingAllocator;
 const SEEKS: u64 = 200;
 
 fn busy() -> Arc<Scenario> {
-    let scenario = Scenario::parse(include_str!("../../../../crates/sim/examples/busy.raft"));
+    let scenario = Scenario::parse(include_str!(
+        "../../../../crates/scenario/examples/busy.raft"
+    ));
     Arc::new(scenario.expect("the example is a scenario"))
 }
 

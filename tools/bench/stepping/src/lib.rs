@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Scenario, ScenarioWorld};
 
-const BUSY: &str = include_str!("../../../../crates/sim/examples/busy.raft");
+const BUSY: &str = include_str!("../../../../crates/scenario/examples/busy.raft");
 
 thread_local! {
     static WORLD: RefCell<Option<ScenarioWorld>> = const { RefCell::new(None) };

@@ -63,7 +63,7 @@ fn run_benchmarks() -> TaskResult {
         "--profile=dist",
         "--quiet",
         "--package",
-        "raftworks-sim",
+        "raftworks-scenario",
     ]);
     run_command(events.args(["--example", "events"]))?;
     playground::build()?;

@@ -1,6 +1,6 @@
 //! Benchmarks native simulator throughput, with all checks enabled, and seek latency.
 //!
-//! Run it with `cargo run --release -p raftworks-sim --example events`.
+//! Run it with `cargo run --release -p raftworks-scenario --example events`.
 //!
 //! Each throughput figure is the median of five fixed-size runs. The workload is five servers and
 //! five clients that write continuously, with 2% message loss and 1% duplication.
