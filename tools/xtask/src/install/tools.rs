@@ -237,7 +237,15 @@ pub(crate) fn for_wasm_tests() -> TaskResult<PathBuf> {
     wasm_target()?;
     let version = wasm_bindgen_version()?;
     let reason = "needed to generate the JavaScript bindings";
-    install_crate("wasm-bindgen-cli", &version, "wasm-bindgen", reason, &[])
+    // The test runner talks only to a local driver, so it needs no TLS library.
+    let options = ["--no-default-features"];
+    install_crate(
+        "wasm-bindgen-cli",
+        &version,
+        "wasm-bindgen",
+        reason,
+        &options,
+    )
 }
 
 /// Installs the tools for building the playground. `optimized` adds the minifiers and the splitter.
