@@ -3,9 +3,11 @@
 //! The playground and the CLI embed different builds of QuickJS. Both implement [`Engine`], so they
 //! share the runtime (`js/runtime.js`), the limits and the handling of errors.
 
+mod limits;
 #[cfg(feature = "quickjs")]
 mod quickjs;
 
+pub use limits::{MAX_INTERRUPTS, MAX_MEMORY_BYTES, MAX_SOURCE_BYTES, MAX_STEPS};
 #[cfg(feature = "quickjs")]
 pub use quickjs::QuickJs;
 use serde::{Deserialize, Serialize};
@@ -15,18 +17,6 @@ use crate::program::{Invocation, Program, ProgramError};
 /// A script whose value is an object with the functions `load`, `call`, `drop` and `abort`. Each
 /// takes and returns one string.
 pub const RUNTIME: &str = include_str!("../../js/runtime.js");
-
-/// The size of the largest file.
-pub const MAX_SOURCE_BYTES: usize = 200_000;
-
-/// The memory that an engine may allocate, for all servers together.
-pub const MAX_MEMORY_BYTES: usize = 32 << 20;
-
-/// The number of loop iterations and function calls after which a handler is stopped.
-pub const MAX_STEPS: u32 = 2_000_000;
-
-/// [`MAX_STEPS`] in calls of the engine's interrupt handler, which runs every 10,000 steps.
-pub const MAX_INTERRUPTS: u32 = MAX_STEPS / 10_000;
 
 /// A sandbox that has evaluated [`RUNTIME`], and that enforces the limits.
 pub trait Engine {

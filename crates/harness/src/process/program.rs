@@ -1,0 +1,178 @@
+//! Runs the nodes of a simulated cluster in child processes, which it reuses between runs.
+
+use std::fmt;
+use std::sync::{Arc, Mutex};
+use std::thread::{self, ThreadId};
+
+use raftworks_sim::external::{
+    Capabilities, External, Implementation, Input, Node, NodeError, NodeErrorKind, Opaque, Setup,
+    Status, StepResult,
+};
+
+use super::ProgramCommand;
+use super::connection::Connection;
+use super::wire::{self, Api, Hello, Request};
+use crate::sync::lock;
+
+type SharedConnection = Arc<Mutex<Connection>>;
+
+/// The [`Implementation`] that runs nodes in child processes, one process per thread.
+///
+/// The processes and their descendants end when the program and its nodes are dropped.
+///
+/// ```no_run
+/// use raftworks_harness::{Harness, ProgramCommand};
+///
+/// let program = ProgramCommand::new("python3", ["raft.py"]).start()?;
+/// Harness::with_implementation(program).fuzz().assert_passed();
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+pub struct Program {
+    command: ProgramCommand,
+    hello: Hello,
+    /// The processes and the threads that last used them, or `None` if each node has its own.
+    pool: Option<Mutex<Vec<(ThreadId, SharedConnection)>>>,
+}
+
+impl ProgramCommand {
+    /// Starts the program and asks for its name and capabilities.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the program cannot be started, does not complete the handshake, or declares the
+    /// handler API.
+    pub fn start(self) -> Result<Program, NodeError> {
+        let (connection, hello) = Connection::open(&self, Api::Node)?;
+        let first = (thread::current().id(), Arc::new(Mutex::new(connection)));
+        Ok(Program {
+            command: self,
+            hello,
+            pool: Some(Mutex::new(vec![first])),
+        })
+    }
+}
+
+impl Program {
+    /// Returns the process for a new node.
+    fn connection(&self) -> Result<SharedConnection, NodeError> {
+        let Some(pool) = &self.pool else {
+            return self.open();
+        };
+        if let Some(connection) = reuse(&mut lock(pool)) {
+            return Ok(connection);
+        }
+        let connection = self.open()?;
+        lock(pool).push((thread::current().id(), Arc::clone(&connection)));
+        Ok(connection)
+    }
+
+    fn open(&self) -> Result<SharedConnection, NodeError> {
+        let (connection, hello) = Connection::open(&self.command, Api::Node)?;
+        if hello != self.hello {
+            let message = format!(
+                "the program changed its name, version or capabilities during the test: it was \
+                 \"{}\" and is now \"{}\"",
+                self.hello.name, hello.name
+            );
+            return Err(NodeError::new(NodeErrorKind::Process, message));
+        }
+        Ok(Arc::new(Mutex::new(connection)))
+    }
+}
+
+/// Returns the current thread's process, or else takes over one that has no nodes.
+fn reuse(pool: &mut Vec<(ThreadId, SharedConnection)>) -> Option<SharedConnection> {
+    let thread = thread::current().id();
+    let is_idle = |connection: &SharedConnection| Arc::strong_count(connection) == 1;
+    // Do not lock a process that another thread is using, because it may be hanging.
+    pool.retain(|(user, connection)| {
+        let is_used_elsewhere = *user != thread && !is_idle(connection);
+        is_used_elsewhere || !lock(connection).has_failed()
+    });
+    let index = match pool.iter().position(|(user, _)| *user == thread) {
+        Some(own) => own,
+        None => pool
+            .iter()
+            .position(|(_, connection)| is_idle(connection))?,
+    };
+    pool[index].0 = thread;
+    Some(Arc::clone(&pool[index].1))
+}
+
+impl fmt::Debug for Program {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Program").field(&self.command).finish()
+    }
+}
+
+impl Implementation for Program {
+    fn name(&self) -> &str {
+        &self.hello.name
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        self.hello.capabilities
+    }
+
+    fn start(
+        &self,
+        setup: &Setup,
+        disk: &[Opaque],
+    ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        let connection = self.connection()?;
+        let number = lock(&connection).add_node();
+        let mut node = Box::new(RemoteNode {
+            connection,
+            number,
+            capabilities: self.hello.capabilities,
+            status: Status::default(),
+        });
+        let result = node.call(&Request::start(number, setup, disk))?;
+        Ok((node, result))
+    }
+
+    /// A fresh process for the whole run would miss variables that the servers share.
+    fn isolated(&self) -> Option<External> {
+        Some(External::new(Program {
+            command: ProgramCommand {
+                on_stderr: None,
+                ..self.command.clone()
+            },
+            hello: self.hello.clone(),
+            pool: None,
+        }))
+    }
+}
+
+/// A node that lives in a child process.
+struct RemoteNode {
+    connection: SharedConnection,
+    number: u64,
+    capabilities: Capabilities,
+    status: Status,
+}
+
+impl RemoteNode {
+    fn call(&mut self, request: &Request<'_>) -> Result<StepResult, NodeError> {
+        let decode = |reply: wire::Object<'_>| wire::step_result(reply, self.capabilities);
+        let mut result = lock(&self.connection).call(request, decode)??;
+        // Programs may repeat their status in every reply, which would only fill the tapes.
+        result.status.take_if(|status| *status == self.status);
+        if let Some(status) = &result.status {
+            self.status.clone_from(status);
+        }
+        Ok(result)
+    }
+}
+
+impl Node for RemoteNode {
+    fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
+        self.call(&Request::step(self.number, now_us, input))
+    }
+}
+
+impl Drop for RemoteNode {
+    fn drop(&mut self) {
+        lock(&self.connection).drop_node(self.number);
+    }
+}
