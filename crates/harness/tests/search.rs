@@ -229,6 +229,17 @@ fn a_run_continues_past_an_ignored_failure_but_ends_at_one_that_is_set_aside() {
 }
 
 #[test]
+fn a_test_in_which_every_run_ends_at_a_known_failure_is_inconclusive() {
+    let harness = core_without("vote-after-write").set_aside("vote-durable");
+    let is_set_aside = |&seed: &u64| !harness.run_seed(seed).result.ignored.is_empty();
+    let seed = (0..100).find(is_set_aside).expect("a server votes");
+    let search = harness.clone().seeds(seed..seed + 1).fuzz();
+    assert_contains(&search, "INCONCLUSIVE: every run ended at a known failure");
+
+    assert_eq!(harness.conformance().verdict(), Verdict::Inconclusive);
+}
+
+#[test]
 fn a_search_ends_at_its_time_limit_and_rejects_an_empty_range() {
     let harness = harness_for::<Textbook<false>>();
     assert_eq!(harness.clone().time_limit(Duration::ZERO).fuzz().seeds(), 1);

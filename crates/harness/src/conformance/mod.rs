@@ -110,6 +110,10 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
         };
         failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
     }
+    let is_set_aside = |trial: &Trial| trial.result.ended_at_known_failure;
+    if report.failure.is_none() && trials.iter().all(is_set_aside) {
+        return Ok(Verdict::Inconclusive);
+    }
     Ok(verdicts.verdict())
 }
 

@@ -30,6 +30,8 @@ pub struct Report {
     /// The start of the seed range, if this is a search.
     pub(crate) first_seed: Option<u64>,
     verdicts: VerdictCounts,
+    /// The number of runs that a known failure ended early.
+    runs_set_aside: u64,
     events: u64,
     pub(crate) elapsed: Duration,
     evaluations: [u64; PROPERTIES.len()],
@@ -110,7 +112,8 @@ impl Report {
     /// Returns the verdict on the test.
     ///
     /// The test fails if it could not run or if any run failed. Warnings do not count. Otherwise, it
-    /// is inconclusive if more than a tenth of its runs are, or if a conformance check is.
+    /// is inconclusive if more than a tenth of its runs are, if a conformance check is, or if it is a
+    /// search in which a known failure ended every run.
     pub fn verdict(&self) -> Verdict {
         if self.error.is_some() {
             return Verdict::Failed;
@@ -119,7 +122,14 @@ impl Report {
         if self.inconclusive_check.is_some() {
             return Verdict::Inconclusive;
         }
+        if self.has_set_aside_every_seed() {
+            return Verdict::Inconclusive;
+        }
         self.verdicts.verdict()
+    }
+
+    fn has_set_aside_every_seed(&self) -> bool {
+        self.first_seed.is_some() && self.runs_set_aside > 0 && self.runs_set_aside == self.seeds()
     }
 
     /// Returns the number of runs with each verdict, not counting shrinking.
@@ -190,6 +200,7 @@ impl Report {
             capabilities: implementation.capabilities(),
             first_seed: None,
             verdicts: VerdictCounts::default(),
+            runs_set_aside: 0,
             events: 0,
             elapsed: Duration::ZERO,
             evaluations: [0; PROPERTIES.len()],
@@ -212,6 +223,7 @@ impl Report {
     /// Adds a run to the totals.
     pub fn add(&mut self, result: &SeedResult) {
         self.verdicts.add(result.verdict());
+        self.runs_set_aside += u64::from(result.ended_at_known_failure);
         self.events += result.events;
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
             *total += count;

@@ -82,6 +82,9 @@ impl Report {
         if let Some(check) = self.inconclusive_check {
             return format!("the check \"{check}\" did not finish");
         }
+        if self.has_set_aside_every_seed() {
+            return "every run ended at a known failure".to_owned();
+        }
         let failures = match self.verdicts.failed {
             0 if self.ignored.is_empty() => "no failures".to_owned(),
             0 => "only known failures".to_owned(),
