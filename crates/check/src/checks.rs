@@ -255,10 +255,11 @@ impl Observer for Checks {
             return;
         }
         let is_still_leader = led_term == Some(node.term()) && node.is_leader();
-        let indexes = log.base().index.next().0..=log.last().index.0;
+        let base = log.base().index;
+        let indexes = base.next().0..=log.last().index.0;
         let entries = indexes.filter_map(|index| log.get(Index(index)));
         self.safety
-            .resync_log(host.id(), node.term(), is_still_leader, entries);
+            .resync_log(host.id(), node.term(), is_still_leader, base, entries);
     }
 
     fn on_write_completed(&mut self, server: ServerId, write: &PendingWrite) {

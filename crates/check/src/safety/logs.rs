@@ -138,17 +138,18 @@ impl Checker {
     /// Resynchronizes the record of a server's in-memory log with the entries it now holds.
     ///
     /// This is needed when the server has changed its log without issuing a write, because it has
-    /// not been polled yet or its disk is backlogged.
+    /// not been polled yet or its disk is backlogged. `entries` follow the compacted index `base`.
     pub(crate) fn resync_log<'a>(
         &mut self,
         server: ServerId,
         term: Term,
         is_leader: bool,
+        base: Index,
         entries: impl DoubleEndedIterator<Item = &'a Entry<Command>>,
     ) {
         let log = &self.record(server).memory;
         let mut changed: Vec<Entry<Command>> = Vec::new();
-        let mut first = Index(1);
+        let mut first = base.next();
         for entry in entries.rev() {
             if log.contains(entry) {
                 first = entry.index.next();
