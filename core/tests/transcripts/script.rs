@@ -1,7 +1,8 @@
 //! Parses and executes the commands in a transcript, a golden file that lists commands to a test
 //! cluster together with their expected output.
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
@@ -31,12 +32,14 @@ pub(crate) fn play(name: &str, text: &str) -> String {
         let line = CommandLine::new(name, command);
         if line.verb == "cluster" {
             world = Some(cluster(&line));
+            line.assert_options_used();
             continue;
         }
         let world = world
             .as_mut()
             .unwrap_or_else(|| line.fail("a cluster first"));
         run_command(world, &line);
+        line.assert_options_used();
         world.collect_output();
         for output in world.take_lines() {
             writeln!(transcript, "{output}").expect("text");
@@ -52,6 +55,8 @@ struct CommandLine<'a> {
     verb: &'a str,
     args: Vec<&'a str>,
     options: BTreeMap<&'a str, &'a str>,
+    /// The options that the command has not read yet.
+    unused: RefCell<BTreeSet<&'a str>>,
 }
 
 impl<'a> CommandLine<'a> {
@@ -61,12 +66,14 @@ impl<'a> CommandLine<'a> {
         let verb = parts.next().unwrap_or_default();
         let (keyed, words): (Vec<&str>, Vec<&str>) = parts.partition(|word| word.contains('='));
         let keys = keyed.iter().filter_map(|word| word.split_once('='));
+        let options: BTreeMap<&str, &str> = keys.collect();
         CommandLine {
             file,
             text,
             verb,
             args: words,
-            options: keys.collect(),
+            unused: RefCell::new(options.keys().copied().collect()),
+            options,
         }
     }
 
@@ -96,8 +103,20 @@ impl<'a> CommandLine<'a> {
             .collect()
     }
 
+    fn value(&self, key: &str) -> Option<&'a str> {
+        self.unused.borrow_mut().remove(key);
+        self.options.get(key).copied()
+    }
+
+    /// Fails on a misspelled option, which would otherwise leave the test without its premise.
+    fn assert_options_used(&self) {
+        if let Some(key) = self.unused.borrow().first() {
+            self.fail::<()>(&format!("a known option instead of `{key}`"));
+        }
+    }
+
     fn option(&self, key: &str) -> Option<u64> {
-        let value = self.options.get(key)?;
+        let value = self.value(key)?;
         Some(value.parse().unwrap_or_else(|_| self.fail("a number")))
     }
 
@@ -114,7 +133,7 @@ impl<'a> CommandLine<'a> {
 
     /// Parses the option `key` as `index@term`, such as `3@2`. Defaults to the start of the log.
     fn position(&self, key: &str) -> Position {
-        let Some(value) = self.options.get(key) else {
+        let Some(value) = self.value(key) else {
             return Position::default();
         };
         let parts = value.split_once('@');
@@ -124,8 +143,8 @@ impl<'a> CommandLine<'a> {
     }
 
     fn members(&self, key: &str) -> Option<Members> {
-        let list = |key: &str| self.options.get(key).map_or(Vec::new(), |value| ids(value));
-        self.options.get(key)?;
+        let list = |key: &str| self.value(key).map_or(Vec::new(), ids);
+        self.value(key)?;
         let members =
             Members::new(list(key)).and_then(|members| members.with_learners(list("learners")));
         let members = members.unwrap_or_else(|error| self.fail(&error.to_string()));
@@ -401,7 +420,7 @@ fn forge(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let (from, to) = line.link();
     let term = line.option("term").unwrap_or_else(|| line.fail("a term"));
     let number = |key: &str| line.option(key).unwrap_or(0);
-    let terms: Vec<u64> = line.options.get("terms").map_or(Vec::new(), |list| {
+    let terms: Vec<u64> = line.value("terms").map_or(Vec::new(), |list| {
         list.split(',')
             .map(|term| term.parse().expect("a term"))
             .collect()
