@@ -337,15 +337,14 @@ fn latency(selected: &Links<'_>, longest: DelayDistribution) -> Vec<Control> {
         }
     });
     let current = common_value(latencies().map(|delay| LatencyModel::of(delay).around(centre_us)));
-    vec![
-        Control::slider(
-            ControlId::Latency,
-            common_value(latencies()),
-            &presets,
-            set_latency,
-        ),
-        Control::select(ControlId::LatencyModel, current, models.to_vec()),
-    ]
+    let latency = common_value(latencies());
+    let slider = Control::slider(ControlId::Latency, latency, &presets, set_latency);
+    // Without latency, all distributions are the same.
+    if centre_us == 0 {
+        return vec![slider];
+    }
+    let menu = Control::select(ControlId::LatencyModel, current, models.to_vec());
+    vec![slider, menu]
 }
 
 /// The distribution from which message latencies are sampled.
