@@ -16,6 +16,12 @@ use crate::experiment::charts::Chart;
 const MAX_SERVERS: usize = 9;
 /// Width and height in pixels at which one system is drawn at scale 1.
 const REFERENCE_SIZE: (f64, f64) = (400.0, 520.0);
+/// Radius of a server at scale 1, in pixels.
+const SERVER_RADIUS: f64 = 37.0;
+/// Height in pixels that the title and a response take between the ring and the edge.
+const TEXT_HEIGHT: f64 = 34.0;
+/// Horizontal margin in pixels.
+const MARGIN: f64 = 24.0;
 
 /// Draws both systems in an area of the given width and height, in pixels.
 pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
@@ -24,7 +30,7 @@ pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
         return Chart::new(view.headline, drawing, (width, height));
     }
     let is_tall = width < 500.0 && height > width;
-    let (area_width, down) = if is_tall {
+    let (area_width, area_height) = if is_tall {
         (width, height / 2.0)
     } else {
         (width / 2.0, height)
@@ -34,7 +40,7 @@ pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
         let corner = if is_tall {
             Point {
                 x: 0.0,
-                y: index * down,
+                y: index * area_height,
             }
         } else {
             Point {
@@ -45,12 +51,12 @@ pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
         let area = Area {
             corner,
             width: area_width,
-            height: down,
+            height: area_height,
         };
         area.draw(system, view.is_partitioned, &mut drawing);
     }
     let (from, to) = if is_tall {
-        ((24.0, down), (width - 24.0, down))
+        ((MARGIN, area_height), (width - MARGIN, area_height))
     } else {
         ((area_width, 32.0), (area_width, height - 32.0))
     };
@@ -66,79 +72,120 @@ struct Area {
     height: f64,
 }
 
+/// The circle on which a system's servers are drawn.
+struct Ring {
+    center: Point,
+    radius: f64,
+    server_radius: f64,
+    /// The angle between two servers, in radians.
+    step: f64,
+}
+
 impl Area {
     fn draw(&self, system: &SystemView, is_partitioned: bool, drawing: &mut Drawing) {
-        let scale = (self.width / REFERENCE_SIZE.0).min(self.height / REFERENCE_SIZE.1);
-        let scale = scale.clamp(0.5, 1.3);
-        // Leave space above the ring for the title and one side's responses, and below it for the
-        // other side's.
-        let free = self.height / 2.0 - 34.0 - 37.0 * scale;
-        let radius = (self.width * 0.34)
-            .min(self.height * 0.28)
-            .min(free)
-            .max(20.0);
-        let center = self
-            .corner
-            .offset(self.width / 2.0, self.height / 2.0 + 10.0);
-        let title_at = self
-            .corner
-            .offset(24.0 * scale.min(1.0), 8.0 + 28.0 * scale.min(1.0));
-        drawing.text(
-            "world",
-            title_at,
-            19.0 * scale.max(0.8),
-            Anchor::Start,
-            system.name,
-        );
-        let total: usize = system.sides.iter().map(Vec::len).sum();
-        let shown = |side: &Vec<ComparisonCell>| {
-            (side.len() * MAX_SERVERS / total.max(1))
-                .max(1)
-                .min(side.len())
-        };
-        let counts: Vec<usize> = system.sides.iter().map(shown).collect();
-        let step = TAU / counts.iter().sum::<usize>().max(2) as f64;
-        let size = (37.0 * scale).min(radius * (step / 2.0).sin() * 0.95);
-        let on_ring = |angle: f64, distance: f64| {
-            center.offset(distance * angle.sin(), -distance * angle.cos())
-        };
-        // Angles run clockwise from the top.
-        let mut angle = -step * counts.first().copied().unwrap_or(0) as f64 / 2.0;
-        let mut borders = Vec::new();
-        for (side, count) in system.sides.iter().zip(counts) {
-            borders.push(on_ring(angle, radius * 1.3));
-            for server in &side[..count] {
-                draw_server(server, on_ring(angle + step / 2.0, radius), size, drawing);
-                angle += step;
-            }
-        }
+        let sides = shown_sides(system);
+        let ring = self.ring(sides.iter().map(|side| side.len()).sum());
+        self.draw_title(system.name, drawing);
+        let borders = ring.draw_servers(&sides, drawing);
         if is_partitioned {
-            drawing.path("divides", &partition_path(&borders, center), None);
+            drawing.path("divides", &partition_path(&borders, ring.center), None);
         }
-        if borders.len() != 2 {
-            return;
+        if sides.len() == 2 {
+            self.draw_responses(system, &ring, drawing);
         }
-        let offsets = [
-            -radius - size - 10.0 * scale,
-            radius + size + 10.0 + 14.0 * scale,
-        ];
-        for (response, down) in system.responses.iter().zip(offsets) {
+    }
+
+    fn scale(&self) -> f64 {
+        let scale = (self.width / REFERENCE_SIZE.0).min(self.height / REFERENCE_SIZE.1);
+        scale.clamp(0.5, 1.3)
+    }
+
+    /// Returns the largest ring of `servers` that leaves space for the text above and below it.
+    fn ring(&self, servers: usize) -> Ring {
+        let server_radius = SERVER_RADIUS * self.scale();
+        let free = self.height / 2.0 - TEXT_HEIGHT - server_radius;
+        let radius = (self.width * 0.34).min(self.height * 0.28).min(free);
+        let radius = radius.max(20.0);
+        let step = TAU / servers.max(2) as f64;
+        let touching_radius = radius * (step / 2.0).sin();
+        Ring {
+            center: self
+                .corner
+                .offset(self.width / 2.0, self.height / 2.0 + 10.0),
+            radius,
+            server_radius: server_radius.min(touching_radius * 0.95),
+            step,
+        }
+    }
+
+    fn draw_title(&self, title: &str, drawing: &mut Drawing) {
+        let inset = self.scale().min(1.0);
+        let at = self.corner.offset(MARGIN * inset, 8.0 + 28.0 * inset);
+        let font_size = 19.0 * self.scale().max(0.8);
+        drawing.text("world", at, font_size, Anchor::Start, title);
+    }
+
+    /// Draws the first side's response above the ring, and the second side's below it.
+    fn draw_responses(&self, system: &SystemView, ring: &Ring, drawing: &mut Drawing) {
+        let scale = self.scale();
+        let edge = ring.radius + ring.server_radius;
+        let baselines = [-edge - 10.0 * scale, edge + 10.0 + 14.0 * scale];
+        let font_size = (15.0 * scale).max(13.0);
+        for (response, baseline) in system.responses.iter().zip(baselines) {
             let Some(response) = response else { continue };
-            let at = center.offset(0.0, down);
-            drawing.text(
-                class("response", response),
-                at,
-                (15.0 * scale).max(13.0),
-                Anchor::Middle,
-                &response.text,
-            );
+            let class = if response.is_violation {
+                "response is-bad"
+            } else {
+                "response"
+            };
+            let at = ring.center.offset(0.0, baseline);
+            drawing.text(class, at, font_size, Anchor::Middle, &response.text);
         }
     }
 }
 
+impl Ring {
+    /// Draws the servers, and returns the point at which the border before each side ends.
+    fn draw_servers(&self, sides: &[&[ComparisonCell]], drawing: &mut Drawing) -> Vec<Point> {
+        // Center the first side at the top.
+        let mut angle = -self.step * sides.first().map_or(0, |side| side.len()) as f64 / 2.0;
+        let mut borders = Vec::new();
+        for &side in sides {
+            borders.push(self.point(angle, self.radius * 1.3));
+            for server in side {
+                let at = self.point(angle + self.step / 2.0, self.radius);
+                draw_server(server, at, self.server_radius, drawing);
+                angle += self.step;
+            }
+        }
+        borders
+    }
+
+    /// Returns the point at `distance` from the center. Angles run clockwise from the top.
+    fn point(&self, angle: f64, distance: f64) -> Point {
+        self.center
+            .offset(distance * angle.sin(), -distance * angle.cos())
+    }
+}
+
+/// Returns the servers to draw on each side: its share of [`MAX_SERVERS`], and at least one.
+fn shown_sides(system: &SystemView) -> Vec<&[ComparisonCell]> {
+    let total: usize = system.sides.iter().map(Vec::len).sum();
+    let sides = system.sides.iter().map(|side| {
+        let share = side.len() * MAX_SERVERS / total.max(1);
+        &side[..share.max(1).min(side.len())]
+    });
+    sides.collect()
+}
+
 /// Draws a server as a circle that contains its value.
 fn draw_server(server: &ComparisonCell, at: Point, radius: f64, drawing: &mut Drawing) {
-    drawing.circle(class("balance", server), at, radius, None);
+    let (circle_class, text_class) = if server.is_violation {
+        ("balance is-bad", "holds is-bad")
+    } else {
+        ("balance", "holds")
+    };
+    drawing.circle(circle_class, at, radius, None);
     // Use a smaller font for long text, so that it fits in the circle.
     let font_ratio = if server.text.chars().count() > 5 {
         0.4
@@ -147,7 +194,7 @@ fn draw_server(server: &ComparisonCell, at: Point, radius: f64, drawing: &mut Dr
     };
     let size = (radius * font_ratio).max(11.0);
     drawing.text(
-        class("holds", server),
+        text_class,
         at.offset(0.0, size / 3.0),
         size,
         Anchor::Middle,
@@ -166,13 +213,4 @@ fn partition_path(borders: &[Point], center: Point) -> String {
         .iter()
         .map(|end| ["M", &at(&center), "L", &at(end)].concat());
     spokes.collect()
-}
-
-fn class(name: &'static str, cell: &ComparisonCell) -> &'static str {
-    match (name, cell.is_violation) {
-        ("balance", true) => "balance is-bad",
-        ("holds", true) => "holds is-bad",
-        ("response", true) => "response is-bad",
-        (name, _) => name,
-    }
 }
