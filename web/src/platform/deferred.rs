@@ -12,12 +12,7 @@ pub fn queue_microtask(task: impl FnOnce() + 'static) {
     if cfg!(not(target_arch = "wasm32")) {
         return task();
     }
-    let task = RefCell::new(Some(task));
-    wasm_bindgen_futures::spawn_local(async move {
-        if let Some(task) = task.take() {
-            task();
-        }
-    });
+    wasm_bindgen_futures::spawn_local(async move { task() });
 }
 
 /// A timer with at most one pending task, used to throttle updates and to yield to the browser

@@ -11,7 +11,7 @@ use std::collections::BinaryHeap;
 
 use raftworks_core::Time;
 
-use crate::message::{Address, InFlightMessage, MessageId};
+use crate::message::{Address, InFlightMessage, MESSAGE_KINDS, MessageId};
 
 /// A heap entry for one in-flight message. Ties in time are broken by message ID rather than by
 /// insertion order.
@@ -97,6 +97,7 @@ pub(crate) struct MessageQueue {
 
 /// Packs a message ID into the key that orders simultaneous messages.
 pub(crate) fn ordering_key(id: MessageId) -> u64 {
+    const { assert!(MESSAGE_KINDS.len() <= 16, "the kind has four bits") };
     let endpoint = |address| match address {
         Address::Server(server) => server.0 & 0xFFF,
         Address::Client(client) => u64::from(client.0 & 0x7FF) | 0x800,

@@ -83,7 +83,7 @@ pub enum StreamError {
     Engine(Option<String>),
     /// The worker did not respond in time.
     Unresponsive,
-    /// The same calls gave different replies.
+    /// A repeated call gave a different reply.
     NotRepeatable,
     /// The replies have reached their size limit.
     Full,

@@ -178,7 +178,7 @@ pub struct LabState {
     pub tab: Tab,
     /// The parameters as a URL query string, which is empty for the defaults.
     pub query: String,
-    /// The same parameters in the lab's own type, so that it need not parse `query`.
+    /// The parameters in the lab's own type, so that it need not parse `query`.
     pub parameters: Rc<dyn Any>,
 }
 

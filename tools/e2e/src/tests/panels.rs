@@ -526,7 +526,7 @@ fn acting_while_paused(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_paused(2)
 }
 
-/// The same run violates a property with the rule disabled and passes with it enabled.
+/// Checks that one run violates a property with the rule disabled and passes with it enabled.
 fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let expect_part = |part: &str| {
         let expect_part = format!("return !!document.querySelector('[data-part={part}]')");
