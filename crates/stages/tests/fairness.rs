@@ -1,9 +1,9 @@
 //! Checks that safe designs pass.
 
-use std::sync::Mutex;
-use std::thread;
+use std::ops::ControlFlow;
 
 use raftworks_fuzz::Verdict;
+use raftworks_harness::Pool;
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Report, SEEDS, Stage, Trial};
 
@@ -119,29 +119,27 @@ fn a_run_that_is_unfair_to_a_design_is_inconclusive() {
 #[test]
 #[ignore = "takes an hour of CPU time"]
 fn every_design_passes_every_stage_with_more_seeds() {
-    let designs = Mutex::new(designs());
-    let next = || designs.lock().unwrap().pop();
-    let failures = Mutex::new(Vec::new());
-    let test_designs = || {
-        while let Some(design) = next() {
-            for stage in Stage::ALL {
-                let origin = match test(stage, 3 * SEEDS, &design.source) {
-                    Report::Passed(_) => continue,
-                    Report::Failed(failure) => format!("{:?}", failure.trial.origin),
-                    other => format!("{other:?}"),
-                };
-                let failure = format!("{} in stage {stage}: {origin}", design.name);
-                eprintln!("{failure}");
-                failures.lock().unwrap().push(failure);
-            }
+    let designs = designs();
+    let jobs = designs
+        .iter()
+        .flat_map(|design| Stage::ALL.map(|stage| (design.name, design.source.clone(), stage)));
+    let find_failure =
+        |(_, source, stage): (&str, String, Stage)| match test(stage, 3 * SEEDS, &source) {
+            Report::Passed(_) => None,
+            Report::Failed(failure) => Some(format!("{:?}", failure.trial.origin)),
+            other => Some(format!("{other:?}")),
+        };
+    let mut failures = Vec::new();
+    let collect = |(name, _, stage), origin| {
+        if let Some(origin) = origin {
+            let failure = format!("{name} in stage {stage}: {origin}");
+            eprintln!("{failure}");
+            failures.push(failure);
         }
+        ControlFlow::Continue(())
     };
-    thread::scope(|scope| {
-        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
-            scope.spawn(test_designs);
-        }
-    });
-    assert_eq!(failures.into_inner().unwrap(), [""; 0]);
+    Pool::default().run(jobs, find_failure, collect).unwrap();
+    assert_eq!(failures, [""; 0]);
 }
 
 #[test]
