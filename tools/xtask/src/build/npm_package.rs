@@ -10,7 +10,7 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::build::bundles;
 use crate::build::playground::{self, DIST};
-use crate::install::tools;
+use crate::install::{browsers, tools};
 use crate::process::{copy_folder, files_in, output, run};
 
 /// The folder in which the package is assembled.
@@ -85,7 +85,9 @@ pub(crate) fn test() -> TaskResult {
     let html = html.ok_or(format!("failed: node {PROJECTS}/react/server.js"))?;
     let index = react.join("index.html");
     fs::write(&index, html).map_err(with_path(&index))?;
-    run(playground::end_to_end(&["test", "--filter", "react_app"])?.env("REACT_APP", &react))
+    let mut test = playground::browser_tests(&["--filter", "react_app"])?;
+    test.env("CHROMEDRIVER", browsers::chromium()?);
+    run(test.env("REACT_APP", &react))
 }
 
 /// Copies a project from `embed/tests` and installs the tarball in it. Returns its folder.

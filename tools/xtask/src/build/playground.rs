@@ -88,6 +88,18 @@ pub(crate) fn ensure_built() -> TaskResult {
     build()
 }
 
+/// Returns a command that runs the browser tests with these options.
+///
+/// The program is built together with the native tests, which also provide the CLI that it calls.
+/// `cargo run` would select other features, and compile the simulator a second time.
+pub(crate) fn browser_tests(options: &[&str]) -> TaskResult<Command> {
+    let mut build = cargo(&["build", "--workspace", "--quiet", "--profile", "test"]);
+    run(build.args(["--tests", "--bin", "e2e"]))?;
+    let mut command = Command::new("target/debug/e2e");
+    command.arg("test").args(options);
+    Ok(command)
+}
+
 /// Returns a command that runs the `e2e` package with Chromium installed.
 pub(crate) fn end_to_end(arguments: &[&str]) -> TaskResult<Command> {
     let driver = browsers::chromium()?;

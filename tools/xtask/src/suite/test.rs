@@ -447,7 +447,7 @@ fn wasm_tests(variable: &str, driver: PathBuf) -> TaskResult {
 }
 
 fn chromium() -> TaskResult {
-    in_chromium(&["test"])
+    in_chromium(&[])
 }
 
 fn firefox() -> TaskResult {
@@ -459,8 +459,7 @@ fn webkit() -> TaskResult {
 }
 
 fn in_browser(name: &str, variable: &str, driver: PathBuf) -> TaskResult {
-    let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
-    command.args(["test", "--browser", name]);
+    let mut command = playground::browser_tests(&["--browser", name])?;
     command
         .env("AXE", tools::axe()?)
         .env("PATH", tools::mdbook()?);
@@ -468,11 +467,12 @@ fn in_browser(name: &str, variable: &str, driver: PathBuf) -> TaskResult {
 }
 
 fn views() -> TaskResult {
-    in_chromium(&["test", "--views"])
+    in_chromium(&["--views"])
 }
 
-fn in_chromium(arguments: &[&str]) -> TaskResult {
-    let mut command = playground::end_to_end(arguments)?;
+fn in_chromium(options: &[&str]) -> TaskResult {
+    let mut command = playground::browser_tests(options)?;
+    command.env("CHROMEDRIVER", browsers::chromium()?);
     command.envs(browsers::headless_shell().map(|shell| ("CHROMIUM", shell)));
     // One test builds a book.
     command.env("PATH", tools::mdbook()?);
