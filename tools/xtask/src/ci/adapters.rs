@@ -14,9 +14,6 @@ const CURRENT: &str = "adapters";
 const OLD: &str = "adapters/old";
 const TARGET: &str = "target/adapters";
 
-/// The adapter that the default test suite covers. Its library has no dependencies.
-const SMALLEST: &str = "adapters/noraft/Cargo.toml";
-
 /// The folder in which Debian installs the sources of Go libraries.
 const DEBIAN_GOPATH: &str = "/usr/share/gocode";
 
@@ -26,11 +23,6 @@ pub(crate) fn check_formatting() -> TaskResult {
         run(cargo(&["fmt", "--check", "--manifest-path"]).arg(manifest))?;
     }
     Ok(())
-}
-
-/// Runs the quick tests of one adapter.
-pub(crate) fn test_one() -> TaskResult {
-    run(&mut adapter_command("test", Path::new(SMALLEST)))
 }
 
 /// Runs the quick tests of the adapters for all current releases, and of the Go clients.

@@ -88,11 +88,6 @@ const BROWSER: &[TaskStep] = &[
 const WASM: &[TaskStep] = &[
     step("wasm", "wasm-bindgen-test in Chromium", wasm).needs(browsers::CHROMIUM),
     step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox).needs(browsers::FIREFOX),
-    step(
-        "adapter",
-        "fuzzing of noraft through its adapter",
-        adapters::test_one,
-    ),
 ];
 
 /// Added to the second phase's foreground by `--full`.
