@@ -72,8 +72,13 @@ pub fn print() -> Result<(), String> {
     );
     let hour = Duration::from_secs(3_600);
     let minutes = Duration::from_secs(300);
+    let ours = if cfg!(feature = "monitor") {
+        "raftworks: Raft, disks, all checks"
+    } else {
+        "raftworks: without the step monitor"
+    };
     let rows = [
-        measure("raftworks: Raft, disks, all checks", hour, raftworks::idle)?,
+        measure(ours, hour, raftworks::idle)?,
         measure("madsim 0.2.34: messages only", hour, baselines::madsim)?,
         measure(
             "turmoil 0.7.2: UDP messages only",

@@ -2,8 +2,8 @@
 //!
 //! Each simulator exchanges the same messages between five nodes on one thread. Results are the
 //! median CPU time of five rounds after a warm-up. The work is not identical: madsim and turmoil
-//! can run arbitrary async code, whereas Raftworks runs Raft with simulated disks and checks 30
-//! properties after every event.
+//! can run arbitrary async code, whereas Raftworks runs Raft with simulated disks and checks its
+//! properties after every event. The feature `monitor` adds the step monitor.
 
 mod baselines;
 mod heartbeats;

@@ -90,8 +90,11 @@ fn build_tab() -> TaskResult {
 /// Compares the core with other Raft libraries, and the simulator with other simulators.
 fn compare_libraries() -> TaskResult {
     run_package("bench", &[])?;
-    let mut simulators = command("simulators", "target/bench-simulators");
-    run_command(simulators.env("RUSTFLAGS", MADSIM_FLAGS))
+    for features in ["--features=monitor", "--features="] {
+        let mut simulators = command("simulators", "target/bench-simulators");
+        run_command(simulators.arg(features).env("RUSTFLAGS", MADSIM_FLAGS))?;
+    }
+    Ok(())
 }
 
 /// Measures how long it takes to detect a disabled rule.
