@@ -23,7 +23,40 @@ pub(super) const ZOOM_STEP: f64 = 1.6;
 /// Pan distance per button press, as a fraction of the visible range.
 pub(super) const PAN_STEP: f64 = 0.35;
 /// Distance beyond which a pointer movement is a drag instead of a click, in CSS pixels.
-pub(super) const DRAG_THRESHOLD_PX: f64 = 4.0;
+const DRAG_THRESHOLD_PX: f64 = 4.0;
+
+/// A pressed pointer, which may turn out to be a click or a drag. Positions are in CSS pixels.
+pub(super) struct Drag {
+    start: (f64, f64),
+    last_x: f64,
+    has_moved: bool,
+}
+
+impl Drag {
+    pub(super) fn new(start: (f64, f64)) -> Drag {
+        Drag {
+            start,
+            last_x: start.0,
+            has_moved: false,
+        }
+    }
+
+    /// Moves the pointer to `x`. Returns the fraction of `width` to pan by, or `None` while this
+    /// may still be a click.
+    pub(super) fn move_to(&mut self, x: f64, width: f64) -> Option<f64> {
+        self.has_moved |= (x - self.start.0).abs() > DRAG_THRESHOLD_PX;
+        if !self.has_moved {
+            return None;
+        }
+        let last_x = std::mem::replace(&mut self.last_x, x);
+        Some((last_x - x) / width.max(1.0))
+    }
+
+    /// Releases the pointer. Returns the position of the click, unless it was a drag.
+    pub(super) fn release(self) -> Option<(f64, f64)> {
+        (!self.has_moved).then_some(self.start)
+    }
+}
 
 /// Subscriptions that keep a canvas up to date with the player, the system theme and its
 /// container's size.

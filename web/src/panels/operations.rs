@@ -16,9 +16,7 @@ use raftworks_view::{describe, t};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent};
 use yew::prelude::*;
 
-use super::canvas::{
-    self, DRAG_THRESHOLD_PX, PAN_STEP, PaletteCache, RedrawSubscriptions, ZOOM_STEP,
-};
+use super::canvas::{self, Drag, PAN_STEP, PaletteCache, RedrawSubscriptions, ZOOM_STEP};
 use super::upcoming::SelectablePanelProps;
 use crate::components::button;
 use crate::platform;
@@ -55,18 +53,28 @@ pub(crate) enum OperationsMsg {
     PointerMove(PointerEvent),
     PointerUp(PointerEvent),
     PointerLeave,
-    /// Up or Down to highlight an operation, or Enter to seek to it.
-    Key(String),
+    /// Highlights the next operation, or the previous one.
+    Highlight {
+        forward: bool,
+    },
+    /// Seeks to the highlighted operation.
+    SeekToHighlighted,
     RunChanged,
 }
 
 /// The operations diagram component.
 pub(crate) struct OperationsPanel {
     surface: Rc<OperationsSurface>,
-    drag: Option<(f64, f64, bool)>,
-    /// Number of clients, and whether the history is empty. A change triggers a re-render.
-    render_key: (usize, bool),
+    drag: Option<Drag>,
+    summary: HistorySummary,
     subscriptions: RedrawSubscriptions,
+}
+
+/// The facts about the run that the panel's HTML depends on. A change triggers a re-render.
+#[derive(PartialEq)]
+struct HistorySummary {
+    clients: usize,
+    is_empty: bool,
 }
 
 impl OperationsSurface {
@@ -137,11 +145,46 @@ impl OperationsSurface {
     }
 }
 
-fn render_key(player: &Player) -> (usize, bool) {
-    player.with(|run, _| {
-        let clients = run.world().clients().len();
-        (clients, run.latest().history().is_empty())
+fn summarize(player: &Player) -> HistorySummary {
+    player.with(|run, _| HistorySummary {
+        clients: run.world().clients().len(),
+        is_empty: run.latest().history().is_empty(),
     })
+}
+
+fn key_message(event: &KeyboardEvent) -> Option<OperationsMsg> {
+    let message = match event.key().as_str() {
+        "ArrowDown" => OperationsMsg::Highlight { forward: true },
+        "ArrowUp" => OperationsMsg::Highlight { forward: false },
+        "Enter" => OperationsMsg::SeekToHighlighted,
+        _ => return None,
+    };
+    event.prevent_default();
+    event.stop_propagation();
+    Some(message)
+}
+
+/// Returns the operation after or before the highlighted one, among those of the selected client.
+fn adjacent_operation(run: &Run, highlight: HistoryHighlight, forward: bool) -> Option<u64> {
+    let history = run.latest().history();
+    let is_candidate = |&number: &u64| {
+        history.get(number).is_some_and(|record| {
+            highlight
+                .client
+                .is_none_or(|client| record.client.0 == client)
+        })
+    };
+    let mut candidates = (history.evicted()..history.len()).filter(is_candidate);
+    match highlight.operation {
+        Some(current) if forward => candidates.find(|&number| number > current),
+        Some(current) => candidates.rfind(|&number| number < current),
+        // Start at the last operation that was invoked before the playhead.
+        None => candidates.rfind(|&number| {
+            history
+                .get(number)
+                .is_some_and(|record| record.invoked.event < run.moment())
+        }),
+    }
 }
 
 fn pointer_position(event: &PointerEvent) -> (f64, f64) {
@@ -163,7 +206,7 @@ impl Component for OperationsPanel {
         OperationsPanel {
             surface,
             drag: None,
-            render_key: render_key(player),
+            summary: summarize(player),
             subscriptions: RedrawSubscriptions::new(player, draw, changed),
         }
     }
@@ -214,11 +257,7 @@ impl Component for OperationsPanel {
                 true
             }
             OperationsMsg::PointerDown(event) => {
-                self.drag = Some((
-                    f64::from(event.client_x()),
-                    f64::from(event.client_x()),
-                    false,
-                ));
+                self.drag = Some(Drag::new(pointer_position(&event)));
                 false
             }
             OperationsMsg::PointerMove(event) => self.on_pointer_move(ctx, &event),
@@ -227,10 +266,11 @@ impl Component for OperationsPanel {
                 self.drag = None;
                 false
             }
-            OperationsMsg::Key(key) => self.on_key(ctx, &key),
+            OperationsMsg::Highlight { forward } => self.move_highlight(player, forward),
+            OperationsMsg::SeekToHighlighted => self.seek_to_highlighted(player),
             OperationsMsg::RunChanged => {
-                let before = std::mem::replace(&mut self.render_key, render_key(player));
-                before != self.render_key
+                let before = std::mem::replace(&mut self.summary, summarize(player));
+                before != self.summary
             }
         };
         player.request_redraw();
@@ -244,7 +284,7 @@ impl Component for OperationsPanel {
         let description = highlight
             .operation
             .and_then(|number| player.with(|run, _| describe_operation(run, number)));
-        let hint = if self.render_key.1 {
+        let hint = if self.summary.is_empty {
             t!("panel-no-operations")
         } else {
             t!("panel-operations-hint")
@@ -278,19 +318,11 @@ impl Component for OperationsPanel {
                         </button>
                     </div>
                     <div class="joined" role="group">
-                        { for (0..self.render_key.0).map(|client| OperationsPanel::client_button(ctx, client as u32)) }
+                        { for (0..self.summary.clients).map(|client| OperationsPanel::client_button(ctx, client as u32)) }
                     </div>
                 </div>
                 <div class="operations-scroll" tabindex="0" role="group" aria-label={t!("panel-operations-name", count)}
-                    onkeydown={link.batch_callback(|event: KeyboardEvent| {
-                        let key = event.key();
-                        let is_handled = matches!(key.as_str(), "ArrowUp" | "ArrowDown" | "Enter");
-                        if is_handled {
-                            event.prevent_default();
-                            event.stop_propagation();
-                        }
-                        is_handled.then_some(OperationsMsg::Key(key))
-                    })}>
+                    onkeydown={link.batch_callback(|event: KeyboardEvent| key_message(&event))}>
                     <div
                         class="operations-body"
                         ref={self.surface.body.clone()}
@@ -325,25 +357,23 @@ impl OperationsPanel {
                 aria-pressed={pressed.to_string()}
                 {onclick}
             >
-                { describe::lane(client as usize, 0) }
+                { describe::client_lane(client) }
             </button>
         }
     }
 
     fn on_pointer_move(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let surface = &self.surface;
-        if let Some((from, last, moved)) = &mut self.drag {
-            let x = f64::from(event.client_x());
-            *moved |= (x - *from).abs() > DRAG_THRESHOLD_PX;
-            if *moved {
-                let fraction = (*last - x) / surface.size.get().0.max(1.0);
-                *last = x;
-                let player = &ctx.props().player;
-                player.with(|run, _| {
-                    surface.update_window(run, |window, end| window.pan(fraction, end));
-                });
-            }
-            return false;
+        if let Some(drag) = &mut self.drag {
+            let (x, _) = pointer_position(event);
+            let Some(fraction) = drag.move_to(x, surface.size.get().0) else {
+                return false;
+            };
+            ctx.props().player.with(|run, _| {
+                surface.update_window(run, |window, end| window.pan(fraction, end));
+            });
+            // Panning releases the Follow button.
+            return true;
         }
         let hit = surface.hit_test(pointer_position(event), HIT_RADIUS_PX);
         hit.is_some() && surface.highlight_operation(hit.map(|(number, _)| number))
@@ -351,18 +381,18 @@ impl OperationsPanel {
 
     /// Handles a click by seeking to the operation under the pointer and selecting its client.
     fn on_pointer_up(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
-        if self.drag.take().is_none_or(|(.., moved)| moved) {
+        let Some(at) = self.drag.take().and_then(Drag::release) else {
             return false;
-        }
+        };
         let player = &ctx.props().player;
         let radius = if event.pointer_type() == "touch" {
             TOUCH_HIT_RADIUS_PX
         } else {
             HIT_RADIUS_PX
         };
-        let time = self.surface.time_at(pointer_position(event).0);
+        let time = self.surface.time_at(at.0);
         player.pause();
-        match self.surface.hit_test(pointer_position(event), radius) {
+        match self.surface.hit_test(at, radius) {
             Some((number, client)) => {
                 self.surface.highlight_operation(Some(number));
                 if let Some(moment) = player.with(|run, _| seek_target(run, number, time)) {
@@ -378,53 +408,32 @@ impl OperationsPanel {
         true
     }
 
-    /// Handles a key: Up and Down step through the operations, and Enter seeks to the highlighted
-    /// one.
-    fn on_key(&mut self, ctx: &Context<Self>, key: &str) -> bool {
-        let player = &ctx.props().player;
+    /// Highlights the next or previous operation, and scrolls to it.
+    fn move_highlight(&self, player: &Player, forward: bool) -> bool {
         let highlight = self.surface.highlight.get();
-        let next = player.with(|run, _| {
-            let history = run.latest().history();
-            let last = history.len().checked_sub(1)?;
-            let is_candidate = |number: &u64| {
-                let record = history.get(*number);
-                record.is_some_and(|record| {
-                    highlight
-                        .client
-                        .is_none_or(|client| record.client.0 == client)
-                })
+        player.with(|run, _| {
+            let Some(number) = adjacent_operation(run, highlight, forward) else {
+                return false;
             };
-            match (key, highlight.operation) {
-                ("ArrowDown", Some(number)) => (number + 1..=last).find(is_candidate),
-                ("ArrowUp", Some(number)) => (history.evicted()..number).rev().find(is_candidate),
-                ("Enter", _) => None,
-                // Nothing is highlighted yet. Start at the last operation invoked before the
-                // playhead.
-                _ => (history.evicted()..=last).rev().find(|number| {
-                    let record = history.get(*number);
-                    is_candidate(number)
-                        && record.is_some_and(|record| record.invoked.event < run.moment())
-                }),
-            }
-        });
-        if let (Some(number), "Enter") = (highlight.operation, key) {
-            player.pause();
-            if let Some(moment) = player.with(|run, _| seek_target(run, number, 0)) {
-                player.seek(moment);
-            }
-            return true;
-        }
-        if let Some(number) = next {
             self.surface.highlight_operation(Some(number));
-            let invoked_us = player.with(|run, _| {
-                let record = run.latest().history().get(number);
-                record.map_or(0.0, |record| record.invoked.time.0 as f64)
+            let record = run.latest().history().get(number);
+            let invoked_us = record.map_or(0.0, |record| record.invoked.time.0 as f64);
+            self.surface.update_window(run, |window, _| {
+                window.follows_playhead = false;
+                window.reveal(invoked_us);
             });
-            let mut window = self.surface.window.get();
-            window.follows_playhead = false;
-            window.reveal(invoked_us);
-            self.surface.window.set(window);
+            true
+        })
+    }
+
+    fn seek_to_highlighted(&self, player: &Player) -> bool {
+        let Some(number) = self.surface.highlight.get().operation else {
+            return false;
+        };
+        player.pause();
+        if let Some(moment) = player.with(|run, _| seek_target(run, number, 0)) {
+            player.seek(moment);
         }
-        next.is_some()
+        true
     }
 }

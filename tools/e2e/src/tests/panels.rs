@@ -263,9 +263,15 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     }
     let (x, y) = browser.center_of(CANVAS)?;
     let event = browser.state()?["event"].clone();
+    let is_following = "document.querySelector('[data-action=follow]').ariaPressed === 'true'";
+    browser.wait("Follow to be pressed", &format!("return {is_following}"))?;
     check_redraws(browser, "dragging redraws the diagram", || {
         browser.drag(&[(x, y), (x + 90.0, y)])
     })?;
+    browser.wait(
+        "Follow to be released",
+        &format!("return !({is_following})"),
+    )?;
     check_eq(
         "the current event after a drag",
         &browser.state()?["event"],

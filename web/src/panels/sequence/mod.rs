@@ -17,7 +17,7 @@ use surface::{DiagramSurface, highlight_for};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
-use super::canvas::{DRAG_THRESHOLD_PX, RedrawSubscriptions};
+use super::canvas::{Drag, RedrawSubscriptions};
 use crate::components::hover;
 use crate::platform;
 use crate::player::Player;
@@ -69,13 +69,6 @@ pub(crate) enum DiagramMsg {
     SavePng,
     /// The run has changed, and with it possibly the number of lanes.
     RunChanged,
-}
-
-/// State of a pressed pointer, which may turn out to be a click or a drag.
-struct Drag {
-    at: (f64, f64),
-    last_x: f64,
-    moved: bool,
 }
 
 /// The sequence diagram component.
@@ -272,6 +265,7 @@ impl SequenceDiagram {
             player.with(|run, playhead| self.surface.zoom(factor, Some(x), run, playhead));
         } else if dx.abs() > dy.abs() {
             player.with(|run, _| self.surface.pan(dx / width.max(1.0), run));
+            return true;
         }
         false
     }
@@ -279,11 +273,7 @@ impl SequenceDiagram {
     fn on_pointer_down(&mut self, event: &PointerEvent) -> bool {
         if event.button() == 0 {
             let at = (f64::from(event.offset_x()), f64::from(event.offset_y()));
-            self.drag = Some(Drag {
-                at,
-                last_x: at.0,
-                moved: false,
-            });
+            self.drag = Some(Drag::new(at));
             if let Some(canvas) = self.surface.canvas.cast::<HtmlCanvasElement>() {
                 let _ = canvas.set_pointer_capture(event.pointer_id());
             }
@@ -295,13 +285,12 @@ impl SequenceDiagram {
         let (x, y) = (f64::from(event.offset_x()), f64::from(event.offset_y()));
         let player = &ctx.props().player;
         if let Some(drag) = &mut self.drag {
-            drag.moved |= (x - drag.at.0).abs() > DRAG_THRESHOLD_PX;
-            if drag.moved {
-                let fraction = (drag.last_x - x) / self.surface.size.get().0.max(1.0);
-                drag.last_x = x;
-                player.with(|run, _| self.surface.pan(fraction, run));
-            }
-            return false;
+            let Some(fraction) = drag.move_to(x, self.surface.size.get().0) else {
+                return false;
+            };
+            player.with(|run, _| self.surface.pan(fraction, run));
+            // Panning releases the Follow button.
+            return true;
         }
         let hit = player.with(|run, _| self.surface.nearest(run, x, y, HIT_RADIUS_PX));
         if self.surface.hover.replace(hit) == hit {
@@ -329,11 +318,10 @@ impl SequenceDiagram {
     /// A click on an arrow also selects its message. On the first half of the arrow, it seeks to
     /// the send event.
     fn on_pointer_up(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
-        let Some(drag) = self.drag.take().filter(|drag| !drag.moved) else {
+        let Some((x, y)) = self.drag.take().and_then(Drag::release) else {
             return false;
         };
         let player = &ctx.props().player;
-        let (x, y) = drag.at;
         let radius = if event.pointer_type() == "touch" {
             TOUCH_HIT_RADIUS_PX
         } else {
