@@ -158,8 +158,8 @@ fn backup_3b() {
         net.agree_on(&command(1), 5);
         let first = net.check_one_leader();
         let companion = first % 5 + 1;
-        let three: Vec<u64> = net.ids();
-        let three: Vec<u64> = three
+        let three: Vec<u64> = net
+            .ids()
             .into_iter()
             .filter(|id| ![first, companion].contains(id))
             .collect();
@@ -214,25 +214,22 @@ fn backup_3b() {
 #[test]
 fn count_3b() {
     for_each_variant(3, |net| {
-        net.check_one_leader();
+        let leader = net.check_one_leader();
         assert!(
             (1..=30).contains(&net.requests),
             "{} to elect",
             net.requests
         );
-        let leader = net.check_one_leader();
         let before = net.requests;
         let end = net.now + 1_000_000;
         let proposed: Vec<_> = (0..10)
             .map(|number| net.propose(leader, &command(number)).expect("it leads"))
             .collect();
-        while net.now < end
-            && proposed
-                .iter()
-                .zip(0..)
-                .any(|(&at, n)| net.applied_by(at, &command(n)) < 3)
-        {
-            net.wait_ms(10);
+        for (&index, number) in proposed.iter().zip(0..) {
+            while net.applied_by(index, &command(number)) < 3 {
+                assert!(net.now < end, "entry {number} is not applied everywhere");
+                net.wait_ms(10);
+            }
         }
         let spent = net.requests - before;
         assert!(
