@@ -29,6 +29,9 @@ mod visited;
 
 pub use search::LinearizabilitySearch;
 
+/// The step budget for a search that must not delay a run or a frame.
+pub const STEP_BUDGET: u64 = 200_000;
+
 /// A register value, interned as an integer. Zero means that the register is unset.
 pub type RegisterValue = u32;
 

@@ -15,9 +15,7 @@ use raftworks_sim::{ClientId, Invocation, ResponseBody};
 use super::linearizability_fast_path::Guarantee;
 use super::{Checker, Property, ViolationDetail};
 use crate::history::{History, KeyAnalysis, KeySearch, LinearizabilityResult, Moment};
-
-/// Step budget for a search during the run. A search that exceeds it has an unknown result.
-const SEARCH_STEP_BUDGET: u64 = 200_000;
+use crate::linearizability::STEP_BUDGET;
 
 /// Maximum number of suspicions to retain.
 const MAX_SUSPICIONS: usize = 20;
@@ -147,7 +145,7 @@ impl Checker {
             return mismatch;
         }
         let mut search = KeySearch::new(&self.responses.history, &key);
-        let analysis = search.finish(SEARCH_STEP_BUDGET);
+        let analysis = search.finish(STEP_BUDGET);
         let detail = mismatch.unwrap_or(ViolationDetail::NotLinearizable { client, sequence });
         let result = analysis.result;
         self.suspicions.set_result(&key, result);

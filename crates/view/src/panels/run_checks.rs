@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use raftworks_check::linearizability::STEP_BUDGET;
 use raftworks_check::liveness::{
     LivenessBounds, LivenessChecker, LivenessFailure, LivenessRequirement,
 };
@@ -15,8 +16,6 @@ use crate::describe::{liveness_failure, servers};
 use crate::i18n::{duration, time};
 use crate::{describe, t};
 
-/// Step limit of the linearizability search, per key.
-const MAX_SEARCH_STEPS: u64 = 200_000;
 /// Number of operations to show from the end of a linearization.
 const MAX_SHOWN_OPERATIONS: usize = 6;
 /// Maximum number of events to simulate in the recovery check.
@@ -73,7 +72,7 @@ pub struct ObservedOperation {
 
 /// Checks the client history of `world` for linearizability.
 pub fn check_linearizability(world: &ScenarioWorld) -> LinearizabilityView {
-    let report = world.linearizability(MAX_SEARCH_STEPS);
+    let report = world.linearizability(STEP_BUDGET);
     let keys = report.searched.into_iter();
     LinearizabilityView {
         result: report.result,

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use raftworks_check::LinearizabilityResult;
+use raftworks_check::linearizability::STEP_BUDGET;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Digest, Host, Selector, ServerId, Time};
 
@@ -14,8 +15,6 @@ use super::{RequestRecord, SystemHistory};
 
 /// Allowance for a normal round trip. An unanswered request counts as pending only after this long.
 const ROUND_TRIP_US: u64 = 100_000;
-/// Step budget for checking the linearizability of the Raft history.
-const MAX_SEARCH_STEPS: u64 = 200_000;
 
 /// A period during which the network was partitioned.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -116,7 +115,7 @@ impl CrdtComparison {
         partition: Option<PartitionPeriod>,
         traffic: SyncTraffic,
     ) -> CrdtComparison {
-        let raft_linearizable = match world.linearizability(MAX_SEARCH_STEPS).result {
+        let raft_linearizable = match world.linearizability(STEP_BUDGET).result {
             LinearizabilityResult::Linearizable => Some(true),
             LinearizabilityResult::NotLinearizable => Some(false),
             LinearizabilityResult::Unknown => None,
