@@ -1,4 +1,5 @@
-//! The leader's side of log replication (§5.3) and the commit rule (§5.4.2).
+//! The leader's side of log replication (§5.3) and the commit rule (§5.4.2). The heartbeat timer
+//! is here too, and with it `CheckQuorum` (dissertation 6.2).
 //!
 //! Proposals and replies only update state and flag that replication is due. Requests are built
 //! when the application polls, so entries that were proposed together are sent in one batch. The

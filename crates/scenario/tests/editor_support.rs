@@ -83,7 +83,7 @@ fn formatting_normalizes_layout_and_preserves_content() {
     assert_eq!((error.line, error.column), (1, 6));
 }
 
-/// The bundled scenario files must already be formatted.
+/// The scenario files of the gallery and the course must already be formatted.
 #[test]
 fn scenario_files_are_formatted() {
     for (name, text) in crate::files::scenario_files() {

@@ -1,5 +1,5 @@
-//! Runs every bundled scenario with its own seed and with 50 others. Its expectations must pass, no
-//! property may fail unexpectedly, and every caption must be shown.
+//! Runs every scenario of the gallery and the course with its own seed and with 50 others. Its
+//! expectations must pass, no property may fail unexpectedly, and every caption must be shown.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,19 +1,25 @@
-//! Loads the bundled scenario files, including the tutorial chapters.
+//! Loads the scenario files of the gallery and the course.
+//!
+//! The other folders of `scenarios/` hold runs that break a rule or belong to a lab. The tests of
+//! `fuzz` and `labs` run those.
 
+use std::fs;
 use std::path::Path;
 
-/// Returns the name (without extension) and contents of each scenario file, sorted by name.
+/// Returns the name (without extension) and contents of each of these files, sorted by name.
 pub(crate) fn scenario_files() -> Vec<(String, String)> {
+    let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios"));
     let mut files = Vec::new();
     for folder in ["", "chapters/"] {
-        let path = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")).join(folder);
-        for file in std::fs::read_dir(path).expect("the folder of scenarios") {
-            let path = file.expect("a file").path();
-            if path.extension() == Some("raft".as_ref()) {
-                let name = path.file_stem().expect("a name").to_string_lossy();
-                let text = std::fs::read_to_string(&path).expect("a text");
-                files.push((format!("{folder}{name}"), text));
+        for file in fs::read_dir(root.join(folder)).expect("`scenarios/` exists") {
+            let path = file.expect("`scenarios/` is readable").path();
+            if path.extension() != Some("raft".as_ref()) {
+                continue;
             }
+            let name = path.file_stem().unwrap_or_default().to_string_lossy();
+            let text = fs::read_to_string(&path)
+                .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+            files.push((format!("{folder}{name}"), text));
         }
     }
     files.sort();
