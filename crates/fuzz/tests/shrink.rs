@@ -220,10 +220,9 @@ fn result_is_independent_of_the_step_budget() {
 /// Random losses and duplications become explicit steps, and only the necessary ones are kept.
 #[test]
 fn random_message_faults_become_explicit_steps() {
-    // The wiped servers elect a leader even though messages are lost and duplicated.
-    let text = "servers 3\nseed 5\nuntil 8s\nloss 20%\nduplicate 30%\n\
-                client pause 20ms..60ms timeout 250ms\n\
-                at 2s wipe 1\nat 2s wipe 2\nat 2s isolate 3\nat 2.1s restart down\n";
+    // A candidate in the minority wins only if a vote reaches it twice.
+    let text = "rule count-voters-once off\nservers 5\nseed 2\nuntil 1s\nduplicate 50%\n\
+                at 0s partition 1 2 | 3 4 5\nat 10ms timeout 1\nat 10ms timeout 5\n";
     let shrinker = shrink_fully(text);
     let best = shrinker.best();
     assert_eq!(
@@ -237,7 +236,7 @@ fn random_message_faults_become_explicit_steps() {
             Directive::Act(Action::Drop(_) | Action::Duplicate(_))
         )
     });
-    assert!(chosen.count() <= 6, "{best}");
+    assert_eq!(chosen.count(), 1, "{best}");
 }
 
 #[test]
