@@ -2,7 +2,7 @@
 //!
 //! Each write has its own latency, but writes complete in the order in which they were issued. A
 //! write is atomic unless a fault tears it between two of its steps. A crash discards pending
-//! writes.
+//! writes; `driver/disk_faults.rs` decides how much of them survives.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Finds the timestamp in a line of a log.
 //!
-//! Timestamps only serve to estimate clock skew. No check depends on them, so a missing year or
-//! time zone does no harm.
+//! Timestamps serve to estimate clock skew, and to order a server's files if their contents do
+//! not. No check depends on them.
 
 use jiff::civil::Date;
 
