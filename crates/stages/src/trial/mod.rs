@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::stage::Stage;
 
-/// The largest number of seeds in a test. Higher seeds are [replacements](Trial::replacement).
+/// The largest number of seeds in a test. Higher seeds replace inconclusive runs.
 pub const MAX_SEEDS: u32 = 1_000_000;
 /// The number of seeds that may follow an inconclusive one.
 ///
