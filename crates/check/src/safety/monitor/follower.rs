@@ -191,9 +191,14 @@ impl Monitor {
         };
         let owed = &mut self.responses.owed;
         let sent = (message.to, message.term, kind);
+        let is_same_request =
+            |response: &Response| (response.to, response.term, response.kind) == sent;
+        // Responses can leave out of order. A granted vote may wait for a snapshot's write while
+        // the refusal of a duplicate request overtakes it.
         let position = owed
             .iter()
-            .position(|response| (response.to, response.term, response.kind) == sent);
+            .position(|response| is_same_request(response) && response.granted == granted)
+            .or_else(|| owed.iter().position(is_same_request));
         let Some(expected) = position.and_then(|position| owed.remove(position)) else {
             return self.check(Promise::Response, false);
         };
