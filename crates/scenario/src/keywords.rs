@@ -113,10 +113,11 @@ pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
 ];
 
 /// Clauses of a `client` line, in canonical order.
-pub(super) const CLIENT_CLAUSES: [&str; 11] = [
+pub(super) const CLIENT_CLAUSES: [&str; 12] = [
     "pause",
     "every",
     "outstanding",
+    "start",
     "timeout",
     "near",
     "keys",

@@ -298,3 +298,11 @@ fn colocated_client_is_partitioned_with_its_server() {
     assert!(cut[1] > before[1] + 5, "the majority goes on");
     assert!(after[0] > cut[0] + 5, "{after:?}");
 }
+
+#[test]
+fn client_sends_its_first_request_one_pause_after_its_start() {
+    let mut run = run("servers 3\nclient pause 20ms start 700ms\n");
+    run.seek_time(Time(1_000_000));
+    let first = run.world().history().records().next().expect("a request");
+    assert_eq!(first.invoked.time, Time(720_000));
+}

@@ -300,6 +300,7 @@ pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
     let cas_ppm = rng.choose([0, 0, 200_000]);
     ClientSettings {
         think_time: DelayDistribution::between(pause_us / 10, pause_us),
+        start_us: 0,
         timeout_us: timeout_us.max(min_timeout_us),
         colocated_with: None,
         reads_ppm: rng.choose([0, 0, 300_000, 600_000, 1_000_000 - cas_ppm]),

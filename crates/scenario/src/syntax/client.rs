@@ -52,6 +52,7 @@ pub(super) fn client(line: &mut TokenCursor<'_>) -> Parsed<ClientSettings> {
                 client.open_loop_limit = client.open_loop_limit.or(Some(DEFAULT_OUTSTANDING));
             }
             "outstanding" => client.open_loop_limit = Some(outstanding(line, &client)?),
+            "start" => client.start_us = time(line)?.0,
             "timeout" => client.timeout_us = time(line)?.0.max(1),
             "near" => client.colocated_with = Some(server(line)?),
             "keys" => keys(line, &mut client)?,

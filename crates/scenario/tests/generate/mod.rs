@@ -178,9 +178,10 @@ fn client() -> impl Strategy<Value = ClientSettings> {
         (share(), read_mode(), share()),
         (any::<bool>(), 0..=1_000_000_u32, 0..=1_000_000_u32),
         prop::option::of((1..=3_u64).prop_map(ServerId)),
+        prop_oneof![Just(0), 1..=5_000_000_u64],
     )
         .prop_map(
-            |((pause, timeout_us, open), (keys, spread), operation_mix, rest, near)| {
+            |((pause, timeout_us, open), (keys, spread), operation_mix, rest, near, start_us)| {
                 let (reads_ppm, read_mode, cas_ppm) = operation_mix;
                 let (retry, duplicate_ppm, abandon_ppm) = rest;
                 // An open-loop client needs a nonzero interval between requests.
@@ -190,6 +191,7 @@ fn client() -> impl Strategy<Value = ClientSettings> {
                         pause.min_us + least,
                         pause.max_us + least,
                     ),
+                    start_us,
                     timeout_us,
                     colocated_with: near,
                     open_loop_limit: open,

@@ -41,7 +41,7 @@ pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<
     all.map(|(settings, number)| {
         let mut client = Client::new(number, settings);
         if client.automatic {
-            client.next_operation_at = Some(next_start_time(rng, &client, Time(0)));
+            client.next_operation_at = Some(next_start_time(rng, &client, Time(settings.start_us)));
             client.update_wake_time();
         }
         client

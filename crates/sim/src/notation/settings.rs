@@ -133,6 +133,9 @@ impl Display for ClientSettings {
             None => write!(f, "pause {}", self.think_time)?,
             Some(max) => write!(f, "every {} outstanding {max}", self.think_time)?,
         }
+        if self.start_us > 0 {
+            write!(f, " start {}", DisplayMicros(self.start_us))?;
+        }
         write!(f, " timeout {}", DisplayMicros(self.timeout_us))?;
         if let Some(server) = self.colocated_with {
             write!(f, " near {server}")?;

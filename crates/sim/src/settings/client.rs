@@ -14,6 +14,8 @@ pub struct ClientSettings {
     /// Think time between a response and the next request or, in an open loop, the time between two
     /// requests.
     pub think_time: DelayDistribution,
+    /// Simulated time at which the first think time begins, in microseconds.
+    pub start_us: u64,
     /// Time to wait for a response before trying another server, in microseconds.
     pub timeout_us: u64,
     /// Server that the client is colocated with. The client contacts it first and shares its side
@@ -58,6 +60,7 @@ impl Default for ClientSettings {
     fn default() -> Self {
         ClientSettings {
             think_time: DelayDistribution::between(100_000, 200_000),
+            start_us: 0,
             timeout_us: 400_000,
             colocated_with: None,
             open_loop_limit: None,
