@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use raftworks_diagnose::analysis::causes::{CausalLink, Cause, causes};
-use raftworks_scenario::{Run, Scenario};
+use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::{
-    Action, ElectionReason, Event, EventKind, LossReason, Note, ServerId, StepDownReason, Term,
-    Time, VoteRefusal,
+    Action, ElectionReason, Event, EventKind, LossReason, MessageKind, Note, ServerId,
+    StepDownReason, Term, Time, VoteRefusal,
 };
 
 fn run_of(text: &str, until_us: u64) -> Run {
@@ -85,6 +85,27 @@ fn timeout_leads_back_to_the_cut_and_not_to_an_unrelated_fault() {
     ];
     assert_eq!(links, expected);
     assert_eq!(linked(&run, &causes, cut).time, Time(500_000));
+}
+
+#[test]
+fn timeout_leads_back_to_the_cut_that_dropped_a_heartbeat_in_flight() {
+    let text = "servers 5\nlatency 20ms\nat 0s timeout 1\n";
+    let mut run = run_of(text, 500_000);
+    let has_heartbeat = |run: &Run| {
+        let mut messages = run.world().in_flight_messages();
+        messages.any(|message| message.id.kind == MessageKind::AppendEntries)
+    };
+    while has_heartbeat(&run) {
+        run.step_forward();
+    }
+    while !has_heartbeat(&run) {
+        run.step_forward();
+    }
+    let now = run.world().now();
+    run.act(now, parse_action("cut 1 -> 2 drop-in-flight").unwrap());
+    let causes = explain_next(&mut run, is_timeout);
+    let cut = CausalLink::LinkCut(ServerId(1), ServerId(2));
+    assert_eq!(linked(&run, &causes, cut).time, now);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use raftworks_core::Index;
 use raftworks_sim::ReplyKind;
+use raftworks_sim::notation::DROP_IN_FLIGHT;
 
 use super::{CaptionTopic, CountBound, TriggerKind};
 
@@ -204,9 +205,25 @@ pub(super) const CONDITIONS: [&str; 8] = [
 ];
 
 /// Other keywords that cannot be used as names, because they may appear in the same position.
-pub(super) const RESERVED: [&str; 17] = [
-    "by", "at", "from", "to", "on", "as", "in", "after", "any", "every", "exactly", "of", "term",
-    "server", "client", "with", "without",
+pub(super) const RESERVED: [&str; 18] = [
+    "by",
+    "at",
+    "from",
+    "to",
+    "on",
+    "as",
+    "in",
+    "after",
+    "any",
+    "every",
+    "exactly",
+    "of",
+    "term",
+    "server",
+    "client",
+    "with",
+    "without",
+    DROP_IN_FLIGHT,
 ];
 
 /// Comparisons for event counts.

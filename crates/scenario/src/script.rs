@@ -284,7 +284,7 @@ fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
             let groups = |action: &Action| {
                 let mut groups = world.resolve_action(action).unwrap_or_default();
                 // The order of a partition's groups is irrelevant.
-                if matches!(action, Action::Partition(_)) {
+                if matches!(action, Action::Partition(..)) {
                     groups.sort_unstable();
                 }
                 groups

@@ -48,7 +48,8 @@ pub mod world;
 
 pub use action::{
     Action, AdminRefusal, Attack, Author, ClockFault, DiskFault, DutyCycle, FailedPrecondition,
-    Fault, Forgery, MemberChange, MessageFilter, Selector, SkipReason, SurvivingWrites, Topology,
+    Fault, Forgery, InFlightPolicy, MemberChange, MessageFilter, Selector, SkipReason,
+    SurvivingWrites, Topology,
 };
 pub use client::{Client, PendingOperation};
 pub use digest::Digest;

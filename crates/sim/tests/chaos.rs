@@ -9,9 +9,9 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_scenario::{Directive, Run, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{
-    Action, Backoff, ClientSettings, ClusterSettings, DelayDistribution, LinkChange, LinkSettings,
-    MemberChange, MemberSettings, Quorums, ReadMode, ResourceLimit, Selector, ServerId, Setting,
-    Time,
+    Action, Backoff, ClientSettings, ClusterSettings, DelayDistribution, InFlightPolicy,
+    LinkChange, LinkSettings, MemberChange, MemberSettings, Quorums, ReadMode, ResourceLimit,
+    Selector, ServerId, Setting, Time,
 };
 
 /// Duration of the fault phase. All faults are healed at its end.
@@ -29,6 +29,7 @@ fn some_servers(servers: u64) -> impl Strategy<Value = Selector> {
 
 fn fault(servers: u64) -> impl Strategy<Value = Action> {
     let selector = move || some_servers(servers);
+    let in_flight = prop::sample::select(vec![InFlightPolicy::Deliver, InFlightPolicy::Drop]);
     let group = prop::collection::vec(1..=servers, 1..=(servers as usize / 2).max(1));
     prop_oneof![
         4 => selector().prop_map(Action::Crash),
@@ -36,11 +37,11 @@ fn fault(servers: u64) -> impl Strategy<Value = Action> {
         2 => selector().prop_map(Action::Pause),
         2 => selector().prop_map(Action::Resume),
         2 => selector().prop_map(Action::TimeOut),
-        2 => (selector(), selector()).prop_map(|(from, to)| Action::Cut { from, to }),
+        2 => (selector(), selector(), in_flight.clone()).prop_map(|(from, to, in_flight)| Action::Cut { from, to, in_flight }),
         2 => (selector(), selector()).prop_map(|(from, to)| Action::Restore { from, to }),
-        3 => group.prop_map(|ids| {
+        3 => (group, in_flight).prop_map(|(ids, in_flight)| {
             let one = ids.into_iter().map(|id| Selector::Server(ServerId(id)));
-            Action::Partition(vec![one.collect(), vec![Selector::Rest]])
+            Action::Partition(vec![one.collect(), vec![Selector::Rest]], in_flight)
         }),
         3 => Just(Action::Heal),
     ]

@@ -241,6 +241,63 @@ fn held_message_is_lost_if_released_on_a_cut_link() {
     panic!("it arrived through a cut link");
 }
 
+/// Performs `action` while the vote requests of server 1 are in flight. Returns the servers whose
+/// requests are lost.
+fn requests_lost_to(action: &str, after_us: u64) -> Vec<u64> {
+    let mut run = run("servers 4\nlatency 10ms\nat 1ms timeout 1\n");
+    step_until(&mut run, "the requests", |run| {
+        find_in_flight(run, MessageKind::RequestVote).is_some()
+    });
+    let sent_at = run.world().now();
+    let acted_at = sent_at.after_us(after_us);
+    run.seek_time(acted_at);
+    run.act(acted_at, parse_action(action).expect(action));
+    let mut lost = Vec::new();
+    while let Some(event) = run.next_event_by(sent_at.after_us(10_000)) {
+        if let EventKind::Lost {
+            message, reason, ..
+        } = &event.kind
+            && let (MessageKind::RequestVote, Address::Server(to)) = (message.kind, message.to)
+        {
+            assert_eq!(*reason, LossReason::Cut);
+            assert!(event.time >= acted_at, "{action}");
+            lost.push(to.0);
+        }
+    }
+    lost.sort_unstable();
+    lost
+}
+
+#[test]
+fn cut_drops_messages_in_flight_only_on_request() {
+    let cases: [(&str, &[u64]); 7] = [
+        ("cut 1 -> 2", &[2]),
+        ("cut 2 -> 1", &[]),
+        ("isolate 1", &[2, 3, 4]),
+        ("isolate 3", &[3]),
+        ("partition 1 2 | rest", &[3, 4]),
+        ("partition 1 | 4", &[4]),
+        ("partition 2 | 3", &[]),
+    ];
+    // Before and after the messages are halfway.
+    for after_us in [1_000, 9_000] {
+        for (action, lost) in cases {
+            assert_eq!(requests_lost_to(action, after_us), [0; 0], "{action}");
+            let action = format!("{action} drop-in-flight");
+            assert_eq!(requests_lost_to(&action, after_us), lost, "{action}");
+        }
+    }
+}
+
+#[test]
+fn cut_does_not_drop_a_message_that_has_reached_a_paused_server() {
+    let text = "servers 2\nlatency 10ms\nat 0s pause 2\nat 1ms timeout 1\n\
+                at 50ms isolate 2 drop-in-flight\nat 60ms resume 2\n";
+    let run = run_to(text, 70_000);
+    let voter = run.world().host(ServerId(2)).expect("a server");
+    assert_eq!(voter.node().term().0, 1);
+}
+
 #[test]
 fn write_to_a_follower_is_redirected_and_applied_once() {
     let mut run = run_to("servers 3\n", 1_000_000);

@@ -2,7 +2,7 @@
 //! of a partition and, on phones, the one with the selection's commands.
 
 use raftworks_scenario::Run;
-use raftworks_sim::{Action, ReadMode, Selector, ServerId};
+use raftworks_sim::{Action, InFlightPolicy, ReadMode, Selector, ServerId, Setting};
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand, has_cut_links, next_write};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::sandbox::CLUSTER_SIZES;
@@ -174,7 +174,7 @@ fn existing_servers(run: &Run, side: &[ServerId]) -> impl Iterator<Item = Server
 fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
     let group: Vec<_> = existing_servers(run, side).map(Selector::Server).collect();
     let is_split = (1..run.world().hosts().len()).contains(&group.len());
-    is_split.then(|| Action::Partition(vec![group, vec![Selector::Rest]]))
+    is_split.then(|| Action::Partition(vec![group, vec![Selector::Rest]], InFlightPolicy::Drop))
 }
 
 /// Applies the partition that the user is defining. Returns whether it is complete.
@@ -263,6 +263,6 @@ mod tests {
         assert_eq!(partition(&run, &[ServerId(4)]), None);
         let sides = vec![vec![Selector::Server(ServerId(1))], vec![Selector::Rest]];
         let action = partition(&run, &[ServerId(1), ServerId(4)]);
-        assert_eq!(action, Some(Action::Partition(sides)));
+        assert_eq!(action, Some(Action::Partition(sides, InFlightPolicy::Drop)));
     }
 }

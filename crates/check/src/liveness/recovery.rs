@@ -102,7 +102,7 @@ fn is_understood(action: &Action) -> bool {
             | Action::Campaign(_)
             | Action::Cut { .. }
             | Action::Restore { .. }
-            | Action::Partition(_)
+            | Action::Partition(..)
             | Action::Heal
             | Action::Transfer { .. }
             | Action::Change { .. }

@@ -11,7 +11,7 @@ use raftworks_core::{Note, Role, ServerId, TimerReason, VoteRefusal};
 use raftworks_scenario::{
     EventFlags, EventIndex, EventSummary, EventTag, RoleChange, Run, ScenarioWorld,
 };
-use raftworks_sim::{EventKind, Host, LossReason, MessageKind};
+use raftworks_sim::{DeliveryOutcome, EventKind, Host, LossReason, MessageId, MessageKind};
 
 /// Maximum number of causes in an answer.
 const MAX_CAUSES: usize = 8;
@@ -303,10 +303,11 @@ impl<'a> Search<'a> {
         crash
     }
 
-    /// Returns the action that cut the link on which the message of event `loss` was sent.
+    /// Returns the action that cut the link on which the message of event `loss` was lost.
     fn cut_before(&self, loss: u64, from: ServerId, to: ServerId) -> Option<u64> {
         let event = self.run.event_at(loss)?;
         let EventKind::Lost {
+            message,
             reason: LossReason::Cut,
             ..
         } = event.kind
@@ -315,9 +316,8 @@ impl<'a> Search<'a> {
         };
         let sent = event.cause?;
         let is_cut = |world: &ScenarioWorld| world.link(from, to).is_some_and(|link| link.cut);
-        // A flapping link loses messages for the same reason, without being cut.
         if !is_cut(&self.run.world_at(sent)) {
-            return None;
+            return self.cut_in_flight(message, sent, loss);
         }
         let candidates = self
             .before(sent)
@@ -328,6 +328,22 @@ impl<'a> Search<'a> {
             }
         }
         None
+    }
+
+    /// Returns the action that dropped `message` between the events `sent` and `loss`. There is none
+    /// if a flapping link lost it.
+    fn cut_in_flight(&self, message: MessageId, sent: u64, loss: u64) -> Option<u64> {
+        let is_dropped = |world: &ScenarioWorld| {
+            let mut messages = world.in_flight_messages();
+            messages.any(|other| other.id == message && other.outcome == DeliveryOutcome::Cut)
+        };
+        let cuts = self
+            .before(loss)
+            .take_while(|(number, _)| *number > sent)
+            .filter(|(_, summary)| summary.tag == EventTag::Cut);
+        cuts.take(MAX_REPLAYS)
+            .map(|(number, _)| number)
+            .find(|&number| self.compare(number, is_dropped) == Some((false, true)))
     }
 
     /// Replays event `number`, and returns the result of `read` before and after it.

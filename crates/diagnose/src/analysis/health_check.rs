@@ -225,7 +225,7 @@ impl<'a> Voters<'a> {
             Action::SetLink { change, .. } if change.loss_ppm == Some(MILLION) => {
                 self.set_links(first, groups.get(1)?, false);
             }
-            Action::Partition(_) => self.partition(&groups),
+            Action::Partition(..) => self.partition(&groups),
             Action::Change { change, .. } => {
                 let leader = self.world.host(*groups.get(1)?.first()?)?;
                 let target = first.first().copied();

@@ -108,7 +108,7 @@ fn renumber_action(action: &mut Action, removed: ServerId) -> bool {
         return false;
     }
     match action {
-        Action::Partition(groups) => {
+        Action::Partition(groups, _) => {
             // A partition needs two groups, unless it started as a single isolated group.
             let min_groups = groups.len().min(2);
             for group in groups.iter_mut() {

@@ -6,7 +6,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::host::{NodeInput, NodeReply};
 use raftworks_sim::{
     Action, ClockFault, ClusterSettings, DelayDistribution, DeliveryOutcome, DiskFault, DutyCycle,
-    Fault, Host, LinkChange, MessageId, Selector, SurvivingWrites, Topology,
+    Fault, Host, InFlightPolicy, LinkChange, MessageId, Selector, SurvivingWrites, Topology,
 };
 
 use super::rng::SwarmRng;
@@ -288,7 +288,11 @@ impl<'a> FaultGenerator<'a> {
         let links = self.links()?;
         let (from, to) = links.clone();
         let action = match kind {
-            FaultKind::Cut => Action::Cut { from, to },
+            FaultKind::Cut => Action::Cut {
+                from,
+                to,
+                in_flight: InFlightPolicy::Deliver,
+            },
             FaultKind::Clog => Action::Fault(Fault::Clog { from, to }),
             FaultKind::Flap => Action::Fault(Fault::Flap {
                 from,
@@ -339,7 +343,8 @@ impl<'a> FaultGenerator<'a> {
         side.push(id);
         side.sort_unstable();
         let side = side.into_iter().map(Selector::Server).collect();
-        let partition = Action::Partition(vec![side, vec![Selector::Rest]]);
+        let partition =
+            Action::Partition(vec![side, vec![Selector::Rest]], InFlightPolicy::Deliver);
         Some(Injection::new(partition, [Action::Heal]))
     }
 

@@ -7,7 +7,9 @@
 
 use raftworks_core::ServerId;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, DiskFault, Fault, ResourceLimit, Selector, ServerOverride, Setting};
+use raftworks_sim::{
+    Action, DiskFault, Fault, InFlightPolicy, ResourceLimit, Selector, ServerOverride, Setting,
+};
 
 use super::rng::SwarmRng;
 
@@ -108,7 +110,11 @@ impl Generator<'_> {
                     .into_iter()
                     .zip([1, 2])
                     .filter(|(_, bit)| directions & bit != 0);
-                cuts.extend(cut.map(|((from, to), _)| Action::Cut { from, to }));
+                cuts.extend(cut.map(|((from, to), _)| Action::Cut {
+                    from,
+                    to,
+                    in_flight: InFlightPolicy::Deliver,
+                }));
             }
         }
         cuts
@@ -126,7 +132,10 @@ impl Generator<'_> {
         let fault = match self.between(0, 2) {
             0 => Action::Crash(target.clone()),
             1 => Action::Pause(target.clone()),
-            _ => Action::Partition(vec![vec![target.clone()], vec![Selector::Rest]]),
+            _ => Action::Partition(
+                vec![vec![target.clone()], vec![Selector::Rest]],
+                InFlightPolicy::Deliver,
+            ),
         };
         self.with_transfer(target, fault)
     }

@@ -532,7 +532,7 @@ fn summarize_action(
         Action::Restart(_) | Action::ForceMembers { .. } => EventTag::Restart,
         Action::Pause(_) => EventTag::Pause,
         Action::Resume(_) => EventTag::Resume,
-        Action::Cut { .. } | Action::Partition(_) => EventTag::Cut,
+        Action::Cut { .. } | Action::Partition(..) => EventTag::Cut,
         Action::Restore { .. } | Action::Heal => EventTag::Heal,
         Action::Drop(id) => {
             summary.lane = lane_of(world, id.to);

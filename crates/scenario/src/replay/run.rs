@@ -470,7 +470,7 @@ fn kind_of(action: &Action) -> MarkKind {
         Action::Restart(_) => MarkKind::Restart,
         Action::Pause(_) => MarkKind::Pause,
         Action::Resume(_) => MarkKind::Resume,
-        Action::Cut { .. } | Action::Partition(_) => MarkKind::Partition,
+        Action::Cut { .. } | Action::Partition(..) => MarkKind::Partition,
         Action::Restore { .. } | Action::Heal => MarkKind::Heal,
         _ => MarkKind::Other,
     }

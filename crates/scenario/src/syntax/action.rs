@@ -5,11 +5,12 @@ use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::{Index, ServerId, Term};
 use raftworks_sim::notation::{
-    DisplayMicros, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
+    DROP_IN_FLIGHT, DisplayMicros, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
 };
 use raftworks_sim::settings::MAX_SERVERS;
 use raftworks_sim::{
-    Action, Address, ClientId, LinkChange, MemberChange, MessageId, ReadMode, Selector,
+    Action, Address, ClientId, InFlightPolicy, LinkChange, MemberChange, MessageId, ReadMode,
+    Selector,
 };
 
 use super::Parsed;
@@ -40,7 +41,12 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "campaign" => Action::Campaign(selector(line)?),
         "cut" => {
             let (from, to) = one_way(line)?;
-            Action::Cut { from, to }
+            let in_flight = in_flight_policy(line);
+            Action::Cut {
+                from,
+                to,
+                in_flight,
+            }
         }
         "restore" => {
             let (from, to) = one_way(line)?;
@@ -51,8 +57,8 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             let change = link_change(line)?;
             Action::SetLink { from, to, change }
         }
-        "partition" => Action::Partition(groups(line)?),
-        "isolate" => Action::Partition(vec![vec![selector(line)?]]),
+        "partition" => Action::Partition(groups(line)?, in_flight_policy(line)),
+        "isolate" => Action::Partition(vec![vec![selector(line)?]], in_flight_policy(line)),
         "write" => write(line)?,
         "drop" => Action::Drop(message(line)?),
         "duplicate" if is_user_request(line) => {
@@ -100,9 +106,17 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     })
 }
 
+fn in_flight_policy(line: &mut TokenCursor<'_>) -> InFlightPolicy {
+    if line.take_word(DROP_IN_FLIGHT) {
+        InFlightPolicy::Drop
+    } else {
+        InFlightPolicy::Deliver
+    }
+}
+
 fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
     let mut groups = vec![vec![single_selector(line)?]];
-    while !line.is_at_end() {
+    while !line.is_at_end() && line.peek_word() != Some(DROP_IN_FLIGHT) {
         if line.take_symbol("|") {
             groups.push(vec![single_selector(line)?]);
         } else if let Some(group) = groups.last_mut() {

@@ -15,9 +15,10 @@ use raftworks_scenario::{
 };
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
-    Action, Address, ClientId, ClientSettings, ClusterSettings, DelayDistribution, InitialLog,
-    KeyDistribution, LinkChange, LinkSettings, MESSAGE_KINDS, MemberChange, MemberSettings,
-    MessageId, MessageKind, Options, Quorums, ReadMode, ReplyKind, Rule, Selector, Setting,
+    Action, Address, ClientId, ClientSettings, ClusterSettings, DelayDistribution, InFlightPolicy,
+    InitialLog, KeyDistribution, LinkChange, LinkSettings, MESSAGE_KINDS, MemberChange,
+    MemberSettings, MessageId, MessageKind, Options, Quorums, ReadMode, ReplyKind, Rule, Selector,
+    Setting,
 };
 use settings::setting;
 
@@ -40,6 +41,10 @@ fn servers() -> impl Strategy<Value = Selector> {
     let several = (selector(), prop::collection::vec(more, 1..3))
         .prop_map(|(first, more)| Selector::Several([vec![first], more].concat()));
     prop_oneof![3 => selector(), 1 => several]
+}
+
+fn in_flight() -> impl Strategy<Value = InFlightPolicy> {
+    prop_oneof![Just(InFlightPolicy::Deliver), Just(InFlightPolicy::Drop)]
 }
 
 fn selector() -> impl Strategy<Value = Selector> {
@@ -267,16 +272,24 @@ fn fault(text: fn() -> &'static str) -> impl Strategy<Value = Action> {
         servers().prop_map(Action::Resume),
         servers().prop_map(Action::TimeOut),
         servers().prop_map(Action::Campaign),
-        selector().prop_map(|target| Action::Partition(vec![vec![target]])),
-        (servers(), servers()).prop_map(|(from, to)| Action::Cut { from, to }),
+        (selector(), in_flight())
+            .prop_map(|(target, in_flight)| Action::Partition(vec![vec![target]], in_flight)),
+        (servers(), servers(), in_flight()).prop_map(|(from, to, in_flight)| Action::Cut {
+            from,
+            to,
+            in_flight
+        }),
         (servers(), servers()).prop_map(|(from, to)| Action::Restore { from, to }),
         (servers(), servers(), change()).prop_map(|(from, to, change)| Action::SetLink {
             from,
             to,
             change
         }),
-        prop::collection::vec(prop::collection::vec(selector(), 1..4), 2..4)
-            .prop_map(Action::Partition),
+        (
+            prop::collection::vec(prop::collection::vec(selector(), 1..4), 2..4),
+            in_flight()
+        )
+            .prop_map(|(groups, in_flight)| Action::Partition(groups, in_flight)),
         Just(Action::Heal),
         prop_oneof![Just(Action::Settle), Just(Action::SettleAll)],
         Just(Action::AddServer),

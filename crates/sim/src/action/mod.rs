@@ -48,6 +48,8 @@ pub enum Action {
         from: Selector,
         /// The receiving servers.
         to: Selector,
+        /// The fate of the messages that are already on these links.
+        in_flight: InFlightPolicy,
     },
     /// Undoes [`Action::Cut`].
     Restore {
@@ -70,7 +72,7 @@ pub enum Action {
     /// Links between groups are cut in both directions, and links within a group are restored.
     /// Servers in no group are unaffected. If there is only one group, it is isolated from all
     /// other servers and no other link changes.
-    Partition(Vec<Vec<Selector>>),
+    Partition(Vec<Vec<Selector>>, InFlightPolicy),
     /// Restores all links and removes any attacker from them.
     Heal,
     /// Starts the recovery phase that ends a fuzzed run and tests liveness.
@@ -184,7 +186,7 @@ macro_rules! selectors_of {
             | Action::Wipe(target)
             | Action::Readmit(target)
             | Action::ForceMembers { on: target, .. } => [Some(target), None],
-            Action::Cut { from, to }
+            Action::Cut { from, to, .. }
             | Action::Restore { from, to }
             | Action::SetLink { from, to, .. } => [Some(from), Some(to)],
             Action::Write { to, .. }
@@ -200,7 +202,7 @@ macro_rules! selectors_of {
                     [None, by.into()]
                 }
             },
-            Action::Partition(_)
+            Action::Partition(..)
             | Action::Heal
             | Action::Settle
             | Action::SettleAll
@@ -278,6 +280,16 @@ impl Action {
             },
         }
     }
+}
+
+/// The fate of the messages that are in flight on a link when it is cut.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum InFlightPolicy {
+    /// They still arrive.
+    Deliver,
+    /// They are lost. Messages that are being held, or that have already reached a paused or slow
+    /// server, are unaffected.
+    Drop,
 }
 
 /// A membership change.

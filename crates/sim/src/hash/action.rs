@@ -7,7 +7,7 @@
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule};
 
 use crate::action::{
-    Action, Attack, ClockFault, DiskFault, Fault, Forgery, MemberChange, Topology,
+    Action, Attack, ClockFault, DiskFault, Fault, Forgery, InFlightPolicy, MemberChange, Topology,
 };
 use crate::digest::Digest;
 use crate::hash::add_message;
@@ -31,10 +31,18 @@ pub(super) fn add_action(digest: &mut Digest, action: &Action) {
         Action::Pause(_) => digest.add(3),
         Action::Resume(_) => digest.add(4),
         Action::TimeOut(_) => digest.add(5),
-        Action::Cut { .. } => digest.add(6),
+        Action::Cut {
+            in_flight: InFlightPolicy::Deliver,
+            ..
+        } => digest.add(6),
+        Action::Cut {
+            in_flight: InFlightPolicy::Drop,
+            ..
+        } => digest.add(41),
         Action::Restore { .. } => digest.add(7),
         Action::SetLink { change, .. } => add_link_change(tagged(digest, 8), change),
-        Action::Partition(_) => digest.add(9),
+        Action::Partition(_, InFlightPolicy::Deliver) => digest.add(9),
+        Action::Partition(_, InFlightPolicy::Drop) => digest.add(42),
         Action::Heal => digest.add(10),
         Action::Write { key, value, .. } => {
             tagged(digest, 11).add_text(key);

@@ -1,7 +1,7 @@
 //! Models clients and other processes that run at the same site as a server, and so are on that
 //! server's side of any network partition.
 
-use raftworks_core::Time;
+use raftworks_core::{ServerId, Time};
 
 use crate::context::Context;
 use crate::message::{Address, DeliveryOutcome, MessageId};
@@ -15,6 +15,19 @@ pub(crate) const NO_MESSAGE: u64 = u64::MAX;
 /// Width of the time buckets in time-based RNG keys. Messages sent on one link within a bucket
 /// share their random choices.
 const KEY_WINDOW_US: u64 = 10_000;
+
+/// Returns the server whose side of a partition an endpoint is on, or `None` for a client that
+/// partitions do not affect.
+pub(super) fn site_of(cx: &Context, endpoint: Address) -> Option<ServerId> {
+    match endpoint {
+        Address::Server(server) => Some(server),
+        Address::Client(client) => {
+            // The user's client has no entry in the settings, and is at no server's site.
+            let position = (client.0 as usize).checked_sub(1)?;
+            cx.settings.clients.get(position)?.colocated_with
+        }
+    }
+}
 
 impl Network {
     /// Returns the RNG key for a message's latency and outcome.
@@ -39,10 +52,7 @@ impl Network {
             (Address::Server(server), Address::Client(client)) => (client, server, false),
             _ => return false,
         };
-        // The user's client has no entry in the settings, and is at no server's site.
-        let position = (client.0 as usize).checked_sub(1);
-        let client = position.and_then(|position| cx.settings.clients.get(position));
-        let Some(home) = client.and_then(|client| client.colocated_with) else {
+        let Some(home) = site_of(cx, Address::Client(client)) else {
             return false;
         };
         let (from, to) = if is_request {

@@ -1,11 +1,12 @@
-//! Faults that affect a single in-flight message: drop, duplicate, hold, delay or deliver early.
+//! Faults that affect messages in flight: drop, duplicate, hold, delay or deliver early.
 
-use raftworks_core::Time;
+use raftworks_core::{ServerId, Time};
 
 use crate::context::Context;
 use crate::host::Host;
 use crate::message::{DeliveryOutcome, InFlightMessage};
 use crate::net::Network;
+use crate::net::colocated::site_of;
 
 impl Network {
     /// Returns whether the message in `slot` has arrived and is waiting for a paused server.
@@ -20,6 +21,38 @@ impl Network {
         };
         cx.event.dropped = Some(Box::new(packet));
         true
+    }
+
+    /// Loses the messages that are travelling between sites for which `is_cut` returns true. Returns
+    /// whether there were any.
+    ///
+    /// Each loss is an event of its own, like that of a message sent on a cut link.
+    pub(crate) fn drop_in_flight(
+        &mut self,
+        cx: &Context,
+        is_cut: impl Fn(ServerId, ServerId) -> bool,
+    ) -> bool {
+        let mut dropped = false;
+        for slot in self.queue.slots() {
+            let is_buffered = self.is_buffered(slot);
+            let Some(message) = self.queue.get_mut(slot) else {
+                continue;
+            };
+            let crosses_cut = match (site_of(cx, message.id.from), site_of(cx, message.id.to)) {
+                (Some(from), Some(to)) => from != to && is_cut(from, to),
+                _ => false,
+            };
+            let has_arrived = is_buffered || message.was_queued;
+            // The outcome of a held message is decided when it is released.
+            let is_travelling = !has_arrived && message.held_at.is_none();
+            if crosses_cut && is_travelling && message.outcome == DeliveryOutcome::Arrives {
+                message.outcome = DeliveryOutcome::Cut;
+                message.ends_at = halfway_time(message).max(cx.now);
+                self.queue.reschedule(slot);
+                dropped = true;
+            }
+        }
+        dropped
     }
 
     pub(crate) fn duplicate_message(

@@ -2,10 +2,13 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use crate::action::{Action, FailedPrecondition, MemberChange, Selector, SkipReason};
+use crate::action::{
+    Action, FailedPrecondition, InFlightPolicy, MemberChange, Selector, SkipReason,
+};
 use crate::message::{Address, MessageId};
 use crate::notation::{
-    MESSAGE_KEYWORDS, MaybeQuoted, NOTHING, Quoted, READ_MODES, SELECTORS, VERBS, keyword_for,
+    DROP_IN_FLIGHT, MESSAGE_KEYWORDS, MaybeQuoted, NOTHING, Quoted, READ_MODES, SELECTORS, VERBS,
+    keyword_for,
 };
 
 impl Display for Action {
@@ -17,10 +20,17 @@ impl Display for Action {
             Action::Resume(target) => write!(f, "resume {target}"),
             Action::TimeOut(target) => write!(f, "timeout {target}"),
             Action::Campaign(target) => write!(f, "campaign {target}"),
-            Action::Cut { from, to } => write!(f, "cut {from} -> {to}"),
+            Action::Cut {
+                from,
+                to,
+                in_flight,
+            } => {
+                write!(f, "cut {from} -> {to}")?;
+                write_in_flight(f, *in_flight)
+            }
             Action::Restore { from, to } => write!(f, "restore {from} -> {to}"),
             Action::SetLink { from, to, change } => write!(f, "set {from} -> {to} {change}"),
-            Action::Partition(groups) => {
+            Action::Partition(groups, in_flight) => {
                 f.write_str(if groups.len() == 1 {
                     "isolate"
                 } else {
@@ -34,7 +44,7 @@ impl Display for Action {
                         write!(f, " {target}")?;
                     }
                 }
-                Ok(())
+                write_in_flight(f, *in_flight)
             }
             Action::Heal => f.write_str("heal"),
             Action::Settle => f.write_str("settle"),
@@ -103,6 +113,14 @@ impl Action {
         let first = text.split(' ').next();
         let known = VERBS.iter().find(|verb| first == Some(**verb));
         known.copied().unwrap_or_default()
+    }
+}
+
+/// Writes the suffix that selects `policy`. The default has none.
+fn write_in_flight(f: &mut Formatter<'_>, policy: InFlightPolicy) -> fmt::Result {
+    match policy {
+        InFlightPolicy::Deliver => Ok(()),
+        InFlightPolicy::Drop => write!(f, " {DROP_IN_FLIGHT}"),
     }
 }
 

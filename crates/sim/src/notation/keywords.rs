@@ -25,6 +25,9 @@ pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
     ("other", MessageKind::Other),
 ];
 
+/// The suffix of `cut`, `isolate` and `partition` that also drops the messages in flight.
+pub const DROP_IN_FLIGHT: &str = "drop-in-flight";
+
 /// Keywords that start an action.
 pub const VERBS: [&str; 53] = [
     "crash",

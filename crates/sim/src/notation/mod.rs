@@ -10,7 +10,7 @@ mod settings;
 mod value;
 
 pub use keywords::{
-    KEY_DISTRIBUTIONS, LIMIT_KEYWORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
-    keyword_for, kind_keyword, verb_index,
+    DROP_IN_FLIGHT, KEY_DISTRIBUTIONS, LIMIT_KEYWORDS, MESSAGE_KEYWORDS, NOTHING, READ_MODES,
+    SELECTORS, VERBS, keyword_for, kind_keyword, verb_index,
 };
 pub use value::{DisplayMicros, MaybeQuoted, OrOff, Percent, Quoted};

@@ -8,8 +8,8 @@
 use raftworks_core::ServerId;
 
 use crate::action::{
-    Action, Attack, Author, FailedPrecondition, Fault, MemberChange, MessageFilter, Selector,
-    SkipReason, Topology, require_change,
+    Action, Attack, Author, FailedPrecondition, Fault, InFlightPolicy, MemberChange, MessageFilter,
+    Selector, SkipReason, Topology, require_change,
 };
 use crate::driver::Driver;
 use crate::event::EventKind;
@@ -93,7 +93,7 @@ impl World {
                 Ok(vec![target.unwrap_or_default(), recipient])
             }
             Action::AddServer => Ok(vec![vec![self.next_server_id()?]]),
-            Action::Partition(groups) => self.resolve_groups(groups),
+            Action::Partition(groups, _) => self.resolve_groups(groups),
             Action::Settle => Ok(vec![self.choose_healed_quorum()?]),
             Action::SettleAll => Ok(vec![self.resolve(&Selector::All)]),
             Action::Fault(fault) => self.resolve_fault(fault),
@@ -225,12 +225,24 @@ impl World {
             Action::Snapshot(_) => self.for_each_host(first, observer, |host| host.snapshot_now()),
             Action::Wipe(_) => self.for_each_host(first, observer, |host| host.wipe()),
 
-            Action::Cut { .. } => self
-                .network
-                .for_each_link(groups, |link| !std::mem::replace(&mut link.cut, true)),
+            Action::Cut { in_flight, .. } => {
+                let changed = self
+                    .network
+                    .for_each_link(groups, |link| !std::mem::replace(&mut link.cut, true));
+                let is_cut = |from, to| first.contains(&from) && groups[1].contains(&to);
+                let dropped = *in_flight == InFlightPolicy::Drop
+                    && self.network.drop_in_flight(&self.cx, is_cut);
+                changed || dropped
+            }
             Action::Restore { .. } => self.network.for_each_link(groups, Link::restore),
             Action::SetLink { change, .. } => self.network.change_links(groups, *change),
-            Action::Partition(_) => self.network.partition(groups),
+            Action::Partition(_, in_flight) => {
+                let changed = self.network.partition(groups);
+                let is_cut = |from, to| are_separated(groups, from, to);
+                let dropped = *in_flight == InFlightPolicy::Drop
+                    && self.network.drop_in_flight(&self.cx, is_cut);
+                changed || dropped
+            }
             Action::Heal => self.network.heal_links(&self.cx) | self.network.remove_taps(),
             Action::Settle | Action::SettleAll => {
                 self.start_recovery_phase(first, *action == Action::SettleAll, observer);
@@ -398,6 +410,17 @@ impl World {
             _ => None,
         };
         precondition.map_or(SkipReason::NothingToDo, SkipReason::NotPossible)
+    }
+}
+
+/// Returns whether a partition into `groups` cuts the links between two servers.
+fn are_separated(groups: &Groups, a: ServerId, b: ServerId) -> bool {
+    let group_of = |server| groups.iter().position(|group| group.contains(&server));
+    match (group_of(a), group_of(b)) {
+        (Some(one), Some(other)) => one != other,
+        // Only a single group is also cut off from the servers that are in no group.
+        (Some(_), None) | (None, Some(_)) => groups.len() == 1,
+        (None, None) => false,
     }
 }
 

@@ -288,7 +288,7 @@ impl FaultKind {
         Some(match (action, groups) {
             (Action::Crash(_), [servers]) => FaultKind::Crash(servers.clone()),
             (Action::Cut { .. }, [from, to]) => FaultKind::Cut(from.clone(), to.clone()),
-            (Action::Partition(_), _) => {
+            (Action::Partition(..), _) => {
                 let sides = groups.iter().filter(|side| !side.is_empty());
                 FaultKind::Partition(sides.min_by_key(|side| side.len())?.clone())
             }

@@ -148,7 +148,7 @@ impl Implementation for Servers {
             | Action::Cut { .. }
             | Action::Restore { .. }
             | Action::SetLink { .. }
-            | Action::Partition(_)
+            | Action::Partition(..)
             | Action::Heal
             | Action::Drop(_)
             | Action::Duplicate(_)

@@ -271,7 +271,7 @@ impl Plan {
     }
 
     fn isolates_one(&self, action: &Action) -> bool {
-        let Action::Partition(groups) = action else {
+        let Action::Partition(groups, _) = action else {
             return false;
         };
         let [one, rest] = &groups[..] else {
@@ -287,7 +287,7 @@ impl Plan {
 
     fn allows(&self, action: &Action) -> bool {
         match action {
-            Action::Partition(_) | Action::Cut { .. } | Action::Heal => true,
+            Action::Partition(..) | Action::Cut { .. } | Action::Heal => true,
             Action::TimeOut(_) => !self.stage.has_one_leader(),
             Action::Write { key, .. } => self.stage >= Stage::Replication && key == "x",
             Action::Abandon => self.stage >= Stage::Replication,

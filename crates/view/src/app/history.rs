@@ -65,8 +65,8 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
         Action::Restore { .. } if is_all_links => t!("command-rejoin"),
         Action::Restore { .. } => t!("command-restore"),
         Action::SetLink { .. } => t!("command-links"),
-        Action::Partition(sides) if sides.len() == 1 => t!("command-isolate"),
-        Action::Partition(_) => t!("command-partition"),
+        Action::Partition(sides, _) if sides.len() == 1 => t!("command-isolate"),
+        Action::Partition(..) => t!("command-partition"),
         Action::Change { change, by: None } => match change {
             MemberChange::Remove(_) => t!("command-remove"),
             MemberChange::AddLearner(_) => t!("command-add-learner"),

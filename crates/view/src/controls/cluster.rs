@@ -2,7 +2,9 @@
 //! partition the network or change the settings of every link, disk or clock at once.
 
 use raftworks_scenario::{Run, ScenarioWorld};
-use raftworks_sim::{Action, ClockFault, Fault, Host, Selector, ServerId, Topology};
+use raftworks_sim::{
+    Action, ClockFault, Fault, Host, InFlightPolicy, Selector, ServerId, Topology,
+};
 
 use super::{
     Control, ControlEffect, ControlGroup, ControlId, ControlTopic, group, link, server, setup,
@@ -31,14 +33,18 @@ fn partitions(world: &ScenarioWorld) -> Vec<Control> {
     use Selector::{All, Leader, Majority, Newest, Rest};
     let has_leader = world.leader().is_some();
     let leader_button = |id, action: Action| Control::button(id, action).enabled_if(has_leader);
-    let cut = |from, to| Action::Cut { from, to };
+    let cut = |from, to| Action::Cut {
+        from,
+        to,
+        in_flight: InFlightPolicy::Drop,
+    };
     let shape = |id, shape| Control::button(id, Action::Fault(Fault::Shape(shape)));
     let flaps = Action::Fault(Fault::Flap {
         from: Leader,
         to: All,
         duty_cycle: link::DEFAULT_DUTY_CYCLE,
     });
-    let majority = Action::Partition(vec![vec![Majority], vec![Rest]]);
+    let majority = Action::Partition(vec![vec![Majority], vec![Rest]], InFlightPolicy::Drop);
     vec![
         leader_button(ControlId::IsolateLeader, server::isolate(Leader)),
         leader_button(ControlId::CutLeaderOutbound, cut(Leader, All)),

@@ -6,8 +6,8 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::{
-    Action, DelayDistribution, DistributionShape, DutyCycle, Fault, Link, LinkChange, LinkSettings,
-    Selector, ServerId,
+    Action, DelayDistribution, DistributionShape, DutyCycle, Fault, InFlightPolicy, Link,
+    LinkChange, LinkSettings, Selector, ServerId,
 };
 
 use super::{
@@ -125,7 +125,11 @@ fn connectivity_controls(
         if cut {
             button(ControlId::Restore, |from, to| Action::Restore { from, to })
         } else {
-            button(ControlId::Cut, |from, to| Action::Cut { from, to })
+            button(ControlId::Cut, |from, to| Action::Cut {
+                from,
+                to,
+                in_flight: InFlightPolicy::Drop,
+            })
         },
         if clogged {
             button(ControlId::Unclog, |from, to| {

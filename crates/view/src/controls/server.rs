@@ -6,8 +6,9 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{
-    Action, ClockFault, DelayDistribution, DiskFault, DiskState, Fault, Host, Index, MemberChange,
-    MemberSettings, Selector, ServerId, ServerOverride, Setting, SurvivingWrites,
+    Action, ClockFault, DelayDistribution, DiskFault, DiskState, Fault, Host, InFlightPolicy,
+    Index, MemberChange, MemberSettings, Selector, ServerId, ServerOverride, Setting,
+    SurvivingWrites,
 };
 
 use super::{
@@ -57,7 +58,7 @@ fn basic_controls(host: &Host, target: &Selector) -> Vec<Control> {
 
 /// Returns an action that isolates `target` and leaves the links between other servers unchanged.
 pub(super) fn isolate(target: Selector) -> Action {
-    Action::Partition(vec![vec![target]])
+    Action::Partition(vec![vec![target]], InFlightPolicy::Drop)
 }
 
 /// Returns the operator controls, such as leadership transfer, membership changes and snapshots.

@@ -84,8 +84,8 @@ pub(super) fn action_text(
             let route = t!("action-route-from", from = first, to = second);
             link_action_text(action, &route).unwrap_or_default()
         }
-        Action::Partition(_) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
-        Action::Partition(_) => t!("action-partition", sides = partition_sides(sides)),
+        Action::Partition(..) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
+        Action::Partition(..) => t!("action-partition", sides = partition_sides(sides)),
         Action::Heal => t!("action-heal").to_owned(),
         Action::SettleAll => t!("action-settle-all").to_owned(),
         Action::Settle => t!("action-settle", servers = first),

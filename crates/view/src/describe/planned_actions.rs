@@ -65,7 +65,7 @@ pub fn without_effect(sentence: &str) -> &str {
 pub fn is_reverse(there: &Action, back: &Action) -> bool {
     let mut reversed = there.clone();
     match &mut reversed {
-        Action::Cut { from, to }
+        Action::Cut { from, to, .. }
         | Action::Restore { from, to }
         | Action::SetLink { from, to, .. }
         | Action::Fault(
@@ -95,7 +95,7 @@ fn planned_text(action: &Action) -> String {
         t!("planned-core").clone_into(&mut first);
     }
     let sides: Vec<String> = match action {
-        Action::Partition(sides) => sides.iter().map(|side| group_text(side)).collect(),
+        Action::Partition(sides, _) => sides.iter().map(|side| group_text(side)).collect(),
         _ => Vec::new(),
     };
     action_text(action, [&first, &second], &sides)

@@ -8,7 +8,8 @@
 use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{
-    Action, ClientSettings, ClusterSettings, DelayDistribution, LinkSettings, Selector, SplitMix64,
+    Action, ClientSettings, ClusterSettings, DelayDistribution, InFlightPolicy, LinkSettings,
+    Selector, SplitMix64,
 };
 
 const SERVERS: u64 = 5;
@@ -30,18 +31,33 @@ impl FaultRng {
     /// Returns a random fault and the action that repairs it, if it needs one.
     fn fault(&mut self) -> (Action, Option<Action>) {
         let (first, second) = (self.server(), self.server());
-        let isolate = |server| Action::Partition(vec![vec![server], vec![Selector::Rest]]);
+        let isolate = |server| {
+            Action::Partition(
+                vec![vec![server], vec![Selector::Rest]],
+                InFlightPolicy::Deliver,
+            )
+        };
         match self.between(1, 6) {
             1 => (Action::Crash(first), Some(Action::Restart(Selector::Down))),
             2 => (Action::Pause(first), Some(Action::Resume(Selector::All))),
             3 => (Action::TimeOut(first), None),
             4 => {
                 let (from, to) = (first, second);
-                (Action::Cut { from, to }, Some(Action::Heal))
+                (
+                    Action::Cut {
+                        from,
+                        to,
+                        in_flight: InFlightPolicy::Deliver,
+                    },
+                    Some(Action::Heal),
+                )
             }
             5 => {
                 let halves = vec![vec![first, second], vec![Selector::Rest]];
-                (Action::Partition(halves), Some(Action::Heal))
+                (
+                    Action::Partition(halves, InFlightPolicy::Deliver),
+                    Some(Action::Heal),
+                )
             }
             _ => (isolate(first), Some(Action::Heal)),
         }

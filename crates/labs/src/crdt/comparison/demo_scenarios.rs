@@ -79,7 +79,7 @@ impl ExampleApp {
             if let Schedule::At(time) = &mut step.when {
                 time.0 *= time_scale;
             }
-            if let Directive::Act(Action::Partition(sides)) = &mut step.directive {
+            if let Directive::Act(Action::Partition(sides, _)) = &mut step.directive {
                 let both = [1..=minority, minority + 1..=servers];
                 *sides = both.map(|side| side.map(server).collect()).into();
             }

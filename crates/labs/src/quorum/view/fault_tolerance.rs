@@ -2,7 +2,7 @@
 //! without changing the run. The view then shows how many more servers can fail.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, Configuration, Host, Selector, ServerId};
+use raftworks_sim::{Action, Configuration, Host, InFlightPolicy, Selector, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe::{capitalize, servers};
@@ -33,7 +33,11 @@ fn actions(world: &ScenarioWorld, what_if: &WhatIf) -> Vec<Action> {
         if is_cut {
             Action::Restore { from, to }
         } else {
-            Action::Cut { from, to }
+            Action::Cut {
+                from,
+                to,
+                in_flight: InFlightPolicy::Drop,
+            }
         }
     });
     servers.chain(links).collect()

@@ -2,7 +2,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Client, EventKind, Fault, Host, LinkChange, MemberChange, Selector, ServerId,
+    Action, Client, EventKind, Fault, Host, InFlightPolicy, LinkChange, MemberChange, Selector,
+    ServerId,
 };
 
 use super::{CommandCategory, CommandItem, UiCommand, next_write};
@@ -173,7 +174,11 @@ fn isolate_or_reconnect(world: &ScenarioWorld, id: ServerId) -> CommandItem {
         let restore = links.map(|(from, to)| Action::Restore { from, to });
         CommandItem::act(&command_name!("command-rejoin"), "I", restore)
     } else {
-        let cut = links.map(|(from, to)| Action::Cut { from, to });
+        let cut = links.map(|(from, to)| Action::Cut {
+            from,
+            to,
+            in_flight: InFlightPolicy::Drop,
+        });
         CommandItem::act(&command_name!("command-isolate"), "I", cut)
     }
 }
@@ -225,7 +230,11 @@ fn link_commands(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Vec<Command
         CommandItem::act(
             &command_name!("command-cut"),
             "C",
-            cut.map(|(from, to)| Action::Cut { from, to }),
+            cut.map(|(from, to)| Action::Cut {
+                from,
+                to,
+                in_flight: InFlightPolicy::Drop,
+            }),
         )
     };
     let slow = LinkChange {
@@ -244,6 +253,7 @@ fn link_commands(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Vec<Command
             [Action::Cut {
                 from: one(),
                 to: other(),
+                in_flight: InFlightPolicy::Drop,
             }],
         ),
         CommandItem::act(&command_name!("command-slow"), "", change(slow)),

@@ -55,7 +55,7 @@ impl KeyEvent {
         let is_partition = matches!(
             event.kind,
             EventKind::Acted {
-                action: Action::Partition(_),
+                action: Action::Partition(..),
                 ..
             }
         );
@@ -328,7 +328,7 @@ fn action_weight(action: &Action) -> u8 {
         Action::Fault(fault) if fault.is_outside_fault_model() => 7,
         Action::Crash(_) => 5,
         Action::Restart(_)
-        | Action::Partition(_)
+        | Action::Partition(..)
         | Action::Transfer { .. }
         | Action::Change { .. } => 4,
         Action::Heal => 2,
