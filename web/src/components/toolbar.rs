@@ -24,6 +24,7 @@ struct ToolbarView {
     has_cut_links: bool,
     servers: usize,
     can_add_server: bool,
+    has_pre_vote: bool,
     undo: Option<HistoryStep>,
     redo: Option<HistoryStep>,
 }
@@ -40,6 +41,7 @@ pub fn Toolbar(ui: &UiContext) -> Html {
             has_cut_links: has_cut_links(run.world()),
             servers: run.world().hosts().len(),
             can_add_server: run.world().next_server_id().is_ok(),
+            has_pre_vote: run.world().settings().options.pre_vote,
             undo: player.undo_step(),
             redo: player.redo_step(),
         },
@@ -90,6 +92,7 @@ pub fn Toolbar(ui: &UiContext) -> Html {
             { tool(ui, name, label, None, partition) }
             if !is_live {
                 { tool(ui, "add-server", t!("command-add-server"), None, add_server) }
+                { pre_vote_switch(ui, view.has_pre_vote) }
             }
             { history("undo", t!("command-undo"), view.undo.as_ref(), PlaybackCommand::Undo) }
             { history("redo", t!("command-redo"), view.redo.as_ref(), PlaybackCommand::Redo) }
@@ -127,6 +130,22 @@ fn tool(
             }
         </button>
     }
+}
+
+fn pre_vote_switch(ui: &UiContext, is_on: bool) -> Html {
+    let state = if is_on {
+        t!("player-option-on")
+    } else {
+        t!("player-option-off")
+    };
+    let toggle = UiCommand::Act(vec![Action::Switch(Setting::PreVote(!is_on))]);
+    tool(
+        ui,
+        "pre-vote",
+        t!("player-pre-vote"),
+        Some(state.to_owned()),
+        Some(toggle),
+    )
 }
 
 fn new_cluster_menu(ui: &UiContext) -> Html {

@@ -70,7 +70,7 @@ player-unchecked-read = Last read may be stale
 player-is-violated = { $property } is violated
 player-toolbar = Cluster actions
 player-selection = Selection
-player-select-hint = Select a server, link or message to see its details and actions. To see a snapshot being sent, isolate a follower, write, take a snapshot on the leader, then heal.
+player-select-hint = Select a server, link or message to see its details and actions. To see a snapshot being sent, crash a follower, write, take a snapshot on the leader, then restart the follower.
 player-servers =
     { $count ->
         [one] 1 server
@@ -82,6 +82,9 @@ player-view = View
 player-ring = Ring
 player-sequence = Sequence
 player-choose-sides = Select the servers for one side of the partition.
+player-pre-vote = PreVote
+player-option-on = on
+player-option-off = off
 player-one-side = { $servers } on one side, the rest on the other.
 player-cut = Partition
 player-cancel = Cancel

@@ -18,12 +18,10 @@ const READY: Time = Time(600_000);
 
 /// Returns a healthy, idle cluster that has a leader and has committed three writes.
 ///
-/// PreVote is on, as in production systems. Without it, isolating a follower would also depose the
-/// leader on reconnection, which hides whatever the user wanted to see, such as a snapshot transfer.
+/// It runs Raft as the paper and the course describe it, without PreVote.
 pub fn new_cluster(servers: u64) -> SavedRun {
     let text = format!(
-        "title \"My cluster\"\nservers {servers}\nseed 3\n\
-         option pre-vote on\n\n\
+        "title \"My cluster\"\nservers {servers}\nseed 3\n\n\
          when leader write x=1 to leader\n\
          then when reply write x=2\n\
          then when reply write x=3\n"

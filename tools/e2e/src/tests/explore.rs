@@ -119,6 +119,13 @@ const JOBS: &[Job] = {
             result: "const side = id => id === leader.id || id === follower.id; state.cut.length === 12 && state.cut.every(([a, b]) => side(a) !== side(b))",
         },
         Job {
+            name: "switch PreVote on",
+            max_clicks: 1,
+            given: None,
+            steps: &[Command("pre-vote", "")],
+            result: "state.last_action === 'switch pre-vote on'",
+        },
+        Job {
             name: "add a sixth voter",
             max_clicks: 2,
             given: None,
@@ -137,6 +144,8 @@ const JOBS: &[Job] = {
             max_clicks: 7,
             given: None,
             steps: &[
+                // Otherwise the follower deposes the leader when it reconnects.
+                Command("pre-vote", ""),
                 Follower,
                 Command("Isolate", "i"),
                 Command("write", ""),
