@@ -196,9 +196,10 @@ impl<'a> Plot<'a> {
         };
         let send_event = self.event_index.summaries().get(cause as usize)?;
         let from = (self.x_at(cause, send_event.time), self.y_of(other)?);
-        // A lost message ends halfway between the lanes.
+        // A lost message stops half a row short of its receiver. Halfway there, it could end on the
+        // lane of a server in between.
         let to = match summary.tag {
-            EventTag::Lost => (x, f64::midpoint(from.1, y)),
+            EventTag::Lost => (x, y - (self.row_height() / 2.0).copysign(y - from.1)),
             _ => (x, y),
         };
         Some(EventGeometry::Arrow { from, to })

@@ -106,7 +106,7 @@ fn messages_are_arrows_from_sender_to_receiver() {
 }
 
 #[test]
-fn lost_message_ends_halfway_and_missed_message_ends_at_lane() {
+fn lost_message_stops_short_and_missed_message_ends_at_lane() {
     let run = run_of(FAULTS, 2_000_000);
     let filter = DiagramFilter::default();
     let plot = plot(&run, window_around(1_300_000.0), &filter);
@@ -124,6 +124,28 @@ fn lost_message_ends_halfway_and_missed_message_ends_at_lane() {
     };
     assert!(!ends_at_lane(EventTag::Lost));
     assert!(ends_at_lane(EventTag::ReceiverDown));
+}
+
+#[test]
+fn lost_message_ends_beside_its_receiver_and_on_no_lane() {
+    let text = "servers 5\nat 1ms timeout 3\nat 1s partition 2 3 | rest\n";
+    let run = run_of(text, 1_100_000);
+    let filter = DiagramFilter::default();
+    let plot = plot(&run, window_around(1_050_000.0), &filter);
+    let mut receivers = std::collections::BTreeSet::new();
+    for (number, summary) in (0..).zip(plot.event_index.summaries().iter()) {
+        let (EventTag::Lost, Some(EventGeometry::Arrow { to, .. })) =
+            (summary.tag, plot.geometry(number, summary))
+        else {
+            continue;
+        };
+        let rows_to = |lane| (plot.y_of(lane).unwrap() - to.1).abs() / plot.row_height();
+        let receiver = summary.lane().unwrap();
+        assert!(rows_to(receiver) < 0.51);
+        assert!((0..5).all(|lane| rows_to(lane) > 0.49));
+        receivers.insert(receiver);
+    }
+    assert!(receivers.is_superset(&[0, 3, 4].into()), "{receivers:?}");
 }
 
 #[test]
