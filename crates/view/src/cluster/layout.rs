@@ -234,7 +234,7 @@ impl ClusterLayout {
     /// in its way. At least two clients are kept.
     fn fit_clients(&mut self) {
         let k = self.scale;
-        let reach = self.client(0).x + self.client_half_size() + (125.0 * k).max(115.0);
+        let reach = self.clients_width();
         let is_in_the_way = |(at, side): &&(Point, LabelSide)| match side {
             LabelSide::Left if self.has_labels => {
                 at.x - self.label_offset() - self.log_tail_width() < reach
@@ -386,6 +386,47 @@ impl ClusterLayout {
             is_on_log || nearest.distance(server) < self.radius + 8.0 * self.scale
         };
         ids().any(|id| ids().any(|other| id != other && overlaps(id, other)))
+    }
+
+    /// Returns whether a point is inside the viewport.
+    pub(super) fn contains(&self, at: Point) -> bool {
+        (0.0..=self.viewport.width).contains(&at.x) && (0.0..=self.viewport.height).contains(&at.y)
+    }
+
+    /// Returns whether a box around `at`, given by half of its width and height, overlaps the space
+    /// for a server's label or for a client.
+    pub(super) fn is_near_label(&self, at: Point, (half_width, half_height): (f64, f64)) -> bool {
+        let overlaps = |left: f64, top: f64, right: f64, bottom: f64| {
+            (left - half_width..right + half_width).contains(&at.x)
+                && (top - half_height..bottom + half_height).contains(&at.y)
+        };
+        let is_on_label = |id: u64| {
+            let LabelPosition { text, log, .. } = self.label(ServerId(id));
+            let log_bottom = log.y + self.cell_height() + self.index_height();
+            let text_top = text.y - self.index_height();
+            overlaps(
+                log.x,
+                log.y.min(text_top),
+                log.x + self.log_tail_width(),
+                log_bottom.max(text.y),
+            )
+        };
+        let is_on_client = |id: u32| {
+            let (centre, half_size) = (self.client(id), self.client_half_size());
+            overlaps(
+                0.0,
+                centre.y - half_size,
+                self.clients_width(),
+                centre.y + half_size,
+            )
+        };
+        (self.has_labels && self.labels_all() && (1..=self.servers.len() as u64).any(is_on_label))
+            || self.clients().any(is_on_client)
+    }
+
+    /// Returns the width of the column of clients, including the text beside them.
+    fn clients_width(&self) -> f64 {
+        self.client(0).x + self.client_half_size() + (125.0 * self.scale).max(115.0)
     }
 
     /// Returns the position of a server's label.

@@ -9,11 +9,11 @@ use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{Address, MessageId, MessageKind, Role, ServerId, Term};
 
 use super::cells::CellStyle;
-use super::links::{LinkView, link_endpoints, violation_arrows};
+use super::links::{LinkView, link_endpoints, mark_position, violation_arrows};
 use super::message::{MessageMarker, Symbol};
 use super::message_groups::MessageGroup;
 use super::outlines::outlines;
-use super::partitions::draw_sides;
+use super::partitions::draw_boundaries;
 use super::server::{ServerShape, draw_votes};
 use super::what_if_overlay::quorum_outlines;
 use super::{ClusterLayout, DrawOptions, SvgPart, Viewport, VoteStatus, WhatIfOverlay, client};
@@ -406,6 +406,8 @@ fn network(layout: &ClusterLayout) -> Vec<LegendEntry> {
     let idle = LinkView {
         ends: (RIGHT, LEFT),
         is_cut: (false, false),
+        is_flapping: (false, false),
+        loss_ppm: (None, None),
         slow_us: (None, None),
         has_label: false,
         is_active: false,
@@ -429,6 +431,20 @@ fn network(layout: &ClusterLayout) -> Vec<LegendEntry> {
         ),
         (
             LinkView {
+                loss_ppm: (Some(1), None),
+                ..idle
+            },
+            t!("legend-lossy-link"),
+        ),
+        (
+            LinkView {
+                is_flapping: (true, true),
+                ..idle
+            },
+            t!("legend-flapping-link"),
+        ),
+        (
+            LinkView {
                 is_cut: (true, true),
                 ..idle
             },
@@ -442,11 +458,13 @@ fn network(layout: &ClusterLayout) -> Vec<LegendEntry> {
             t!("legend-one-way-link"),
         ),
     ];
-    let links = links.map(|(link, description)| {
-        Crop::new(layout.centre, SMALL).part(&link.draw(layout), description)
-    });
-    let sides = draw_sides(layout, &[0, 1, 0, 1]);
-    let sides = sides.map(|part| Crop::ring(layout).part(&part, t!("legend-partition")));
+    let (from, to) = link_endpoints(layout, RIGHT, LEFT);
+    let mark = from.lerp(to, mark_position(layout, from, to));
+    let links = links
+        .map(|(link, description)| Crop::new(mark, SMALL).part(&link.draw(layout), description));
+    let sides = draw_boundaries(layout, &[0, 0, 1, 1]);
+    let sides =
+        sides.map(|part| Crop::new(layout.centre, SMALL).part(&part, t!("legend-partition")));
     links.into_iter().chain(sides).collect()
 }
 
@@ -474,7 +492,8 @@ mod tests {
     ];
 
     /// Scenarios that, together with the chapters, draw everything.
-    const SCENARIOS: [&str; 5] = [
+    const SCENARIOS: [&str; 6] = [
+        "servers 3\nlink 1 -> 2 loss 10%\nat 0s flap 2 -> 3 every 200ms up 60%\n",
         "servers 5\nmembers 1 2 3 learners 4\noption pre-vote on\nat 1ms campaign 1\nat 100ms pause 2\n\
          at 110ms cas x 1 2 to 1\nat 300ms resume 2\nat 400ms transfer 2\nat 600ms crash 2\n",
         "servers 3\nat 1ms timeout 1\nat 100ms crash 3\nat 110ms write x=1 to 1\nat 200ms snapshot 1\n\

@@ -1,10 +1,13 @@
 //! Draws the lines between the servers in the cluster view: the network links and, after a property
 //! is violated, arrows for the messages that led to the violation.
 
-use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, Role, ServerId};
+use std::cmp::Ordering;
 
-use super::partitions::connected_components;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::notation::Percent;
+use raftworks_sim::{DelayDistribution, DistributionShape, Host, Link, Role, ServerId};
+
+use super::partitions::sides;
 use super::{ClusterLayout, DrawOptions, Motion, SvgPart};
 use crate::i18n::duration;
 use crate::markup::svg::{Anchor, Drawing, Point, curve_to, polyline, text_width};
@@ -15,74 +18,67 @@ use crate::t;
 
 /// Multiple of the cluster's configured latency from which a link counts as slow.
 const SLOW_FACTOR: u64 = 2;
-/// Maximum cluster size in which the links across a partition are drawn.
-const MAX_SERVERS_WITH_ALL_LINKS: usize = 7;
-/// Maximum number of slow links that are labelled with their latency.
-const MAX_LATENCY_LABELS: usize = 6;
+/// Maximum number of faulty links that are labelled.
+const MAX_LABELS: usize = 6;
 
-/// The state of a link that affects how it is drawn.
+/// The state of a link that affects how it is drawn. Each pair holds the forward and the reverse
+/// direction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct LinkView {
     pub(super) ends: (ServerId, ServerId),
-    /// Whether the link is cut in the forward and in the reverse direction.
     pub(super) is_cut: (bool, bool),
-    /// Typical latency in the forward and in the reverse direction, if that direction is slow.
+    pub(super) is_flapping: (bool, bool),
+    /// Probability of loss, in parts per million, in each direction that loses more messages than
+    /// the cluster's setting.
+    pub(super) loss_ppm: (Option<u32>, Option<u32>),
+    /// Typical latency in each direction that is slow.
     pub(super) slow_us: (Option<u64>, Option<u64>),
-    /// Whether to label the link with its latency, if it is slow.
+    /// Whether to label the link with its most serious fault.
     pub(super) has_label: bool,
     /// Whether the link works and has a leader or candidate at one end.
     pub(super) is_active: bool,
     pub(super) is_selected: bool,
 }
 
-/// Returns the links to draw. To avoid clutter, larger clusters omit the links that cross a
-/// partition, and the largest also those that are idle and healthy. A selected link is always drawn.
+/// Returns the links to draw. Those that cross a partition are omitted, and in the largest clusters
+/// also those that are idle and healthy. A selected link is always drawn.
 pub(super) fn links(
     world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<LinkView> {
     let hosts = world.hosts();
-    let is_busy = |host: &Host| host.node().role() != Role::Follower;
-    let threshold_us = typical_us(world.settings().link.latency).saturating_mul(SLOW_FACTOR);
-    let slow_us = |from: &Host, to: &Host| {
-        let latency_us = typical_us(world.link(from.id(), to.id())?.settings.latency);
-        (latency_us >= threshold_us.max(1)).then_some(latency_us)
-    };
+    let sides = sides(world, options);
     let mut links = Vec::new();
     for (index, a) in hosts.iter().enumerate() {
         for b in &hosts[index + 1..] {
-            let forward_cut = options.is_cut(world, a.id(), b.id());
-            let reverse_cut = options.is_cut(world, b.id(), a.id());
-            let works = a.is_up() && b.is_up() && !forward_cut && !reverse_cut;
-            links.push(LinkView {
-                ends: (a.id(), b.id()),
-                is_cut: (forward_cut, reverse_cut),
-                slow_us: (
-                    slow_us(a, b).filter(|_| !forward_cut),
-                    slow_us(b, a).filter(|_| !reverse_cut),
-                ),
-                has_label: true,
-                is_active: works
-                    && (is_busy(a) || is_busy(b))
-                    && options.violation_arrows.is_empty(),
-                is_selected: options.selection == Selection::Link(a.id(), b.id()),
-            });
+            let link = LinkView::new(world, options, a, b);
+            let crosses_partition = sides[lane_of(a.id())] != sides[lane_of(b.id())];
+            // In a lab, a click on a cut link restores it.
+            if link.is_selected || !crosses_partition || options.what_if.is_some() {
+                links.push(link);
+            }
         }
     }
-    if links.iter().filter(|link| link.is_slow()).count() > MAX_LATENCY_LABELS {
-        for link in &mut links {
-            link.has_label = link.is_selected;
-        }
-    }
-    if hosts.len() > MAX_SERVERS_WITH_ALL_LINKS {
-        let sides = connected_components(world, options);
-        let side = |id: ServerId| sides.get(lane_of(id));
+    let has_few_faults = links.iter().filter(|link| link.is_faulty()).count() <= MAX_LABELS;
+    if !layout.labels_all() {
         links.retain(|link| {
-            let is_faulty = link.is_cut != (false, false) || (link.is_slow() && link.has_label);
-            let is_wanted = layout.labels_all() || link.is_active || is_faulty;
-            link.is_selected || (is_wanted && side(link.ends.0) == side(link.ends.1))
+            let is_notable = link.is_cut != (false, false) || (has_few_faults && link.is_faulty());
+            link.is_selected || link.is_active || is_notable
         });
+    }
+    let mut labels: Vec<LinkLabel> = Vec::new();
+    for link in &mut links {
+        let mut arrows = options.violation_arrows.iter();
+        let has_arrow = arrows.any(|&(from, to, ..)| link.ends == (from.min(to), from.max(to)));
+        if (has_few_faults || link.is_selected)
+            && !has_arrow
+            && let Some(label) = link.label(layout)
+            && !labels.iter().any(|other| label.overlaps(other))
+        {
+            link.has_label = true;
+            labels.push(label);
+        }
     }
     links
 }
@@ -96,59 +92,250 @@ fn typical_us(delay: DelayDistribution) -> u64 {
 }
 
 impl LinkView {
+    fn new(world: &ScenarioWorld, options: &DrawOptions<'_>, a: &Host, b: &Host) -> LinkView {
+        let ends = (a.id(), b.id());
+        let is_cut = (
+            options.is_cut(world, a.id(), b.id()),
+            options.is_cut(world, b.id(), a.id()),
+        );
+        // The other faults of a direction do not matter while it is cut.
+        let forward = world.link(a.id(), b.id()).filter(|_| !is_cut.0);
+        let reverse = world.link(b.id(), a.id()).filter(|_| !is_cut.1);
+        let threshold_us = typical_us(world.settings().link.latency).saturating_mul(SLOW_FACTOR);
+        let slow_us = |link: &Link| {
+            let latency_us = typical_us(link.settings.latency);
+            (latency_us >= threshold_us.max(1)).then_some(latency_us)
+        };
+        let usual_loss_ppm = world.settings().link.loss_ppm;
+        let loss_ppm =
+            |link: &Link| Some(link.settings.loss_ppm).filter(|ppm| *ppm > usual_loss_ppm);
+        let is_flapping = |link: &Link| link.flaps.is_some();
+        let is_busy = |host: &Host| host.node().role() != Role::Follower;
+        let works = a.is_up() && b.is_up() && is_cut == (false, false);
+        LinkView {
+            ends,
+            is_cut,
+            is_flapping: (
+                forward.is_some_and(is_flapping),
+                reverse.is_some_and(is_flapping),
+            ),
+            loss_ppm: (forward.and_then(loss_ppm), reverse.and_then(loss_ppm)),
+            slow_us: (forward.and_then(slow_us), reverse.and_then(slow_us)),
+            has_label: false,
+            is_active: works && (is_busy(a) || is_busy(b)) && options.violation_arrows.is_empty(),
+            is_selected: options.selection == Selection::Link(a.id(), b.id()),
+        }
+    }
+
     fn is_slow(&self) -> bool {
         self.slow_us != (None, None)
     }
 
-    /// Describes the latency of a slow link, with the direction unless both are equally slow.
-    fn latency_label(&self) -> Option<String> {
+    fn is_faulty(&self) -> bool {
+        self.is_cut != (false, false)
+            || self.is_flapping != (false, false)
+            || self.loss_ppm != (None, None)
+            || self.is_slow()
+    }
+
+    /// Describes a fault with its direction, unless both directions are equally affected. If they
+    /// differ, describes the worse one.
+    fn directed<T: Ord>(
+        &self,
+        (forward, reverse): (Option<T>, Option<T>),
+        describe: impl Fn(T) -> String,
+    ) -> Option<String> {
         let (a, b) = self.ends;
-        let (from, to, latency_us) = match self.slow_us {
-            (Some(forward), Some(reverse)) if forward == reverse => return Some(duration(forward)),
-            (forward, reverse) if forward >= reverse => (a, b, forward?),
-            (_, reverse) => (b, a, reverse?),
+        match forward.cmp(&reverse) {
+            Ordering::Equal => forward.map(describe),
+            Ordering::Greater => Some(format!("S{a}→S{b} {}", describe(forward?))),
+            Ordering::Less => Some(format!("S{b}→S{a} {}", describe(reverse?))),
+        }
+    }
+
+    fn flag_text(&self, (forward, reverse): (bool, bool), word: &str) -> Option<String> {
+        self.directed((forward.then_some(()), reverse.then_some(())), |()| {
+            word.to_owned()
+        })
+    }
+
+    fn flapping_text(&self) -> Option<String> {
+        self.flag_text(self.is_flapping, t!("cluster-flapping"))
+    }
+
+    fn loss_text(&self) -> Option<String> {
+        self.directed(self.loss_ppm, |ppm| {
+            t!("cluster-loss", share = Percent(ppm))
+        })
+    }
+
+    fn latency_text(&self) -> Option<String> {
+        self.directed(self.slow_us, duration)
+    }
+
+    /// Lays out the name of the most serious fault. Returns `None` if the link is healthy, or if
+    /// there is no room.
+    fn label(&self, layout: &ClusterLayout) -> Option<LinkLabel> {
+        if !self.is_faulty() {
+            return None;
+        }
+        let text = self
+            .flag_text(self.is_cut, t!("cluster-cut"))
+            .or_else(|| self.flapping_text())
+            .or_else(|| self.loss_text())
+            .or_else(|| self.latency_text())?;
+        let size = (12.0 * layout.scale).max(11.0);
+        let width = text_width(&text, size) + size;
+        let (from, to) = link_endpoints(layout, self.ends.0, self.ends.1);
+        // The label would hide most of the link.
+        if (to.x - from.x).abs() < width + 16.0 && (to.y - from.y).abs() < 4.0 * size {
+            return None;
+        }
+        let mut centre = from.lerp(to, mark_position(layout, from, to));
+        if self.is_cut != (false, false) {
+            // Keep the bars visible. The outside of the ring belongs to the servers' labels.
+            let (dx, dy) = normal(from, to);
+            let reach = dx.abs() * width / 2.0 + dy.abs() * 0.7 * size;
+            let distance = reach + 12.0 * layout.scale;
+            let [one, other] = [distance, -distance].map(|by| centre.offset(dx * by, dy * by));
+            let is_inward = one.distance(layout.centre) < other.distance(layout.centre);
+            centre = if is_inward { one } else { other };
+        }
+        if layout.is_near_label(centre, (width / 2.0, 0.7 * size)) {
+            return None;
+        }
+        Some(LinkLabel {
+            text,
+            centre,
+            width,
+            size,
+        })
+    }
+
+    /// Returns the name for screen readers, which states the cut directions and all other faults.
+    fn accessible_name(&self) -> String {
+        let (a, b) = self.ends;
+        let connection = match self.is_cut {
+            (false, false) => t!("cluster-open").to_owned(),
+            (true, true) => t!("cluster-cut-both-ways").to_owned(),
+            (true, false) => t!("cluster-cut-one-way", from = a, to = b),
+            (false, true) => t!("cluster-cut-one-way", from = b, to = a),
         };
-        Some(format!("S{from}→S{to} {}", duration(latency_us)))
+        let slow = self
+            .latency_text()
+            .map(|latency| t!("cluster-slow", latency));
+        let states = [
+            Some(connection),
+            self.flapping_text(),
+            self.loss_text(),
+            slow,
+        ];
+        let states: Vec<String> = states.into_iter().flatten().collect();
+        t!("cluster-link", a, b, state = states.join(", "))
     }
 
     pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
-        let ((a, b), (forward_cut, reverse_cut)) = (self.ends, self.is_cut);
+        let (a, b) = self.ends;
         let states = [
             (self.is_active, " used"),
-            (forward_cut && reverse_cut, " cut"),
-            (forward_cut != reverse_cut, " one-way"),
+            (self.is_cut == (true, true), " cut"),
+            (self.is_cut.0 != self.is_cut.1, " one-way"),
+            (self.is_flapping != (false, false), " flapping"),
+            (self.loss_ppm != (None, None), " lossy"),
             (self.is_slow(), " slow"),
             (self.is_selected, " chosen"),
         ];
-        let class = super::with_states("link".to_owned(), &states);
-        let (from, to) = link_endpoints(layout, a, b);
         let mut drawing = Drawing::default();
-        let mut accessible_name = link_name(a, b, forward_cut, reverse_cut);
-        if let Some(latency) = self.latency_label() {
-            drawing.path("line", &wave(from, to, layout.scale), None);
-            accessible_name += &t!("cluster-slow", latency);
-            if self.has_label {
-                draw_latency(&mut drawing, layout, (from, to), &latency);
-            }
-        } else {
-            drawing.line("line", from, to);
-        }
-        if forward_cut != reverse_cut {
-            // The arrow points along the direction that still works.
-            let (from, to) = if forward_cut { (to, from) } else { (from, to) };
-            let tip = from.lerp(to, 0.55);
-            arrow_head(&mut drawing, "arrow", tip, from, layout.scale);
+        self.draw_line(&mut drawing, layout);
+        if self.has_label
+            && let Some(label) = self.label(layout)
+        {
+            label.draw(&mut drawing);
         }
         SvgPart {
             key: format!("link-{a}-{b}"),
-            class,
-            accessible_name,
+            class: super::with_states("link".to_owned(), &states),
+            accessible_name: self.accessible_name(),
             selection: Selection::Link(a, b),
             hover_target: HoverTarget::between(lane_of(a), lane_of(b)).to_string(),
             markup: drawing.into_markup(),
             motion: Motion::Static,
         }
     }
+
+    /// Draws the link without its label. A direction that is cut ends at a bar.
+    fn draw_line(&self, drawing: &mut Drawing, layout: &ClusterLayout) {
+        let k = layout.scale;
+        let (from, to) = link_endpoints(layout, self.ends.0, self.ends.1);
+        let mark = from.lerp(to, mark_position(layout, from, to));
+        let (dx, dy) = normal(from, to);
+        let across = |at: Point, by: f64| at.offset(dx * by * k, dy * by * k);
+        let bar = |at: Point| polyline([across(at, -7.0), across(at, 7.0)], false);
+        if self.is_cut == (true, true) {
+            let stop =
+                |end: Point| mark.lerp(end, (7.0 * k / mark.distance(end).max(1.0)).min(1.0));
+            let halves = [from, to].map(|end| polyline([end, stop(end)], false));
+            drawing.path("line", &halves.concat(), None);
+            drawing.path("stop", &[from, to].map(|end| bar(stop(end))).concat(), None);
+            return;
+        }
+        if self.is_slow() {
+            drawing.path("line", &wave(from, to, k), None);
+        } else {
+            drawing.line("line", from, to);
+        }
+        if self.is_cut.0 != self.is_cut.1 {
+            // The sender gets a lane of its own, beside the direction that still works.
+            let sender = if self.is_cut.0 { from } else { to };
+            let is_outward =
+                across(mark, 1.0).distance(layout.centre) > mark.distance(layout.centre);
+            let shift = if is_outward { 10.0 } else { -10.0 };
+            let (start, stop) = (across(sender, shift), across(mark, shift));
+            drawing.path("stop", &(polyline([start, stop], false) + &bar(stop)), None);
+        }
+    }
+}
+
+/// The text on a faulty link, and the plate behind it.
+struct LinkLabel {
+    text: String,
+    centre: Point,
+    width: f64,
+    /// Font size.
+    size: f64,
+}
+
+impl LinkLabel {
+    fn overlaps(&self, other: &LinkLabel) -> bool {
+        (self.centre.x - other.centre.x).abs() < f64::midpoint(self.width, other.width)
+            && (self.centre.y - other.centre.y).abs() < 1.4 * self.size
+    }
+
+    fn draw(&self, drawing: &mut Drawing) {
+        let half_height = 0.7 * self.size;
+        let corner = self.centre.offset(-self.width / 2.0, -half_height);
+        drawing.rectangle(
+            "behind",
+            corner,
+            (self.width, 2.0 * half_height),
+            half_height,
+        );
+        let baseline = self.centre.offset(0.0, 0.35 * self.size);
+        drawing.text("note", baseline, self.size, Anchor::Middle, &self.text);
+    }
+}
+
+/// Returns the position of a link's label or cut, as a fraction of its length.
+pub(super) fn mark_position(layout: &ClusterLayout, from: Point, to: Point) -> f64 {
+    // Several links can cross in the centre of the ring.
+    let is_central = from.lerp(to, 0.5).distance(layout.centre) < 12.0 * layout.scale;
+    if is_central { 0.3 } else { 0.5 }
+}
+
+/// Returns a unit vector at a right angle to the line between two points.
+fn normal(from: Point, to: Point) -> (f64, f64) {
+    let length = from.distance(to).max(1.0);
+    ((from.y - to.y) / length, (to.x - from.x) / length)
 }
 
 /// Returns a wavy path, which makes a slow link look longer than the others.
@@ -164,36 +351,6 @@ fn wave(from: Point, to: Point, scale: f64) -> String {
         (dx, dy) = (-dx, -dy);
     }
     path
-}
-
-/// Labels a slow link, unless the label would hide most of it.
-fn draw_latency(
-    drawing: &mut Drawing,
-    layout: &ClusterLayout,
-    (from, to): (Point, Point),
-    label: &str,
-) {
-    let size = (12.0 * layout.scale).max(11.0);
-    let width = text_width(label, size) + size;
-    if (to.x - from.x).abs() < width + 16.0 && (to.y - from.y).abs() < 4.0 * size {
-        return;
-    }
-    // Several links can cross in the centre of the ring.
-    let is_central = from.lerp(to, 0.5).distance(layout.centre) < size;
-    let at = from.lerp(to, if is_central { 0.3 } else { 0.5 });
-    drawing.rectangle(
-        "behind",
-        at.offset(-width / 2.0, -0.7 * size),
-        (width, 1.4 * size),
-        0.7 * size,
-    );
-    drawing.text(
-        "note",
-        at.offset(0.0, 0.35 * size),
-        size,
-        Anchor::Middle,
-        label,
-    );
 }
 
 pub(super) fn link_endpoints(layout: &ClusterLayout, a: ServerId, b: ServerId) -> (Point, Point) {
@@ -246,15 +403,4 @@ pub(super) fn violation_arrows(
         SvgPart::decorative(&format!("arrow-{index}"), &class, drawing.into_markup())
     })
     .collect()
-}
-
-/// Returns the accessible name of a link, which states the directions that are cut.
-fn link_name(a: ServerId, b: ServerId, a_to_b_cut: bool, b_to_a_cut: bool) -> String {
-    let state = match (a_to_b_cut, b_to_a_cut) {
-        (false, false) => t!("cluster-open").to_owned(),
-        (true, true) => t!("cluster-cut-both-ways").to_owned(),
-        (true, false) => t!("cluster-cut-one-way", from = a, to = b),
-        (false, true) => t!("cluster-cut-one-way", from = b, to = a),
-    };
-    t!("cluster-link", a, b, state)
 }

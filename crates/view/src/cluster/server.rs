@@ -454,7 +454,8 @@ impl ServerDrawer<'_> {
         let width = role.chars().count() as f64 * 0.56 * size;
         let fits = width <= available_width - 8.0;
         if fits && anchor == Anchor::Middle && self.violation_label().is_some() {
-            let margin = width / 2.0 + 4.0;
+            // The label is bold, and so wider than the estimate.
+            let margin = (0.55 * width + 4.0).min(available_width / 2.0);
             at.x = at.x.min(available_width - margin).max(margin);
         }
         let split = split_in_half(&role).filter(|_| !fits);

@@ -382,28 +382,60 @@ fn votes_are_received_in_flight_or_pending() {
 }
 
 #[test]
-fn every_partition_is_tinted() {
-    // Returns the number of patches on each side.
-    let patches = |steps: &str, partition_side: &[ServerId]| {
+fn partition_has_a_boundary_between_neighbours_on_different_sides() {
+    // Returns the numbers of boundaries and links.
+    let count = |steps: &str, partition_side: &[ServerId]| {
         let options = DrawOptions {
             partition_side,
             ..DrawOptions::default()
         };
         let parts = draw_scenario(&format!("servers 5\n{steps}\n"), 1_100_000, &options);
         let part = parts.iter().find(|part| part.key == "partition");
-        let sides = part
-            .map_or("", |part| &part.markup)
-            .split("<path class=\"side-edge\"")
-            .skip(1);
-        sides
-            .map(|side| side.split('>').next().unwrap().matches('M').count())
-            .collect::<Vec<_>>()
+        let zigzags = part.and_then(|part| part.markup.split("class=\"boundary\"").nth(1));
+        let links = parts.iter().filter(|part| part.key.starts_with("link-"));
+        (
+            zigzags.unwrap_or_default().matches('M').count(),
+            links.count(),
+        )
     };
-    assert_eq!(patches("at 1s partition 1 2 | rest", &[]), [1, 1]);
-    assert_eq!(patches("at 1s partition 1 3 | rest", &[]), [2, 2]);
-    assert_eq!(patches("at 1s partition 1 | 2 3 | rest", &[]), [1, 1, 1]);
-    assert_eq!(patches("", &[ServerId(1), ServerId(4)]), [2, 2]);
-    assert!(patches("at 1s cut 1 -> 2", &[]).is_empty());
+    assert_eq!(count("at 1s partition 1 2 | rest", &[]), (2, 4));
+    assert_eq!(count("at 1s partition 1 3 | rest", &[]), (4, 4));
+    assert_eq!(count("at 1s partition 1 | 2 3 | rest", &[]), (3, 2));
+    assert_eq!(count("", &[ServerId(1), ServerId(4)]), (4, 10));
+    // Messages still reach server 1, so this is not a partition.
+    assert_eq!(count("at 1s cut 1 -> all", &[]), (0, 10));
+}
+
+#[test]
+fn each_link_fault_has_its_own_style_and_label() {
+    for (steps, class, label) in [
+        ("at 1s cut 1 -> 2; then cut 2 -> 1", "cut", "cut"),
+        ("at 1s cut 2 -> 1", "one-way", "S2→S1 cut"),
+        (
+            "at 1s flap 1 -> 2 every 200ms up 50%",
+            "flapping",
+            "S1→S2 flapping",
+        ),
+        ("loss 1%; link 1 <-> 2 loss 30%", "lossy", "30% loss"),
+        (
+            "link 1 -> 2 loss 5%; link 2 -> 1 loss 50%",
+            "lossy",
+            "S2→S1 50% loss",
+        ),
+    ] {
+        let text = format!("servers 3\n{}\n", steps.replace("; ", "\n"));
+        let parts = draw_scenario(&text, 1_010_000, &DrawOptions::default());
+        let link = |key| parts.iter().find(|part| part.key == key).unwrap();
+        let (faulty, healthy) = (link("link-1-2"), link("link-2-3"));
+        assert!(faulty.class.ends_with(class), "{faulty:?}");
+        assert!(faulty.markup.contains(&format!(">{label}<")), "{faulty:?}");
+        assert!(
+            faulty
+                .accessible_name
+                .contains(label.rsplit(' ').next().unwrap())
+        );
+        assert!(!healthy.class.contains(class) && !healthy.markup.contains("<text"));
+    }
 }
 
 #[test]

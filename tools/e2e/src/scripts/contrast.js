@@ -51,7 +51,7 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
 // contrast on a dark background than on a light one.
 const isDark = luminance(stage) < 0.5;
 const blend = (color, opacity) => color.map((value, index) => value * opacity + stage[index] * (1 - opacity));
-for (const [state, light, dark] of [["", 1.5, 2], ["used", 2, 3], ["cut", 2, 3], ["slow", 3, 3], ["one-way", 3, 3]]) {
+for (const [state, light, dark] of [["", 1.5, 2], ["used", 2, 3], ["cut", 2, 3], ["slow", 3, 3], ["lossy", 3, 3], ["flapping", 3, 3]]) {
   const link = addSample(`link ${state}`, '<line class="line"/>');
   const opacity = Number(getComputedStyle(link.firstChild).strokeOpacity);
   checkContrast(`link ${state}`, blend(colorOf(link.firstChild, "stroke"), opacity), stage, isDark ? dark : light);
@@ -65,12 +65,9 @@ for (const topic of ["about-logs", "about-writes"]) {
     sample.remove();
   }
 }
-for (const tint of ["side", "side shaded"]) {
-  const sample = addSample("partition", `<path class="${tint}"/><text class="index">5</text>`);
-  checkContrast(`${tint} on the stage`, colorOf(sample.firstChild, "fill"), stage, 1.08);
-  checkContrast(`an index on ${tint}`, colorOf(sample.lastChild, "fill"), colorOf(sample.firstChild, "fill"), 4.5);
-  sample.remove();
-}
+const partition = addSample("partition", '<path class="boundary-band"/><path class="boundary"/>');
+checkContrast("the boundary of a partition", colorOf(partition.lastChild, "stroke"), colorOf(partition.firstChild, "stroke"), 3);
+partition.remove();
 const snapshot = addSample("log", '<rect class="cell snapshot"/><text class="cell-n snapshot">5</text>');
 checkContrast("the label of a snapshot", colorOf(snapshot.lastChild, "fill"), colorOf(snapshot.firstChild, "fill"), 4.5);
 snapshot.remove();
