@@ -32,7 +32,10 @@ fn something_is_at_stake_in_each_quorum_example() {
             "One server is down. The cluster tolerates one more failure.",
         ),
         (quorum::PLACEMENT_TAB, "Server 3 should be the leader."),
-        (quorum::PLAN_TAB, "Three steps remaining."),
+        (
+            quorum::PLAN_TAB,
+            "The membership change needs three more steps.",
+        ),
         (quorum::SIZES_TAB, "Two leaders are possible."),
     ] {
         let run = example(tab);

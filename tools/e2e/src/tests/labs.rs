@@ -173,14 +173,17 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return document.querySelector('[data-part=advice]')?.innerText.includes('to 99.999')";
     browser.wait("the availability estimate for five servers", works)?;
     browser.click("[data-command=advice]")?;
-    wait_for_caption(browser, "Three steps remaining.")?;
+    wait_for_caption(browser, "The membership change needs three more steps.")?;
     let warned = "return document.querySelector('.steps li:nth-child(2)').innerText.includes('no gain from an even number')";
     browser.wait("the warning about an even number of voters", warned)?;
     // Each step waits for the previous one to commit.
     browser.run("raftworks.play()")?;
     for (left, action) in [
-        ("Two steps remaining.", "learners 4 5"),
-        ("One step remaining.", "add voter 4"),
+        (
+            "The membership change needs two more steps.",
+            "learners 4 5",
+        ),
+        ("The membership change needs one more step.", "add voter 4"),
         ("The cluster has five voters.", "add voter 5"),
     ] {
         browser.wait(

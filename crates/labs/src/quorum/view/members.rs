@@ -9,7 +9,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Panel, UiChange};
 use raftworks_view::cluster::WhatIfOverlay;
 use raftworks_view::describe;
-use raftworks_view::describe::{capitalize, number_word, servers};
+use raftworks_view::describe::{number_word, servers};
 
 use super::{
     LabButton, LabDetails, PlanStepView, QuorumCache, QuorumLabView, QuorumQuestion, refusal_reason,
@@ -74,7 +74,7 @@ pub(super) fn view(
             let asked = steps.iter().filter(|step| step.change.is_some()).count();
             view.headline = match asked {
                 0 | 1 => t!("quorum-one-step").to_owned(),
-                _ => capitalize(&t!("quorum-steps", count = number_word(asked))),
+                _ => t!("quorum-steps", count = number_word(asked)),
             };
             let lowest =
                 |step: &MembershipStep| step.fault_tolerance.min(step.fault_tolerance_before);

@@ -193,7 +193,10 @@ fn plan_steps_report_fault_tolerance() {
         view_for(&run, &QuorumQuestion::Members { target, strategy })
     };
     let three = view(3);
-    assert_eq!(three.headline, "Two steps remaining.");
+    assert_eq!(
+        three.headline,
+        "The membership change needs two more steps."
+    );
     assert_eq!(
         three.explanation,
         "Throughout the change, the cluster tolerates one failure."
