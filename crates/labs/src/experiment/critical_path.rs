@@ -10,10 +10,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Address, Effect, Event, EventKind, Host, Index, MessageId, ServerId};
+use raftworks_sim::{
+    Address, ClientId, Effect, Event, EventKind, Host, Index, MessageId, ServerId,
+};
 
 use super::metric::Metric;
-use super::outage::{run_to_end, with_heartbeat_phase};
+use super::outage::{run_to_end, trial_scenario, workload_start_us};
 use super::{Probe, Series, SeriesResults};
 
 /// The number of runs that suffices to find a bottleneck.
@@ -137,7 +139,7 @@ pub struct LatencyBreakdown {
 impl LatencyBreakdown {
     /// Runs a scenario once and analyzes its requests.
     pub fn measure(scenario: &Scenario, seed: u64) -> LatencyBreakdown {
-        let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+        let scenario = trial_scenario(scenario, seed);
         let mut graph = CausalGraph::default();
         let world = run_to_end(&scenario, seed, |world| graph.add_last_event(world));
         let mut breakdown = LatencyBreakdown::default();
@@ -214,14 +216,25 @@ impl LatencyBreakdown {
 
 /// Returns the total time in which clients had a request outstanding, and in which they had none.
 fn busy_and_idle_us(world: &ScenarioWorld, end_us: u64) -> (u64, u64) {
+    let start_us = |client: ClientId| {
+        let start_us = world.clients()[client.0 as usize].settings().start_us;
+        start_us
+            .max(workload_start_us(world.scenario()))
+            .min(end_us)
+    };
     let (mut busy_until_us, mut busy_us) = (BTreeMap::new(), 0);
     for record in world.history().records() {
         let until_us = record.ended().map_or(end_us, |ended| ended.time.0);
-        let previous_us = busy_until_us.entry(record.client).or_insert(0);
+        let previous_us = busy_until_us
+            .entry(record.client)
+            .or_insert_with(|| start_us(record.client));
         busy_us += until_us.saturating_sub(record.invoked.time.0.max(*previous_us));
         *previous_us = until_us.max(*previous_us);
     }
-    let total_us = end_us * busy_until_us.len() as u64;
+    let total_us: u64 = busy_until_us
+        .keys()
+        .map(|&client| end_us - start_us(client))
+        .sum();
     (busy_us, total_us.saturating_sub(busy_us))
 }
 

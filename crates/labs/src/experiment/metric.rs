@@ -1,15 +1,13 @@
 //! Defines the metrics that an experiment can measure in any scenario, such as request latency,
 //! throughput and time without a leader, and computes them from a simulation run.
 
-use std::sync::Arc;
-
 use raftworks_check::OperationRecord;
 use raftworks_check::history::OperationStatus;
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Effect, Note, Time};
+use raftworks_sim::{Note, Time};
 use serde::{Deserialize, Serialize};
 
-use super::outage::{outages, run_to_end, with_heartbeat_phase};
+use super::outage::{outages, run_to_end, trial_scenario, workload_start_us};
 use super::statistics::Statistic;
 
 /// A quantity that is measured in a run.
@@ -20,7 +18,7 @@ pub enum Metric {
     /// The latency of each client request, in milliseconds. It is infinite for a request that
     /// was refused, abandoned or is overdue when the run ends.
     Latency,
-    /// Completed requests per second.
+    /// Completed requests per second, from the time at which the clients start.
     Throughput,
     /// Elections per run.
     Elections,
@@ -76,7 +74,7 @@ impl Metric {
 
     /// Runs a scenario once and returns the metric's values.
     pub fn measure(self, scenario: &Scenario, seed: u64) -> Vec<f64> {
-        let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+        let scenario = trial_scenario(scenario, seed);
         // Returns a total over all events, and the length of the run in seconds.
         let count = |count_in: fn(&ScenarioWorld) -> Option<usize>| {
             let mut total = 0;
@@ -85,16 +83,18 @@ impl Metric {
             });
             (total as f64, end_of(&world).0.max(1) as f64 / 1e6)
         };
-        let per_second = |(total, seconds): (f64, f64)| vec![total / seconds];
         match self {
             Metric::Failover => {
                 let outages = outages(&scenario, seed).into_iter();
                 outages.map(|us| us.map_or(f64::INFINITY, to_ms)).collect()
             }
             Metric::Latency => latencies_ms(&run_to_end(&scenario, seed, |_| {})),
-            Metric::Throughput => per_second(count(requests_completed)),
+            Metric::Throughput => vec![throughput(&run_to_end(&scenario, seed, |_| {}))],
             Metric::Elections => vec![count(elections_started).0],
-            Metric::Messages => per_second(count(messages_sent)),
+            Metric::Messages => {
+                let (total, seconds) = count(messages_sent);
+                vec![total / seconds]
+            }
         }
     }
 }
@@ -124,14 +124,16 @@ fn latencies_ms(world: &ScenarioWorld) -> Vec<f64> {
         .collect()
 }
 
-/// Runs a scenario, and returns the share of its requests that succeeded, if any did. A pending
-/// request counts as a failure once it has waited longer than the fastest one took.
+/// Runs a scenario, and returns the share of its requests that succeeded, if it sent any. A
+/// pending request counts as a failure once it has waited longer than the fastest one took.
 pub(super) fn success_share(scenario: &Scenario, seed: u64) -> Option<f64> {
-    let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+    let scenario = trial_scenario(scenario, seed);
     let world = run_to_end(&scenario, seed, |_| {});
     let mut successes_ms = latencies_ms(&world);
     successes_ms.retain(|ms| ms.is_finite());
-    let fastest_ms = successes_ms.iter().copied().reduce(f64::min)?;
+    let Some(fastest_ms) = successes_ms.iter().copied().reduce(f64::min) else {
+        return world.history().records().next().map(|_| 0.0);
+    };
     let end = end_of(&world);
     let due = world.history().records().filter(|record| {
         record.ended().is_some() || to_ms(end.0.saturating_sub(record.invoked.time.0)) > fastest_ms
@@ -139,13 +141,19 @@ pub(super) fn success_share(scenario: &Scenario, seed: u64) -> Option<f64> {
     Some(successes_ms.len() as f64 / due.count() as f64)
 }
 
-fn requests_completed(world: &ScenarioWorld) -> Option<usize> {
-    let effects = world.last_event()?.effects.iter();
-    Some(
-        effects
-            .filter(|effect| matches!(effect, Effect::Completed { .. }))
-            .count(),
-    )
+fn throughput(world: &ScenarioWorld) -> f64 {
+    let start_us = workload_start_us(world.scenario());
+    let completed = world.history().records().filter(|record| {
+        matches!(record.status, OperationStatus::Completed { at, .. } if at.time.0 >= start_us)
+    });
+    let duration_us = end_of(world).0.saturating_sub(start_us).max(1);
+    completed.count() as f64 / (duration_us as f64 / 1e6)
+}
+
+/// Returns the time for which the clients of a trial send requests.
+pub(super) fn workload_seconds(scenario: &Scenario, seed: u64) -> f64 {
+    let start_us = workload_start_us(&trial_scenario(scenario, seed));
+    (scenario.until.0 - start_us) as f64 / 1e6
 }
 
 fn elections_started(world: &ScenarioWorld) -> Option<usize> {
@@ -170,6 +178,50 @@ mod tests {
     use super::*;
     use crate::experiment::statistics::Sample;
     use crate::experiment::variant::ScenarioVariant;
+
+    #[test]
+    fn the_first_election_is_not_measured() {
+        for client in ["pause 20ms", "every 5ms outstanding 1000"] {
+            let measure = |metric: Metric, timeout: &str| {
+                let text = format!(
+                    "servers 3\nuntil 3s\nlatency 1ms\ndisk 2ms\nelection-timeout {timeout}\nclient {client}\n"
+                );
+                let scenario = Scenario::parse(&text).unwrap();
+                Sample::from_runs((0..10).map(|seed| metric.measure(&scenario, seed)))
+            };
+            let (short, long) = ("150ms..300ms", "1s..2s");
+            for timeout in [short, long] {
+                let slowest_ms = measure(Metric::Latency, timeout).quantile(1.0);
+                assert!(
+                    slowest_ms < 20.0,
+                    "{slowest_ms} ms with {client} and {timeout}"
+                );
+            }
+            let ratio = measure(Metric::Throughput, long).mean()
+                / measure(Metric::Throughput, short).mean();
+            assert!((0.97..1.03).contains(&ratio), "{ratio} with {client}");
+        }
+    }
+
+    #[test]
+    fn the_warm_up_hides_no_fault_and_needs_no_entry() {
+        let start_us = |lines: &str| {
+            let scenario = Scenario::parse(&format!(
+                "servers 3\nuntil 3s\nclient pause 20ms\n{lines}\n"
+            ));
+            workload_start_us(&trial_scenario(&scenario.unwrap(), 0))
+        };
+        assert_eq!(start_us("at 5ms partition 1 | 2 | 3\nat 2s heal"), 5_000);
+        assert!((10_000..150_000).contains(&start_us("at 1ms timeout 1")));
+        assert!((150_000..1_000_000).contains(&start_us("rule noop off")));
+    }
+
+    #[test]
+    fn a_run_in_which_every_request_fails_has_a_success_share_of_zero() {
+        let share = |text: &str| success_share(&Scenario::parse(text).unwrap(), 0);
+        assert_eq!(share("until 1s\nloss 100%\nclient pause 20ms\n"), Some(0.0));
+        assert_eq!(share("until 1s\nloss 100%\n"), None);
+    }
 
     #[test]
     fn metrics_reflect_a_slower_network() {

@@ -3,13 +3,11 @@
 //! The runs are repeated with a probe that records which milestones each one reached, such as
 //! electing a leader. The explanation is the first milestone that no run reached.
 
-use std::sync::Arc;
-
 use raftworks_scenario::{Directive, Scenario};
 use raftworks_sim::{Action, DelayDistribution, EventKind, Host, ServerId};
 
 use super::metric::Metric;
-use super::outage::{run_to_end, with_heartbeat_phase};
+use super::outage::{is_fault, run_to_end, trial_scenario};
 use super::statistics::Sample;
 use super::{Probe, Series, TrialSource};
 use crate::t;
@@ -132,7 +130,7 @@ pub(crate) fn has_faults(scenario: &Scenario) -> bool {
 /// fault was injected, a request was sent and a leader was running at the end.
 pub(super) fn milestones(scenario: &Scenario, seed: u64) -> Vec<f64> {
     let (mut elected, mut committed, mut injected) = (false, false, false);
-    let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+    let scenario = trial_scenario(scenario, seed);
     let world = run_to_end(&scenario, seed, |world| {
         elected = elected || world.leader().is_some();
         committed = committed || world.hosts().iter().any(|host| host.committed().0 > 0);
@@ -162,10 +160,6 @@ pub(super) fn progress(scenario: &Scenario, seed: u64) -> f64 {
 fn actions(scenario: &Scenario) -> impl Iterator<Item = &Action> {
     let directives = scenario.steps.iter().map(|step| &step.directive);
     directives.filter_map(Directive::action)
-}
-
-fn is_fault(action: &Action) -> bool {
-    !action.is_request() && !matches!(action, Action::TakeOver | Action::Switch(_))
 }
 
 fn has_requests(scenario: &Scenario) -> bool {

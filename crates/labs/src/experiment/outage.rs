@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use raftworks_check::downtime::Downtime;
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Host, ServerId};
+use raftworks_sim::{Action, EventKind, Host, ServerId};
 use serde::{Deserialize, Serialize};
 
 /// The number of events after which a run is cut short.
@@ -67,9 +67,83 @@ pub(crate) fn heartbeat_phase(seed: u64) -> f64 {
     (seed as f64 * GOLDEN_RATIO).fract()
 }
 
+/// Returns the scenario that an experiment runs for `seed`.
+///
+/// Its clients start after a warm-up, so that no request waits for the first election.
+/// Its delayed steps come at a point of the heartbeat interval that depends on the seed.
+pub fn trial_scenario(scenario: &Scenario, seed: u64) -> Arc<Scenario> {
+    let mut trial = with_heartbeat_phase(scenario, seed);
+    let warm_up_us = warm_up_us(&trial, seed);
+    for client in &mut trial.cluster.clients {
+        client.start_us = client.start_us.max(warm_up_us);
+    }
+    Arc::new(trial)
+}
+
+/// Returns the time at which the scenario's first client starts, or 0 if it has none.
+pub fn workload_start_us(scenario: &Scenario) -> u64 {
+    let starts = scenario
+        .cluster
+        .clients
+        .iter()
+        .map(|client| client.start_us);
+    starts.min().unwrap_or(0).min(scenario.until.0)
+}
+
+/// Returns the time that the cluster needs to become ready while its clients are idle. A fault ends
+/// the warm-up early, because its effect must be measured.
+///
+/// Returns 0 if there are no clients. The same holds if the cluster never becomes ready, so that the
+/// requests are sent and count as failures.
+fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
+    if scenario.cluster.clients.is_empty() {
+        return 0;
+    }
+    let mut idle = scenario.clone();
+    for client in &mut idle.cluster.clients {
+        client.start_us = scenario.until.0;
+    }
+    let idle = Arc::new(idle);
+    let mut world = new_world(&idle, seed);
+    while has_next_event(&world, &idle) {
+        world.step();
+        if is_ready(&world) || has_just_been_disturbed(&world) {
+            return world.now().0;
+        }
+    }
+    0
+}
+
+/// Returns whether a leader has committed its whole log, which usually ends with its no-op entry.
+fn is_ready(world: &ScenarioWorld) -> bool {
+    let leader = world.leader().and_then(|id| world.host(id));
+    leader.is_some_and(|leader| leader.committed() >= leader.node().log().last().index)
+}
+
+fn has_just_been_disturbed(world: &ScenarioWorld) -> bool {
+    match world.last_event().map(|event| &event.kind) {
+        // Scenarios use these to choose their first leader.
+        Some(EventKind::Acted {
+            action: Action::TimeOut(_) | Action::Campaign(_),
+            ..
+        }) => false,
+        Some(EventKind::Acted {
+            action,
+            skipped: None,
+            ..
+        }) => is_fault(action),
+        _ => false,
+    }
+}
+
+/// Returns whether an action could cause a failover.
+pub(super) fn is_fault(action: &Action) -> bool {
+    !action.is_request() && !matches!(action, Action::TakeOver | Action::Switch(_))
+}
+
 /// Lengthens each delayed step by the seed's [`heartbeat_phase`]. Otherwise a fault that comes one
 /// second after an election would always come just after a heartbeat, and bias the results.
-pub(super) fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
+fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
     let mut scenario = scenario.clone();
     let configs =
         (1..=scenario.cluster.servers).map(|id| scenario.cluster.server_config(ServerId(id)));

@@ -5,21 +5,27 @@ use super::metric::Metric;
 use super::statistics::{Sample, Statistic};
 use crate::t;
 
-/// Reads the median and the tail off the CDF of `sample`. Returns `None` if it is empty.
+/// Reads the median off the CDF of `sample`, and the 99th percentile if there are enough values.
+/// Returns `None` if there are none.
 pub fn distribution(metric: Metric, sample: &Sample) -> Option<String> {
     let values = sample.values();
     values.first()?;
-    let quantiles = [0.5, 0.99].map(|fraction| sample.quantile(fraction));
-    let [p50, p99] = quantiles.map(|value| AxisUnit::of(metric).format(value));
-    let percent = 100 * values.iter().filter(|value| value.is_finite()).count() / values.len();
-    Some(match metric {
-        Metric::Failover if quantiles[1].is_infinite() => {
-            t!("reading-failovers-incomplete", percent)
-        }
-        Metric::Latency if quantiles[1].is_infinite() => t!("reading-requests-incomplete", percent),
-        Metric::Failover => t!("reading-failovers", p50, p99),
-        Metric::Latency => t!("reading-requests", p50, p99),
-        _ => t!("reading-runs", p50, p99),
+    if metric.is_duration() && sample.quantile(0.99).is_infinite() {
+        let percent = 100 * values.iter().filter(|value| value.is_finite()).count() / values.len();
+        return Some(match metric {
+            Metric::Failover => t!("reading-failovers-incomplete", percent),
+            _ => t!("reading-requests-incomplete", percent),
+        });
+    }
+    let unit = AxisUnit::of(metric);
+    let p50 = unit.format(sample.quantile(0.5));
+    Some(match (metric, sample.p99().map(|p99| unit.format(p99))) {
+        (Metric::Failover, Some(p99)) => t!("reading-failovers", p50, p99),
+        (Metric::Failover, None) => t!("reading-failovers-median", p50),
+        (Metric::Latency, Some(p99)) => t!("reading-requests", p50, p99),
+        (Metric::Latency, None) => t!("reading-requests-median", p50),
+        (_, Some(p99)) => t!("reading-runs", p50, p99),
+        (_, None) => t!("reading-runs-median", p50),
     })
 }
 
@@ -49,14 +55,18 @@ mod tests {
     #[test]
     fn a_distribution_is_read_at_its_median_and_its_tail() {
         let steps =
-            |slow: f64, count| Sample::new([vec![20.0; 100 - count], vec![slow; count]].concat());
+            |slow: f64, count| Sample::new([vec![20.0; 1_000 - count], vec![slow; count]].concat());
         assert_eq!(
-            distribution(Metric::Latency, &steps(300.0, 10)).unwrap(),
+            distribution(Metric::Latency, &steps(300.0, 100)).unwrap(),
             "Half of the requests complete within 20 ms, and 99% within 300 ms."
         );
         assert_eq!(
-            distribution(Metric::Failover, &steps(f64::INFINITY, 30)).unwrap(),
+            distribution(Metric::Failover, &steps(f64::INFINITY, 300)).unwrap(),
             "Only 70% of the failovers complete."
+        );
+        assert_eq!(
+            distribution(Metric::Latency, &Sample::new([20.0; 100])).unwrap(),
+            "Half of the requests complete within 20 ms."
         );
         assert_eq!(distribution(Metric::Latency, &Sample::new([])), None);
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::critical_path::LatencyBreakdown;
 use super::idle_cluster::{crash_leader, watch_leader};
-use super::metric::{Metric, success_share};
+use super::metric::{Metric, success_share, workload_seconds};
 use super::no_measurement::{milestones, progress};
 use super::outage::{ElectionEnd, first_election, heartbeat_phase};
 use super::statistics::Sample;
@@ -30,6 +30,8 @@ pub enum Probe {
     Progress,
     /// The share of requests that succeeded, among those that had enough time to.
     SuccessShare,
+    /// The time from the end of the warm-up to the end of the run, in seconds.
+    WorkloadSeconds,
     /// The failover time after [`crash_leader`], in milliseconds. It is infinite if the run ends
     /// first, or if there never was a leader to crash.
     LeaderCrash,
@@ -55,6 +57,7 @@ impl Probe {
             Probe::Milestones => milestones(scenario, seed),
             Probe::Progress => vec![progress(scenario, seed)],
             Probe::SuccessShare => success_share(scenario, seed).into_iter().collect(),
+            Probe::WorkloadSeconds => vec![workload_seconds(scenario, seed)],
             Probe::LeaderCrash => {
                 let failover_us = crash_leader(scenario, seed).and_then(|crash| crash.failover_us);
                 vec![failover_us.map_or(f64::INFINITY, |us| us as f64 / 1_000.0)]
@@ -87,7 +90,7 @@ impl Probe {
             | Probe::Progress
             | Probe::SuccessShare
             | Probe::HealthyLeader => 5,
-            Probe::FirstElection { .. } | Probe::LeaderCrash => 20,
+            Probe::FirstElection { .. } | Probe::LeaderCrash | Probe::WorkloadSeconds => 20,
         }
     }
 }

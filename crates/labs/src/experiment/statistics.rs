@@ -15,6 +15,10 @@ pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 /// interval and no difference is significant.
 pub const MIN_RUNS: usize = 10;
 
+/// The number of values below which charts and their readings omit the 99th percentile. With this
+/// many, five values lie above it.
+pub const MIN_VALUES_FOR_P99: usize = 500;
+
 /// The number of bootstrap resamples.
 const RESAMPLES: u64 = 400;
 
@@ -90,6 +94,11 @@ impl Sample {
         let last = self.values.len().saturating_sub(1);
         let value = self.values.get((rank.max(0.0) as usize).min(last));
         value.copied().unwrap_or(f64::NAN)
+    }
+
+    /// Returns the 99th percentile, or `None` with fewer than [`MIN_VALUES_FOR_P99`] values.
+    pub fn p99(&self) -> Option<f64> {
+        (self.values.len() >= MIN_VALUES_FOR_P99).then(|| self.quantile(0.99))
     }
 
     /// Returns the mean, or NaN if the sample is empty.

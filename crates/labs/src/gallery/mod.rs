@@ -131,7 +131,8 @@ pub const LABS: [Lab; 5] = [
             tab: PerformanceParameters::TAB,
             texts: || section_texts!("section-performance"),
             example: Some(
-                "servers 5\nuntil 2s\nlatency 1ms..2ms\ndisk 4ms~20ms\nclient pause 20ms\n",
+                "servers 5\nuntil 2s\nlatency 1ms..2ms\ndisk 4ms~20ms\noption apply 2ms\n\
+                 client pause 20ms\n",
             ),
             restore: restore::<PerformanceParameters>,
         }],

@@ -8,8 +8,8 @@ use raftworks_view::i18n::decimal;
 
 use super::{labels, samples_to_csv};
 use crate::experiment::charts::{
-    AxisScale, AxisTitles, AxisUnit, Bar, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart,
-    sweep_chart, with_bars,
+    AxisScale, AxisUnit, Bar, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, sweep_chart,
+    with_bars,
 };
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
@@ -343,19 +343,16 @@ impl ExperimentReport for BenchmarkReport {
         };
         let (unit, statistic) = (AxisUnit::of(*metric), metric.statistic());
         let (quantity, _) = experiment::labels::metric_labels(*metric);
-        let point = |(label, sample): (&String, &Sample)| SweepPoint {
+        let point = |(position, (label, sample)): (usize, (&String, &Sample))| SweepPoint {
             label: label.clone(),
+            x: position as f64,
             value: sample.get(statistic),
             interval: sample.confidence_interval(statistic),
-            p99: metric.is_duration().then(|| sample.quantile(0.99)),
+            p99: sample.p99().filter(|_| metric.is_duration()),
         };
         let values = parameter.values.iter();
-        let points: Vec<SweepPoint> = values.zip(&self.samples).map(point).collect();
-        let titles = AxisTitles {
-            x: parameter.name(),
-            y: unit.title(quantity),
-        };
-        Some(sweep_chart(&titles, &points, unit, size))
+        let points: Vec<SweepPoint> = values.zip(&self.samples).enumerate().map(point).collect();
+        Some(sweep_chart(parameter.name(), quantity, &points, unit, size))
     }
 
     fn reading(&self) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Finds the highest request rate that a cluster sustains.
 //!
-//! An open-loop client doubles its rate until the cluster saturates. Bisection then narrows the
-//! limit down to 10%.
+//! After a warm-up, an open-loop client doubles its rate until the cluster saturates. Bisection
+//! then narrows the limit down to 10%.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -10,11 +10,11 @@ use raftworks_scenario::Scenario;
 use raftworks_sim::DelayDistribution;
 
 use super::{labels, samples_to_csv};
-use crate::experiment::charts::{AxisTitles, AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
+use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
 use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
-use crate::experiment::statistics::{MIN_RUNS, Sample};
+use crate::experiment::statistics::{MIN_RUNS, MIN_VALUES_FOR_P99, Sample};
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
 use crate::{experiment, t};
 
@@ -28,13 +28,16 @@ const SATURATION_FACTOR: f64 = 3.0;
 const MIN_SUCCESS_SHARE: f64 = 0.9;
 /// The number of requests that the client may have outstanding.
 const MAX_OUTSTANDING: u32 = 1_000;
+/// The number of runs up to which seeds are added to a low rate.
+const MAX_RUNS: u64 = 100;
 
 /// The experiment that finds a cluster's saturation point.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LoadTest {
     /// The scenario. Its first client, if it has one, generates the load.
     pub scenario: Arc<Scenario>,
-    /// The seeds that each rate is run with.
+    /// The seeds that each rate is run with. Low rates continue with the following seeds, until
+    /// they have enough requests for a 99th percentile.
     pub seeds: Range<u64>,
     /// Whether to find the bottleneck at the saturation point, which takes extra runs.
     pub finds_bottleneck: bool,
@@ -61,16 +64,6 @@ pub enum Saturation {
     /// Less than 90% of the offered requests succeeded. The others were refused or abandoned, were
     /// still pending, or were not sent because too many were outstanding.
     Throughput,
-}
-
-impl Saturation {
-    /// Describes the observation.
-    pub fn describe(self) -> &'static str {
-        match self {
-            Saturation::Latency => t!("performance-saturated"),
-            Saturation::Throughput => t!("performance-incomplete-load"),
-        }
-    }
 }
 
 /// The latency at one request rate.
@@ -107,6 +100,14 @@ impl LoadTest {
         scenario.cluster.clients = vec![client];
         Arc::new(scenario)
     }
+
+    fn seeds_at(&self, rate: u64) -> Range<u64> {
+        // Twice as many, because the warm-up takes part of each run.
+        let requests = 2 * MIN_VALUES_FOR_P99 as u64;
+        let runs = (requests * 1_000_000).div_ceil((rate * self.scenario.until.0).max(1));
+        let end = self.seeds.start.saturating_add(runs.min(MAX_RUNS));
+        self.seeds.start..self.seeds.end.max(end)
+    }
 }
 
 impl Experiment for LoadTest {
@@ -117,10 +118,9 @@ impl Experiment for LoadTest {
         let series = |rate, probe| Series {
             scenario: self.scenario_at(rate),
             probe,
-            seeds: self.seeds.clone(),
+            seeds: self.seeds_at(rate),
         };
-        let seconds = self.scenario.until.0 as f64 / 1e6;
-        let mut report = find_saturation(seconds, |rate, probe| trials.sample(series(rate, probe)));
+        let mut report = find_saturation(|rate, probe| trials.sample(series(rate, probe)));
         let lowest = &report.levels.first()?.latency_ms;
         report.failure =
             NoMeasurement::find(&series(MIN_RATE, latency), Metric::Latency, lowest, trials)?;
@@ -138,14 +138,13 @@ impl Experiment for LoadTest {
 }
 
 /// Runs the search until it ends or until `sample_at` has no result for a rate yet.
-fn find_saturation(
-    run_seconds: f64,
-    mut sample_at: impl FnMut(u64, Probe) -> Option<Sample>,
-) -> LoadReport {
+fn find_saturation(mut sample_at: impl FnMut(u64, Probe) -> Option<Sample>) -> LoadReport {
     let mut levels: Vec<LoadLevel> = Vec::new();
     while let Some(rate) = next_rate(&levels)
         && let Some(latency_ms) = sample_at(rate, Probe::Metric(Metric::Latency))
+        && let Some(workload_seconds) = sample_at(rate, Probe::WorkloadSeconds)
     {
+        let run_seconds = workload_seconds.mean();
         let unloaded_ms = levels
             .first()
             .map_or(&latency_ms, |first| &first.latency_ms);
@@ -205,25 +204,35 @@ fn may_hide_backlog(rate: u64, latency_ms: &Sample, run_seconds: f64) -> bool {
 
 /// Returns the rate to test after `levels`, or `None` if the search has ended.
 fn next_rate(levels: &[LoadLevel]) -> Option<u64> {
-    if levels.is_empty() {
+    let Some(highest) = levels.last() else {
         return Some(MIN_RATE);
+    };
+    let doubled = (highest.rate < MAX_RATE).then(|| (2 * highest.rate).min(MAX_RATE));
+    let sustained = sustained_levels(levels).last()?.rate;
+    let Some(saturated) = levels.iter().find(|level| !level.is_sustained()) else {
+        return doubled;
+    };
+    if saturated.rate - sustained > sustained / 10 {
+        return Some(sustained.midpoint(saturated.rate));
     }
-    let index = levels.iter().rposition(LoadLevel::is_sustained)?;
-    let sustained = levels[index].rate;
-    match levels.get(index + 1) {
-        None => (sustained < MAX_RATE).then(|| (2 * sustained).min(MAX_RATE)),
-        Some(above) => {
-            (above.rate - sustained > sustained / 10).then(|| sustained.midpoint(above.rate))
-        }
-    }
+    // The chart shows a knee only if it continues well beyond the limit.
+    doubled.filter(|_| highest.rate < 2 * sustained)
+}
+
+/// Returns the levels below the lowest one that was not sustained.
+fn sustained_levels(levels: &[LoadLevel]) -> &[LoadLevel] {
+    let count = levels
+        .iter()
+        .take_while(|level| level.is_sustained())
+        .count();
+    &levels[..count]
 }
 
 impl LoadReport {
-    /// Returns the highest rate that was sustained, in requests per second.
+    /// Returns the highest rate up to which every tested rate was sustained, in requests per second.
     pub fn max_sustained_rate(&self) -> Option<u64> {
-        self.levels
-            .iter()
-            .rfind(|level| level.is_sustained())
+        sustained_levels(&self.levels)
+            .last()
             .map(|level| level.rate)
     }
 
@@ -232,12 +241,28 @@ impl LoadReport {
         self.levels.iter().find_map(|level| level.saturation)
     }
 
+    /// Describes what was observed at the lowest rate that was not sustained, if there is one.
+    fn describe_saturation(&self) -> Option<String> {
+        let level = self.levels.iter().find(|level| !level.is_sustained())?;
+        let rate = level.rate;
+        let median =
+            |level: &LoadLevel| AxisUnit::Milliseconds.format(level.latency_ms.quantile(0.5));
+        Some(match level.saturation? {
+            Saturation::Latency => t!(
+                "performance-saturated",
+                rate,
+                median = median(level),
+                lowest_rate = MIN_RATE,
+                lowest_median = median(self.levels.first()?)
+            ),
+            Saturation::Throughput => t!("performance-incomplete-load", rate),
+        })
+    }
+
     /// Describes the limits of the result.
     pub fn caveats(&self) -> Vec<String> {
-        let runs = self
-            .levels
-            .first()
-            .map_or(0, |level| level.latency_ms.run_count());
+        let run_counts = self.levels.iter().map(|level| level.latency_ms.run_count());
+        let runs = run_counts.min().unwrap_or(0);
         let mut caveats = Vec::new();
         if self.omitted_clients > 0 {
             caveats.push(t!("performance-omits-clients").to_owned());
@@ -252,22 +277,22 @@ impl LoadReport {
         if let Some(reason) = self.failure {
             return labels::nothing_measured(reason);
         }
-        let (headline, details) = match (self.max_sustained_rate(), self.saturation()) {
+        let (headline, details) = match (self.max_sustained_rate(), self.describe_saturation()) {
             (None, _) => (
                 t!("performance-lowest-rate-too-high", rate = MIN_RATE),
-                t!("performance-incomplete-lowest-load"),
+                t!("performance-incomplete-lowest-load").to_owned(),
             ),
             (Some(rate), _) if !self.is_complete => (
                 t!("performance-sustains-at-least", rate),
-                t!("performance-load-method"),
+                t!("performance-load-method").to_owned(),
             ),
-            (Some(rate), Some(sign)) => (t!("performance-sustains", rate), sign.describe()),
+            (Some(rate), Some(sign)) => (t!("performance-sustains", rate), sign),
             (Some(rate), None) => (
                 t!("performance-sustains", rate),
-                t!("performance-not-tried"),
+                t!("performance-not-tried").to_owned(),
             ),
         };
-        let mut sentences = vec![details.to_owned()];
+        let mut sentences = vec![details];
         sentences.extend(self.bottleneck.as_ref().map(labels::bottleneck));
         sentences.extend(self.caveats());
         LabSummary {
@@ -283,19 +308,25 @@ impl ExperimentReport for LoadReport {
             let median = level.latency_ms.quantile(0.5);
             SweepPoint {
                 label: level.rate.to_string(),
+                x: (level.rate as f64).ln(),
                 value: median,
                 interval: (median, median),
-                p99: Some(level.latency_ms.quantile(0.99)),
+                p99: level.latency_ms.p99(),
             }
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
         let (latency, _) = experiment::labels::metric_labels(Metric::Latency);
-        let unit = AxisUnit::Milliseconds;
-        let titles = AxisTitles {
-            x: t!("performance-offered-load").to_owned(),
-            y: unit.title(latency),
-        };
-        Some(sweep_chart(&titles, &points, unit, size))
+        let load = t!(
+            "experiment-log-scale",
+            title = t!("performance-offered-load")
+        );
+        Some(sweep_chart(
+            load,
+            latency,
+            &points,
+            AxisUnit::Milliseconds,
+            size,
+        ))
     }
 
     fn reading(&self) -> Option<String> {
@@ -319,8 +350,8 @@ mod tests {
     use super::*;
 
     fn saturating_above(limit: u64) -> LoadReport {
-        find_saturation(1.0, |rate, probe| {
-            if probe == Probe::SuccessShare {
+        find_saturation(|rate, probe| {
+            if matches!(probe, Probe::SuccessShare | Probe::WorkloadSeconds) {
                 return Some(Sample::new([1.0]));
             }
             let ms = if rate > limit { 1_000.0 } else { 20.0 };
@@ -331,7 +362,10 @@ mod tests {
     #[test]
     fn a_rate_is_not_sustained_if_requests_are_shed() {
         let completing_at_most = |limit: u64| {
-            find_saturation(10.0, |rate, probe| {
+            find_saturation(|rate, probe| {
+                if probe == Probe::WorkloadSeconds {
+                    return Some(Sample::new([10.0]));
+                }
                 // The client sends no more requests than the cluster takes.
                 if probe == Probe::SuccessShare {
                     return Some(Sample::new([1.0]));

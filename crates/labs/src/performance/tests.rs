@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::experiment::Runner;
-use crate::run_of;
+use crate::parameters::LabParameters;
+use crate::{gallery, run_of};
 
 const CLUSTER: &str = "servers 3\nuntil 2s\n";
 const LATENCY: PerformanceGoal = PerformanceGoal::Metric(Metric::Latency);
@@ -187,4 +188,129 @@ fn invalid_overrides_are_reported_and_nothing_is_measured() {
 fn the_command_quotes_overrides_for_the_shell() {
     let lab = lab(CLUSTER, LATENCY, "title \"it's\"");
     assert!(lab.command().ends_with("--compare 'title \"it'\\''s\"'"));
+}
+
+/// Returns the number in an attribute of an SVG element.
+fn attribute(element: &str, name: &str) -> f64 {
+    let (_, rest) = element.split_once(&format!(" {name}=\"")).unwrap();
+    rest.split('"').next().unwrap().parse().unwrap()
+}
+
+/// Reads the medians off a sweep chart as a person would, from the curve and the axis labels.
+fn plotted_medians(chart: &Chart) -> Vec<f64> {
+    let elements: Vec<&str> = chart.drawing.split('<').collect();
+    let is_logarithmic = chart.name.contains("log scale by");
+    // Each grid line is followed by its label.
+    let grid = elements
+        .windows(2)
+        .filter(|pair| pair[0].contains("class=\"grid\""));
+    let ticks: Vec<(f64, f64)> = grid
+        .map(|pair| {
+            let label = pair[1].split_once('>').unwrap().1.replace(',', "");
+            (attribute(pair[0], "y1"), label.parse().unwrap())
+        })
+        .collect();
+    let ((bottom, low), (top, high)) = (ticks[0], ticks[ticks.len() - 1]);
+    let curve = elements
+        .iter()
+        .skip_while(|element| !element.contains("curve is-yours"));
+    let dots = curve.filter(|element| element.starts_with("circle"));
+    dots.map(|dot| (attribute(dot, "cy") - bottom) / (top - bottom))
+        .map(|height| {
+            if is_logarithmic {
+                low * (high / low).powf(height)
+            } else {
+                low + (high - low) * height
+            }
+        })
+        .collect()
+}
+
+/// Returns the durations that a sentence states, in milliseconds.
+fn durations_ms(sentence: &str) -> Vec<f64> {
+    let words: Vec<&str> = sentence.split_whitespace().collect();
+    let duration = |pair: &[&str]| match pair[1].trim_end_matches([',', '.']) {
+        "µs" => Some(pair[0].parse::<f64>().ok()? / 1_000.0),
+        "ms" => pair[0].parse().ok(),
+        "s" => Some(1_000.0 * pair[0].parse::<f64>().ok()?),
+        _ => None,
+    };
+    words.windows(2).filter_map(duration).collect()
+}
+
+/// Asserts that `sentence` states exactly the `plotted` durations, apart from rounding.
+fn assert_states(sentence: &str, plotted: &[f64]) {
+    let stated = durations_ms(sentence);
+    let is_close =
+        |(stated, plotted): (&f64, &f64)| (stated - plotted).abs() < 0.6 + 0.01 * plotted;
+    assert!(
+        stated.len() == plotted.len() && stated.iter().zip(plotted).all(is_close),
+        "{sentence}, but the chart shows {plotted:?}"
+    );
+}
+
+fn extremes(values: &[f64]) -> [f64; 2] {
+    [f64::min, f64::max].map(|pick| values.iter().copied().reduce(pick).unwrap())
+}
+
+fn example() -> &'static str {
+    let (_, section) = gallery::find(PerformanceParameters::TAB).unwrap();
+    section.example.unwrap()
+}
+
+#[test]
+fn the_reading_of_a_distribution_agrees_with_its_chart() {
+    let (report, _) = run(&lab(example(), LATENCY, ""));
+    let (drawing, reading) = (
+        report.chart(SIZE).unwrap().drawing,
+        report.reading().unwrap(),
+    );
+    let marked = |name: &str| {
+        let label = drawing.split(name).nth(1).unwrap();
+        durations_ms(label.split('<').next().unwrap())[0]
+    };
+    let (p50, p99) = (marked(">p50: "), marked(">p99: "));
+    assert_states(&reading, &[p50, p99]);
+    // A request that waited for an election would take at least 150 ms.
+    assert!(p99 < 75.0, "{reading}");
+}
+
+#[test]
+fn the_sentences_about_a_sweep_agree_with_its_chart() {
+    for overrides in ["latency 9ms,2ms,30ms", "disk 100us,1ms,100ms"] {
+        let (report, summary) = run(&lab(
+            "servers 3\nuntil 1s\nlatency 200us\n",
+            LATENCY,
+            overrides,
+        ));
+        let [lowest, highest] = extremes(&plotted_medians(&report.chart(SIZE).unwrap()));
+        assert_states(&report.reading().unwrap(), &[lowest, highest]);
+        assert_states(&summary.headline, &[lowest]);
+    }
+}
+
+#[test]
+fn the_load_test_of_the_example_shows_a_knee_and_describes_its_chart() {
+    let (report, summary) = run(&lab(example(), PerformanceGoal::MaxLoad, ""));
+    let plotted = plotted_medians(&report.chart(SIZE).unwrap());
+    assert_states(&report.reading().unwrap(), &extremes(&plotted));
+    let PerformanceReport::Load(report) = report else {
+        panic!("not a load test");
+    };
+    assert!(
+        report
+            .levels
+            .iter()
+            .all(|level| level.latency_ms.p99().is_some())
+    );
+    let knee = report
+        .levels
+        .iter()
+        .position(|level| !level.is_sustained())
+        .unwrap();
+    assert_states(&summary.details, &[plotted[knee], plotted[0]]);
+    assert!(plotted[knee] > 3.0 * plotted[0] && plotted[knee - 1] <= 3.0 * plotted[0]);
+    // Beyond the knee, the latency rises much faster than the load.
+    let highest = plotted[plotted.len() - 1];
+    assert!(highest > 3.0 * plotted[knee - 1], "{plotted:?}");
 }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use raftworks_check::history::OperationStatus;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
+use raftworks_labs::experiment::outage::{trial_scenario, workload_start_us};
 use raftworks_labs::experiment::variant::ScenarioVariant;
 use raftworks_labs::experiment::{Experiment, Runner};
 use raftworks_labs::performance::benchmark::{Benchmark, BottleneckScope};
@@ -26,27 +27,23 @@ struct Observed {
     committed: bool,
     crashed: bool,
     requests: usize,
-    /// The total time from each run's first commit until its end. A run without a commit counts in
-    /// full, so that a cluster that serves nothing cannot pass.
-    serving_us: u64,
+    /// The total time for which the clients sent requests.
+    workload_us: u64,
     /// The latency of each successful request, in ascending order.
     latencies_us: Vec<u64>,
 }
 
-fn observe(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Observed {
+fn observe(scenario: &Scenario, seeds: Range<u64>) -> Observed {
     let mut seen = Observed::default();
     for seed in seeds {
-        let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
-        let mut first_commit = None;
+        let scenario = trial_scenario(scenario, seed);
+        let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         while let Some(event) = world.next_event_by(scenario.until) {
             let mut notes = event.notes.iter();
-            if notes.any(|(_, note)| matches!(note, Note::CommitAdvanced { .. })) {
-                first_commit.get_or_insert(event.time);
-            }
+            seen.committed |= notes.any(|(_, note)| matches!(note, Note::CommitAdvanced { .. }));
             seen.had_leader = seen.had_leader || world.leader().is_some();
         }
-        seen.committed |= first_commit.is_some();
-        seen.serving_us += scenario.until.0 - first_commit.map_or(0, |time| time.0);
+        seen.workload_us += scenario.until.0 - workload_start_us(&scenario);
         seen.crashed |= world.hosts().iter().any(|host| !host.is_up());
         for record in world.history().records() {
             seen.requests += 1;
@@ -138,9 +135,8 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
         let Some(rate) = report.max_sustained_rate() else {
             return Ok(format!("not sustained: {:?}", report.failure));
         };
-        // The length of the first election varies widely, and says nothing about the capacity.
         let seen = observe(&test.scenario_at(rate), 1_000..1_050);
-        let offered = rate as f64 * seen.serving_us as f64 / 1e6;
+        let offered = rate as f64 * seen.workload_us as f64 / 1e6;
         let served = seen.latencies_us.len() as f64;
         // The margin allows for sampling error, and for the requests in flight at the end.
         if served < 0.7 * offered - 3.0 * offered.sqrt() {

@@ -20,7 +20,9 @@ impl PrintableReport for LoadReport {
             }),
         );
         let reason = match self.saturation() {
-            Some(Saturation::Latency) => "above this, median latency more than triples",
+            Some(Saturation::Latency) => {
+                "above this, median latency is over three times that at the lowest rate"
+            }
             Some(Saturation::Throughput) => "above this, less than 90% of the requests succeed",
             None => "higher rates were not tested",
         };

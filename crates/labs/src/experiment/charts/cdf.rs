@@ -14,7 +14,7 @@ const MAX_POINTS_PER_CURVE: usize = 100;
 /// The quantiles at which a curve's label may be placed.
 const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
 /// The part of the right margin that a label may use, in CSS pixels.
-const LABEL_OVERHANG: f64 = 20.0;
+const LABEL_OVERHANG: f64 = 4.0;
 /// The chart width above which there is space for the legend, in CSS pixels.
 const LEGEND_MIN_WIDTH: f64 = 560.0;
 
@@ -205,11 +205,14 @@ impl<'a> CdfPlot<'a> {
 
     /// Marks the median and the 99th percentile, and connects them to the horizontal axis.
     fn draw_percentiles(&self, drawing: &mut Drawing, sample: &Sample) {
-        for (name, fraction) in [("p50", 0.5), ("p99", 0.99)] {
-            let value = sample.quantile(fraction);
-            if !value.is_finite() {
+        let percentiles = [
+            ("p50", 0.5, Some(sample.quantile(0.5))),
+            ("p99", 0.99, sample.p99()),
+        ];
+        for (name, fraction, value) in percentiles {
+            let Some(value) = value.filter(|value| value.is_finite()) else {
                 continue;
-            }
+            };
             let at = self.point(value, fraction);
             drawing.line("guide", at, self.point(value, 0.0));
             drawing.circle("dot is-yours", at, 5.5, None);

@@ -163,17 +163,19 @@ mod tests {
 
     #[test]
     fn a_sweep_chart_tolerates_infinite_values() {
-        let points = [("1ms", 100.0), ("5ms", f64::INFINITY), ("9ms", 130.0)];
-        let points = points.map(|(label, value)| SweepPoint {
-            label: label.to_owned(),
+        let points = [(1.0, 100.0), (5.0, f64::INFINITY), (9.0, 130.0)];
+        let points = points.map(|(x, value)| SweepPoint {
+            label: format!("{x}ms"),
+            x,
             value,
             interval: (value * 0.9, value * 1.1),
             p99: Some(value * 3.0),
         });
         assert_standalone(&sweep_chart(
-            &titles(),
+            titles().x,
+            &titles().y,
             &points,
-            AxisUnit::Milliseconds,
+            AxisUnit::Count,
             SIZE,
         ));
     }

@@ -43,9 +43,14 @@ impl AxisUnit {
             _ if value.is_nan() => describe::NO_VALUE.to_owned(),
             _ if value == 0.0 => "0".to_owned(),
             _ if value.is_infinite() => "\u{221e}".to_owned(),
-            AxisUnit::Milliseconds if value < 1_000.0 => {
+            // `duration` truncates, so round to the precision that it shows.
+            AxisUnit::Milliseconds if value < 1.0 => {
                 i18n::duration((value * 1_000.0).round() as u64)
             }
+            AxisUnit::Milliseconds if value < 10.0 => {
+                i18n::duration((value * 10.0).round() as u64 * 100)
+            }
+            AxisUnit::Milliseconds if value < 999.5 => i18n::duration(value.round() as u64 * 1_000),
             AxisUnit::Milliseconds => i18n::decimal(value / 1_000.0, 2) + " s",
             AxisUnit::Count if value < 100.0 => i18n::decimal(value, 1),
             AxisUnit::Count => i18n::decimal(value, 0),
@@ -58,7 +63,7 @@ impl AxisUnit {
 pub struct AxisScale {
     min: f64,
     max: f64,
-    is_logarithmic: bool,
+    pub(super) is_logarithmic: bool,
     pub(super) ticks: Vec<f64>,
     pub(super) unit: AxisUnit,
 }
@@ -195,6 +200,12 @@ mod tests {
         );
         assert!(ticks(&[7.0, 7.0]).contains("7.0 ms"));
         assert!(!ticks(&[]).is_empty());
+    }
+
+    #[test]
+    fn durations_are_rounded_and_not_truncated() {
+        let texts = [0.8996, 2.96, 17.9, 17.4, 999.7].map(|ms| AxisUnit::Milliseconds.format(ms));
+        assert_eq!(texts, ["900 µs", "3.0 ms", "18 ms", "17 ms", "1 s"]);
     }
 
     #[test]

@@ -10,27 +10,37 @@ use super::{
 };
 use crate::t;
 
+/// The width beyond which a label on the horizontal axis is truncated, in CSS pixels.
+const MAX_LABEL_WIDTH: f64 = 140.0;
+
 /// The result for one value of the parameter.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SweepPoint {
     /// The parameter's value.
     pub label: String,
+    /// The position on the horizontal axis, in any unit. Points must be in ascending order.
+    pub x: f64,
     /// The measured statistic: a median or a mean.
     pub value: f64,
     /// The 95% confidence interval of `value`.
     pub interval: (f64, f64),
-    /// The 99th percentile, for durations.
+    /// The 99th percentile, for durations of which there are enough.
     pub p99: Option<f64>,
 }
 
-/// Draws the points at equal distances, with a second line for the 99th percentile.
+/// Draws `quantity` for each point, with a second line for the 99th percentile.
 pub fn sweep_chart(
-    titles: &AxisTitles,
+    x_title: String,
+    quantity: &str,
     points: &[SweepPoint],
     unit: AxisUnit,
     size: ChartSize,
 ) -> Chart {
     let plot = SweepPlot::new(points, unit, size);
+    let titles = AxisTitles {
+        x: x_title,
+        y: plot.scale.title(quantity),
+    };
     let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
     for (index, point) in points
@@ -99,9 +109,15 @@ impl<'a> SweepPlot<'a> {
             let (low, high) = point.interval;
             [point.value, low, high, point.p99.unwrap_or(point.value)]
         });
+        let values: Vec<f64> = values.collect();
+        // On a linear scale, a few large values would flatten the others against the axis.
+        let mut scale = AxisScale::fitting(&values, unit);
+        if !scale.is_logarithmic {
+            scale = AxisScale::from_zero(&values, unit);
+        }
         SweepPlot {
             points,
-            scale: AxisScale::from_zero(&values.collect::<Vec<f64>>(), unit),
+            scale,
             left: 64.0,
             right: width - 36.0,
             top: TOP_MARGIN,
@@ -109,13 +125,24 @@ impl<'a> SweepPlot<'a> {
         }
     }
 
-    fn column_width(&self) -> f64 {
-        (self.right - self.left) / self.points.len().max(1) as f64
+    /// Returns the x coordinate of a point. Evenly spaced points are centred in equal columns.
+    fn x(&self, index: usize) -> f64 {
+        let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
+            return self.left;
+        };
+        let range = last.x - first.x;
+        let fraction = if range > 0.0 {
+            (self.points[index].x - first.x) / range
+        } else {
+            0.5
+        };
+        let padding = (self.right - self.left) / self.points.len() as f64 / 2.0;
+        self.left + padding + (self.right - self.left - 2.0 * padding) * fraction
     }
 
     fn point(&self, index: usize, value: f64) -> Point {
         Point {
-            x: self.left + self.column_width() * (index as f64 + 0.5),
+            x: self.x(index),
             y: self.bottom - (self.bottom - self.top) * self.scale.position(value),
         }
     }
@@ -143,20 +170,19 @@ impl<'a> SweepPlot<'a> {
                 label,
             );
         }
-        // Labels are skipped so that they do not overlap.
-        let widths = self
-            .points
-            .iter()
-            .map(|point| text_width(&point.label, TICK_FONT));
-        let max_width = widths.fold(0.0, f64::max).min(140.0);
-        let step = (max_width / self.column_width()).ceil().max(1.0) as usize;
-        for (index, point) in self.points.iter().enumerate().step_by(step) {
+        // A label that would touch the previous one is skipped.
+        let mut free_from = f64::NEG_INFINITY;
+        for (index, point) in self.points.iter().enumerate() {
+            let label = ellipsize(&point.label, TICK_FONT, MAX_LABEL_WIDTH);
+            let half_width = text_width(&label, TICK_FONT) / 2.0;
             let at = Point {
-                x: self.point(index, 0.0).x,
+                x: self.x(index),
                 y: self.bottom + 20.0,
             };
-            let label = ellipsize(&point.label, TICK_FONT, self.column_width() * step as f64);
-            drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
+            if at.x - half_width >= free_from {
+                free_from = at.x + half_width + TICK_FONT / 2.0;
+                drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
+            }
         }
     }
 }
