@@ -280,9 +280,14 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await there('[data-part=broken]')",
     ),
     view(
-        "two-rules",
+        "rules",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await press('[data-command=disable-another]'); await press('[data-part=rules] [data-rule=commit-majority]'); await there('[data-part=broken]')",
+        "await press('[data-nav=break-it]'); await there('[data-rule]'); raftworks.pause()",
+    ),
+    view(
+        "rule-enabled",
+        RUN,
+        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await press('[data-command=enable-rule]'); await there('[data-part=with-the-rule]'); raftworks.pause()",
     ),
     view(
         "labs",

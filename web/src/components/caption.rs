@@ -35,9 +35,12 @@ pub struct CaptionPaneProps {
     /// Content between the caption and its question.
     #[prop_or_default]
     pub after: Option<Html>,
-    /// Content at the bottom of the pane.
+    /// Content at the end of the text.
     #[prop_or_default]
     pub children: Html,
+    /// Buttons that stay in place while the text scrolls.
+    #[prop_or_default]
+    pub footer: Option<Html>,
 }
 
 /// The caption pane.
@@ -103,7 +106,9 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let is_sandbox =
         ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
     // Keyboard users must be able to scroll a long caption.
-    let tabindex = (is_sandbox || (is_self_paced && audience != Audience::Explorer)).then_some("0");
+    let can_scroll =
+        is_sandbox || props.footer.is_some() || (is_self_paced && audience != Audience::Explorer);
+    let tabindex = can_scroll.then_some("0");
     html! {
         <section class={classes!("narration", has_quiz.then_some("has-quiz"))} aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {
@@ -132,6 +137,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 { notices(player, notice.as_deref(), abort_reason.as_deref()) }
                 { props.children.clone() }
             </div>
+            { props.footer.clone() }
             if has_controls && props.replacement.is_none() {
                 <StepControls ui={ui.clone()} {is_self_paced} {is_chapter} />
             }

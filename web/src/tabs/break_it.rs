@@ -1,4 +1,4 @@
-//! The "Break it" tab: disables Raft rules to show the failures that they prevent.
+//! The "Break it" tab: disables one of Raft's rules to show the failure that it prevents.
 //!
 //! Each rule has a handwritten scenario that fails without it, which plays in the tab's own run.
 
@@ -11,12 +11,11 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::controls::rule_switches::rules;
-use raftworks_view::explain::counterexample::{
-    Counterexample, demonstration, fails, find_counterexample,
-};
+use raftworks_view::explain::counterexample::{Counterexample, failure_event, find_counterexample};
 use raftworks_view::markup::emphasis;
+use raftworks_view::scenarios::rule_examples::example;
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
-use raftworks_view::{describe, i18n, t};
+use raftworks_view::{describe, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -43,16 +42,7 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
     html! { <BreakIt ui={ui.clone()} {counterexample} /> }
 }
 
-/// A screen that the user has asked for, which lasts until another run is opened.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Screen {
-    /// The list of rules, although some are disabled.
-    List,
-    /// The rerun with this rule enabled again.
-    Enabled(Rule),
-}
-
-/// Shows the list of rules, or the consequences of those that are disabled.
+/// Shows the list of rules, or the consequences of the one that is disabled.
 #[component]
 fn BreakIt(props: &BreakItProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
@@ -60,62 +50,102 @@ fn BreakIt(props: &BreakItProps) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| (run.world().disabled_rules(), player.generation()),
+        |player, run, _| {
+            (
+                run.world().disabled_rules(),
+                introduction(run),
+                player.generation(),
+            )
+        },
     );
-    let (disabled, generation) = &*view;
-    let requested = use_state(|| None::<(Screen, u64)>);
-    let screen = requested
-        .filter(|(_, at)| at == generation)
-        .map(|request| request.0);
-    let show = {
-        let player = player.clone();
-        Callback::from(move |screen| requested.set(Some((screen, player.generation()))))
-    };
-    match screen {
-        Some(Screen::Enabled(rule)) => {
-            html! { <CaptionPane ui={ui.clone()} replacement={rule_enabled_caption(ui, rule)} /> }
-        }
-        None if !disabled.is_empty() => {
-            let key = i18n::join(disabled.iter().map(|rule| rule.name()), " ");
-            html! {
-                <DisabledRules
-                    {key}
-                    ui={ui.clone()}
-                    rules={disabled.clone()}
-                    counterexample={props.counterexample.clone()}
-                    {show}
-                />
-            }
-        }
-        _ => html! { <RuleList ..ui.clone() /> },
+    let (disabled, [title, description], generation) = &*view;
+    // The rule that the user has enabled again, and the generation of that rerun.
+    let rerun = use_state(|| None::<(Rule, u64)>);
+    if let Some((rule, _)) = rerun.filter(|(_, at)| at == generation) {
+        return rule_enabled_caption(ui, rule);
     }
+    if disabled.is_empty() {
+        return html! { <RuleList ..ui.clone() /> };
+    }
+    let enable = |rule: Rule| {
+        let (player, rerun) = (player.clone(), rerun.setter());
+        Callback::from(move |_: MouseEvent| {
+            if rerun_with_rule(&player, rule) {
+                rerun.set(Some((rule, player.generation())));
+            }
+        })
+    };
+    let replacement = match &props.counterexample {
+        Some(counterexample) => render_counterexample(player, counterexample),
+        None => html! {
+            <div class="sentence"><h1 class="headline">{ title }</h1><p class="more">{ description }</p></div>
+        },
+    };
+    let footer = html! {
+        <div class="button-row">
+            if let [rule] = disabled[..] {
+                <button type="button" class="pill" data-command="enable-rule" onclick={enable(rule)}>
+                    { t!("break-it-enable") }
+                </button>
+            }
+            { another_rule_button(player, "plain") }
+            { exit_buttons(ui) }
+        </div>
+    };
+    html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
+}
+
+/// Returns the headline and the details to show while a run plays.
+fn introduction(run: &Run) -> [String; 2] {
+    let count = run.world().disabled_rules().len();
+    if count > 1 {
+        // A link or a command can disable more rules. The example's own text may then be false.
+        return [
+            t!("break-it-several", count),
+            t!("break-it-several-more").to_owned(),
+        ];
+    }
+    let scenario = run.scenario();
+    [&scenario.title, &scenario.description].map(|text| emphasis::plain(text))
 }
 
 /// Renders the caption and buttons for the rerun with the rule enabled again.
 fn rule_enabled_caption(ui: &UiContext, rule: Rule) -> Html {
-    let player = ui.player.clone();
-    let show_all = Callback::from(move |_: MouseEvent| play_without(&player, &[]));
+    let replacement = html! {
+        <div class="sentence" data-part="with-the-rule">
+            <h1 class="headline">{ t!("break-it-holds") }</h1>
+            <p class="more">{ describe::rule_text(rule).sentence }{ " " }{ t!("break-it-holds-more") }</p>
+        </div>
+    };
+    let footer = html! {
+        <div class="button-row">
+            { another_rule_button(&ui.player, "pill") }
+            <button
+                type="button"
+                class="plain"
+                data-command="disable-again"
+                onclick={ui.run_on_click(UiCommand::DisableRule(rule))}
+            >
+                { t!("break-it-disable") }
+            </button>
+            { exit_buttons(ui) }
+        </div>
+    };
+    html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
+}
+
+/// Renders the button that returns to a healthy cluster and the list of rules.
+fn another_rule_button(player: &Player, class: &'static str) -> Html {
+    let player = player.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        player.open_new_cluster(DEFAULT_SERVERS);
+        player.set_speed(DEFAULT_SPEED);
+        player.set_playing(!platform::prefers_reduced_motion());
+    });
     html! {
-        <>
-            <div class="sentence" data-part="with-the-rule">
-                <h1 class="headline">{ t!("break-it-holds") }</h1>
-                <p class="more">{ describe::rule_text(rule).sentence }{ " " }{ t!("break-it-holds-more") }</p>
-            </div>
-            <div class="button-row">
-                <button type="button" class="pill" data-command="all-rules" onclick={show_all}>
-                    { t!("break-it-all-rules") }
-                </button>
-                <button
-                    type="button"
-                    class="plain"
-                    data-command="disable-again"
-                    onclick={ui.run_on_click(UiCommand::DisableRule(rule))}
-                >
-                    { t!("break-it-disable") }
-                </button>
-                { exit_buttons(ui) }
-            </div>
-        </>
+        <button type="button" {class} data-command="another-rule" {onclick}>
+            { t!("break-it-another-rule") }
+        </button>
     }
 }
 
@@ -151,38 +181,28 @@ fn rerun_with_rule(player: &Player, rule: Rule) -> bool {
     let off = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
     scenario.cluster.set(Setting::Rule(rule, true));
     scenario.steps.retain(|step| step.directive != off);
-    let (speed, holds) = (
-        scenario.until.0 as f64 / 1_000_000.0 / PLAYBACK_SECS,
-        !fails(&scenario),
-    );
+    let speed = scenario.until.0 as f64 / 1_000_000.0 / PLAYBACK_SECS;
+    let holds = failure_event(&run_to_end(&scenario)).is_none();
     player.open_in_current_tab(scenario);
     player.set_speed(speed);
     player.set_playing(!platform::prefers_reduced_motion());
     holds
 }
 
-/// Plays the known counterexample for disabling `rule`.
-pub(crate) fn disable_rule(player: &Player, rule: Rule) {
-    play_without(player, &[rule]);
-}
-
-/// Plays a known counterexample with exactly these rules disabled, or a healthy cluster if there
-/// are none.
-fn play_without(player: &Player, rules: &[Rule]) {
-    if let Some(scenario) = demonstration(rules) {
-        return play_counterexample(player, scenario);
-    }
-    player.open_new_cluster(DEFAULT_SERVERS);
-    player.set_speed(DEFAULT_SPEED);
-    player.set_playing(!platform::prefers_reduced_motion());
-}
-
-/// Plays a counterexample at a speed that reaches the violation in a few seconds.
-///
-/// If the user prefers reduced motion, seeks straight to the violation.
-fn play_counterexample(player: &Player, mut scenario: Scenario) {
+fn run_to_end(scenario: &Scenario) -> Run {
     let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
     run.seek_time(scenario.until);
+    run
+}
+
+/// Plays the counterexample for `rule`, at a speed that reaches the violation in a few seconds.
+///
+/// If the user prefers reduced motion, seeks straight to the violation.
+pub(crate) fn disable_rule(player: &Player, rule: Rule) {
+    let Ok(mut scenario) = Scenario::parse(example(rule)) else {
+        return;
+    };
+    let run = run_to_end(&scenario);
     let counterexample = find_counterexample(&run);
     let last = counterexample
         .as_ref()
@@ -192,11 +212,6 @@ fn play_counterexample(player: &Player, mut scenario: Scenario) {
         // End soon after the violation. The rest would only take up space on the timeline.
         scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
         scenario.expectations.clear();
-        if run.world().disabled_rules().len() > 1 {
-            // The run may fail in another way than the example that it is based on.
-            t!("break-it-disabled-rules").clone_into(&mut scenario.title);
-            scenario.description.clear();
-        }
     }
     player.open_in_current_tab(scenario);
     player.set_speed(time_us as f64 / 1_000_000.0 / PLAYBACK_SECS);
@@ -207,25 +222,17 @@ fn play_counterexample(player: &Player, mut scenario: Scenario) {
     }
 }
 
-/// Renders a row that disables `rule` in addition to those in `disabled`, or enables it again.
-fn rule_row(player: &Player, rule: Rule, disabled: &[Rule]) -> Html {
-    let is_disabled = disabled.contains(&rule);
-    let mut next = disabled.to_vec();
-    next.retain(|other| *other != rule);
-    next.extend((!is_disabled).then_some(rule));
+/// Renders a row that disables `rule`.
+fn rule_row(player: &Player, rule: Rule) -> Html {
     let player = player.clone();
-    let onclick = Callback::from(move |_: MouseEvent| play_without(&player, &next));
+    let onclick = Callback::from(move |_: MouseEvent| disable_rule(&player, rule));
     html! {
         <li key={rule.name()}>
-            <button
-                type="button"
-                class={is_disabled.then_some("is-disabled")}
-                data-rule={rule.name()}
-                {onclick}
-            >
-            <span>{ describe::rule_text(rule).sentence }</span>{ " " }
-            <b>{ if is_disabled { t!("break-it-enable-row") } else { t!("break-it-disable-row") } }</b>
-        </button></li>
+            <button type="button" data-rule={rule.name()} {onclick}>
+                <span>{ describe::rule_text(rule).sentence }</span>{ " " }
+                <b>{ t!("break-it-disable-row") }</b>
+            </button>
+        </li>
     }
 }
 
@@ -234,9 +241,8 @@ fn rule_row(player: &Player, rule: Rule, disabled: &[Rule]) -> Html {
 fn RuleList(ui: &UiContext) -> Html {
     let query = use_state_eq(String::new);
     let groups = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        (rules(run.world()), run.world().disabled_rules())
+        rules(run.world())
     });
-    let (groups, disabled) = &*groups;
     let oninput = {
         let query = query.setter();
         Callback::from(move |event: InputEvent| {
@@ -253,7 +259,7 @@ fn RuleList(ui: &UiContext) -> Html {
             .to_ascii_lowercase();
         haystack
             .contains(&needle)
-            .then(|| rule_row(&ui.player, rule, disabled))
+            .then(|| rule_row(&ui.player, rule))
     };
     let groups = groups.iter().filter_map(|(heading, group)| {
         let rows: Vec<Html> = group.iter().filter_map(|rule| row(rule.rule)).collect();
@@ -269,13 +275,8 @@ fn RuleList(ui: &UiContext) -> Html {
     let groups: Vec<Html> = groups.collect();
     let replacement = html! {
         <div class="sentence">
-            if disabled.is_empty() {
-                <h1 class="headline">{ t!("break-it-invitation") }</h1>
-                <p class="more">{ t!("break-it-what-happens") }</p>
-            } else {
-                <h1 class="headline">{ t!("break-it-add-invitation") }</h1>
-                <p class="more">{ t!("break-it-stay-disabled", count = disabled.len()) }</p>
-            }
+            <h1 class="headline">{ t!("break-it-invitation") }</h1>
+            <p class="more">{ t!("break-it-what-happens") }</p>
         </div>
     };
     html! {
@@ -299,105 +300,4 @@ fn RuleList(ui: &UiContext) -> Html {
             </section>
         </>
     }
-}
-
-/// Properties of [`DisabledRules`].
-#[derive(Properties, PartialEq)]
-struct DisabledRulesProps {
-    ui: UiContext,
-    rules: Vec<Rule>,
-    counterexample: Option<Rc<Counterexample>>,
-    /// Switches to another screen.
-    show: Callback<Screen>,
-}
-
-/// Shows the consequences of the disabled rules.
-#[component]
-fn DisabledRules(props: &DisabledRulesProps) -> Html {
-    let (ui, player, rules) = (&props.ui, &props.ui.player, &props.rules[..]);
-    let key = (player.clone(), rules.len());
-    // The step that the cluster view shows is marked, so this depends on the position.
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        key,
-        |(player, count), run, at| {
-            (
-                introduction(run, *count),
-                player.generation(),
-                (!at.playing).then(|| run.moment()),
-            )
-        },
-    );
-    let ([title, description], generation, _) = &*view;
-    let is_masked = use_memo(*generation, |_| {
-        rules.len() > 1 && !player.with(|run, _| fails(run.scenario()))
-    });
-    let description = if *is_masked {
-        t!("break-it-masked")
-    } else {
-        description
-    };
-    let disable_another = {
-        let player = player.clone();
-        props.show.reform(move |_: MouseEvent| {
-            player.pause();
-            Screen::List
-        })
-    };
-    let replacement = html! {
-        <>
-            if let Some(counterexample) = &props.counterexample {
-                { render_counterexample(player, counterexample) }
-            } else {
-                <div class="sentence"><h1 class="headline">{ title }</h1><p class="more">{ description }</p></div>
-            }
-            if rules.len() > 1 {
-                <h2 class="group">{ t!("break-it-disabled-rules") }</h2>
-                <ul class="list" data-part="disabled-rules">
-                    { for rules.iter().map(|rule| rule_row(player, *rule, rules)) }
-                </ul>
-            }
-            <div class="button-row">
-                if let [rule] = rules {
-                    { enable_button(player, *rule, &props.show) }
-                }
-                <button
-                    type="button"
-                    class="plain"
-                    data-command="disable-another"
-                    onclick={disable_another}
-                >
-                    { t!("break-it-disable-another") }
-                </button>
-                { exit_buttons(ui) }
-            </div>
-        </>
-    };
-    html! { <CaptionPane ui={ui.clone()} {replacement} /> }
-}
-
-/// Returns the headline and the details to show while a run with `count` disabled rules plays.
-fn introduction(run: &Run, count: usize) -> [String; 2] {
-    let scenario = run.scenario();
-    if count > 1 {
-        // The example's own text may no longer be true.
-        [
-            t!("break-it-several", count),
-            t!("break-it-several-more").to_owned(),
-        ]
-    } else {
-        [&scenario.title, &scenario.description].map(|text| emphasis::plain(text))
-    }
-}
-
-/// Renders the button that plays the same scenario with `rule` enabled.
-fn enable_button(player: &Player, rule: Rule, show: &Callback<Screen>) -> Html {
-    let (player, show) = (player.clone(), show.clone());
-    let onclick = Callback::from(move |_: MouseEvent| {
-        if rerun_with_rule(&player, rule) {
-            show.emit(Screen::Enabled(rule));
-        }
-    });
-    html! { <button type="button" class="pill" data-command="enable-rule" {onclick}>{ t!("break-it-enable") }</button> }
 }

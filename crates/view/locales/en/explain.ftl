@@ -484,17 +484,7 @@ break-it-holds = With the rule enabled, no failure occurs.
 break-it-holds-more = This is the same scenario, with the rule enforced.
 break-it-disable = Disable rule
 break-it-back-to-the-course = Back to the course
-break-it-all-rules = All rules
+break-it-another-rule = Try another rule
 break-it-disable-row = Disable
-break-it-enable-row = Enable
-break-it-disable-another = Disable another rule
-break-it-disabled-rules = Disabled rules
-break-it-add-invitation = Choose another rule to disable.
-break-it-stay-disabled =
-    { $count ->
-        [one] The crossed-out rule stays disabled.
-       *[other] The { $count } crossed-out rules stay disabled.
-    }
 break-it-several = Raft is running with { $count } of its rules disabled.
 break-it-several-more = If a failure occurs, the simulation stops and shows the steps that led to it.
-break-it-masked = No failure is detected in this scenario. That does not mean that Raft is correct without these rules.

@@ -559,15 +559,15 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-step]")?;
     let is_marked = "return +document.querySelector('li:first-child > [data-step][aria-current]')?.dataset.step + 1 === raftworks.state().event";
     browser.wait("the first step to be marked", is_marked)?;
-    // A second rule is disabled by clicking its text, and either one can be enabled again.
-    browser.click("[data-command=disable-another]")?;
-    browser.click("[data-rule=commit-majority] span")?;
-    wait_for_text(browser, ".modified", "2 rules")?;
+    // Another rule, chosen by clicking its text, replaces the first.
+    browser.click("[data-command=another-rule]")?;
+    browser.click("[data-rule=commit-own-term] span")?;
     expect_part("broken")?;
-    browser.click("[data-part=disabled-rules] [data-rule=commit-majority]")?;
-    wait_for_text(browser, "[data-part=broken]", "Two leaders")?;
+    let is_replaced = "const link = raftworks.link(); return link.includes('commit-own-term') && !link.includes('one-vote')";
+    browser.wait("only the second rule to be disabled", is_replaced)?;
     browser.click("[data-command=enable-rule]")?;
-    browser.click("[data-command=all-rules]")?;
+    expect_part("with-the-rule")?;
+    browser.click("[data-command=another-rule]")?;
     expect_part("rules")?;
     run_command(browser, "the election restriction")?;
     expect_part("where")?;

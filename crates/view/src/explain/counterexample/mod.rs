@@ -8,7 +8,6 @@
 
 mod assumptions;
 mod decisive;
-mod demonstration;
 mod failure;
 mod recorded;
 mod stall;
@@ -17,7 +16,6 @@ mod text;
 
 pub use assumptions::BrokenAssumption;
 use assumptions::broken_assumptions;
-pub use demonstration::{demonstration, fails};
 pub(crate) use failure::most_serious;
 pub use failure::worst_violation;
 use raftworks_check::{Violation, ViolationDetail};

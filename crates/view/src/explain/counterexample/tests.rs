@@ -232,10 +232,26 @@ fn marks_are_drawn_only_at_their_step_and_match_its_state() {
     }
 }
 
+/// Returns the example of one of `rules`, with all of them disabled. One disabled rule can mask the
+/// failure of another, so not every example still fails.
+fn failing_example(rules: &[Rule]) -> Scenario {
+    let mut examples = rules.iter().rev().map(|rule| {
+        let mut scenario = Scenario::parse(example(*rule)).unwrap();
+        for rule in rules {
+            scenario.cluster.set(Setting::Rule(*rule, false));
+        }
+        scenario
+    });
+    let fails = |scenario: &Scenario| {
+        failure_event(&run_of(&scenario.to_string(), scenario.until.0)).is_some()
+    };
+    examples.find(fails).unwrap_or_else(|| panic!("{rules:?}"))
+}
+
 #[test]
 fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
     for pair in Rule::all().windows(2) {
-        let scenario = Arc::new(demonstration(pair).unwrap());
+        let scenario = Arc::new(failing_example(pair));
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed).with_event_index();
         run.seek_time(scenario.until);
         assert_eq!(run.world().disabled_rules().len(), 2);
