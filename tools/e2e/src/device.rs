@@ -40,4 +40,11 @@ impl DeviceProfile {
         reduced_motion: false,
         touch: true,
     };
+
+    /// The smallest phone that the playground supports.
+    pub(crate) const SMALL_PHONE: DeviceProfile = DeviceProfile {
+        width: 360,
+        height: 740,
+        ..DeviceProfile::PHONE
+    };
 }

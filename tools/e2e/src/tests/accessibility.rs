@@ -9,7 +9,7 @@ use crate::driver::BrowserKind;
 use crate::server::TestServer;
 use crate::ui_states::{PageView, VIEWS};
 
-const fn all_views_test(
+pub(super) const fn all_views_test(
     name: &'static str,
     device: DeviceProfile,
     run: fn(&Browser<'_>, &TestServer) -> TestResult,
@@ -112,7 +112,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 /// Fails with a list of all findings, if there are any.
-fn check_no_findings(findings: &[String]) -> TestResult {
+pub(super) fn check_no_findings(findings: &[String]) -> TestResult {
     if findings.is_empty() {
         return Ok(());
     }
@@ -124,7 +124,7 @@ fn check_no_findings(findings: &[String]) -> TestResult {
     Err(findings.into())
 }
 
-fn texts(value: &Value) -> Vec<String> {
+pub(super) fn texts(value: &Value) -> Vec<String> {
     let texts = value.as_array().into_iter().flatten();
     texts
         .map(|text| text.as_str().unwrap_or_default().to_owned())
@@ -160,6 +160,7 @@ fn audit_views<'a>(
         let axe = include_str!("../scripts/axe.js");
         let results = [
             run_audit(include_str!("../scripts/judge.js"), &json!([]))?,
+            run_audit(super::visibility::SCRIPT, &json!([]))?,
             run_audit(axe, &json!([light]))?,
             run_audit(axe, &json!(["dark"]))?,
         ];

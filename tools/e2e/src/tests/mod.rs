@@ -26,6 +26,7 @@ mod recordings;
 mod sandbox;
 mod share;
 mod steps;
+mod visibility;
 
 use std::path::Path;
 use std::sync::Mutex;
@@ -85,6 +86,7 @@ pub(crate) const fn chromium_only(test: BrowserTest) -> BrowserTest {
 const TOPICS: &[&[BrowserTest]] = &[
     reachability::TESTS,
     accessibility::TESTS,
+    visibility::TESTS,
     sandbox::TESTS,
     steps::TESTS,
     build::TESTS,

@@ -1,0 +1,108 @@
+// Returns the texts and controls that a user cannot see, because they are covered, clipped or off
+// screen. Anything that scrolling brings into view counts as visible.
+
+// Elements that are meant to lie on top of others until the user dismisses them.
+const POPUPS = ".commands, .notice, .status-bar, .guard";
+const CONTROLS = "button, a[href], input, select, textarea, summary, [role=slider]";
+// Pixels by which a box may stick out, for rounding and for line boxes that exceed their glyphs.
+const TOLERANCE = 3;
+
+const ancestors = (element) => (element ? [element, ...ancestors(element.parentElement)] : []);
+const canScroll = (overflow) => overflow === "auto" || overflow === "scroll";
+
+function describe(element) {
+  const text = (element.getAttribute("aria-label") ?? element.textContent).trim().slice(0, 40);
+  return `${[element.localName, ...element.classList].join(".")} “${text}”`;
+}
+
+/** Returns whether an element is meant to be seen, and not only by screen readers. */
+function isShown(element) {
+  const isForScreenReaders = (box) => getComputedStyle(box).clipPath === "inset(50%)";
+  return element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && !ancestors(element).some(isForScreenReaders);
+}
+
+/** Returns the elements whose overflow can hide `element`, from the inside out. */
+function clippingAncestors(element) {
+  const found = [];
+  let position = "static";
+  for (const box of ancestors(element)) {
+    const style = getComputedStyle(box);
+    if (position === "fixed" || box === document.body) break;
+    // An absolutely positioned element escapes the boxes inside its containing block.
+    if (position === "absolute" && style.position === "static") continue;
+    position = style.position;
+    if (style.overflowX !== "visible" && style.display !== "inline") found.push(box);
+  }
+  return found;
+}
+
+/** Scrolls as a user could, to bring a box to the middle of each scroll container. */
+function reveal(measure, containers) {
+  for (const container of containers) {
+    const { overflowX, overflowY } = getComputedStyle(container);
+    const [box, frame] = [measure(), container.getBoundingClientRect()];
+    if (canScroll(overflowX)) container.scrollLeft += (box.left + box.right - frame.left - frame.right) / 2;
+    if (canScroll(overflowY)) container.scrollTop += (box.top + box.bottom - frame.top - frame.bottom) / 2;
+  }
+}
+
+function sticksOut(box, frame) {
+  return box.left < frame.left - TOLERANCE || box.right > frame.right + TOLERANCE || box.top < frame.top - TOLERANCE || box.bottom > frame.bottom + TOLERANCE;
+}
+
+/** Returns the element that hides `element` at a point, if any. A control must also get the click. */
+function coverAt(element, x, y, isControl) {
+  const isOpaque = (box) => !["rgba(0, 0, 0, 0)", "transparent"].includes(getComputedStyle(box).backgroundColor);
+  for (const above of document.elementsFromPoint(x, y)) {
+    if (above.contains(element) || element.contains(above) || above.closest(POPUPS)) return undefined;
+    if (isControl || isOpaque(above)) return above;
+  }
+  return undefined;
+}
+
+function findProblem(element, measure, isControl) {
+  const containers = clippingAncestors(isControl ? element.parentElement : element);
+  reveal(measure, containers);
+  const box = measure();
+  // A control can be taller than its scroll container. The lines of its text are checked separately.
+  if (isControl && containers.some((container) => canScroll(getComputedStyle(container).overflowY) && box.height > container.clientHeight)) return undefined;
+  const clipping = containers.find((container) => sticksOut(box, container.getBoundingClientRect()));
+  if (clipping) return `is clipped by ${describe(clipping)}`;
+  if (sticksOut(box, { left: 0, top: 0, right: innerWidth, bottom: innerHeight })) return "is off screen";
+  for (const fraction of [0.15, 0.5, 0.85]) {
+    const cover = coverAt(element, box.left + fraction * box.width, box.top + box.height / 2, isControl);
+    if (cover) return `is covered by ${describe(cover)}`;
+  }
+  return undefined;
+}
+
+const root = document.querySelector("dialog:modal") ?? document.body;
+const scrolled = [...root.querySelectorAll("*"), root].map((element) => [element, element.scrollLeft, element.scrollTop]);
+const problems = new Set();
+
+/** Checks each line of an element or a range of text. */
+function check(element, lines, isControl) {
+  for (let line = 0; line < lines.getClientRects().length; line++) {
+    const measure = () => lines.getClientRects()[line];
+    const problem = measure().width > 1 && findProblem(element, measure, isControl);
+    if (problem) return problems.add(`${describe(element)} ${problem}`);
+  }
+}
+
+for (const control of root.querySelectorAll(CONTROLS)) {
+  if (isShown(control) && !control.closest("svg")) check(control, control, true);
+}
+const texts = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
+for (let text = texts.nextNode(); text; text = texts.nextNode()) {
+  const element = text.parentElement;
+  if (!text.data.trim() || !isShown(element) || element.closest("textarea, option, .message")) continue;
+  // An ellipsis shortens a label on purpose, and shows that it has.
+  if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
+  const range = document.createRange();
+  range.selectNodeContents(text);
+  check(element, range, false);
+}
+for (const [element, left, top] of scrolled) {
+  if (element.scrollLeft !== left || element.scrollTop !== top) element.scrollTo(left, top);
+}
+return [...problems];

@@ -1,0 +1,156 @@
+//! Checks that no text or control is covered, clipped or off screen.
+//!
+//! The accessibility tests run the same check on every view, on a laptop, a tablet and a phone.
+
+use serde_json::json;
+
+use super::accessibility::{all_views_test, check_no_findings, texts};
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::server::TestServer;
+use crate::ui_states::VIEWS;
+
+/// Returns a description of each text and control that cannot be seen.
+pub(super) const SCRIPT: &str = include_str!("../scripts/visibility.js");
+
+const BREAK_IT: &str = "index.html#tab=break-it";
+
+/// With reduced motion, Break it goes straight to the failure.
+const fn without_motion(device: DeviceProfile) -> DeviceProfile {
+    DeviceProfile {
+        reduced_motion: true,
+        ..device
+    }
+}
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    all_views_test(
+        "every_view_is_visible_on_a_small_phone",
+        DeviceProfile::SMALL_PHONE,
+        every_view,
+    ),
+    all_views_test(
+        "every_rule_is_visible_on_a_small_phone",
+        without_motion(DeviceProfile::SMALL_PHONE),
+        every_rule,
+    ),
+    all_views_test(
+        "every_rule_is_visible_on_a_tablet",
+        without_motion(DeviceProfile::TABLET),
+        every_rule,
+    ),
+    all_views_test(
+        "every_rule_is_visible_on_a_laptop",
+        without_motion(DeviceProfile::DESKTOP),
+        every_rule,
+    ),
+    chromium_only(BrowserTest {
+        device: without_motion(DeviceProfile::SMALL_PHONE),
+        ..test(
+            "break_it_shows_one_step_at_a_time_on_a_phone",
+            BREAK_IT,
+            one_step_at_a_time,
+        )
+    }),
+    chromium_only(BrowserTest {
+        device: without_motion(DeviceProfile::TABLET),
+        ..test("hidden_text_and_controls_are_detected", BREAK_IT, detection)
+    }),
+];
+
+fn findings(browser: &Browser<'_>) -> TestResult<Vec<String>> {
+    browser.wait_for_render()?;
+    Ok(texts(&browser.run(SCRIPT)?))
+}
+
+fn every_view(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let mut all = Vec::new();
+    for view in VIEWS {
+        view.show(browser, server)?;
+        all.extend(
+            findings(browser)?
+                .iter()
+                .map(|finding| format!("{}: {finding}", view.name)),
+        );
+        // Discard console errors, because the crash screen's view causes a deliberate panic.
+        browser.take_console_errors()?;
+    }
+    check_no_findings(&all)
+}
+
+fn show_failure(browser: &Browser<'_>, rule: &str) -> TestResult {
+    browser.click(&format!("[data-rule={rule}]"))?;
+    let has_failed = "return !!document.querySelector('[data-part=broken]')";
+    browser
+        .wait(&format!("the failure without {rule}"), has_failed)
+        .map(drop)
+}
+
+fn every_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.click("[data-nav=break-it]")?;
+    let list = "const rows = [...document.querySelectorAll('[data-rule]')]; return rows.length > 0 && rows.map(row => row.dataset.rule)";
+    let mut all = Vec::new();
+    for rule in texts(&browser.wait("the rules", list)?) {
+        show_failure(browser, &rule)?;
+        all.extend(
+            findings(browser)?
+                .iter()
+                .map(|finding| format!("{rule}: {finding}")),
+        );
+        browser.click("[data-command=another-rule]")?;
+    }
+    check_no_findings(&all)
+}
+
+fn one_step_at_a_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let shows = |selector: &str| {
+        let script = format!(
+            "const open = document.querySelector('.open-step'); return open.checkVisibility() && open.textContent === document.querySelector('{selector} .step-text').textContent"
+        );
+        browser
+            .wait(&format!("the text of {selector}"), &script)
+            .map(drop)
+    };
+    show_failure(browser, "one-vote")?;
+    shows("li.decisive")?;
+    check_no_findings(&findings(browser)?)?;
+    let needs_scrolling = "const text = document.querySelector('.narration-text'); return text.scrollHeight > text.clientHeight + 1";
+    check_eq(
+        "the text needs scrolling",
+        browser.run(needs_scrolling)?,
+        json!(false),
+    )?;
+    for step in ["li:first-child", "li:last-child"] {
+        browser.click(&format!(".cause-steps {step} button"))?;
+        shows(step)?;
+    }
+    Ok(())
+}
+
+/// Breaks the layout in each of the three ways, and checks that the script notices.
+fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    show_failure(browser, "one-vote")?;
+    check_no_findings(&findings(browser)?)?;
+    for (style, problem) in [
+        // The picture and the text share a row of the grid.
+        (
+            ".narration { grid-row: stage / time !important }",
+            "is covered by svg.cluster",
+        ),
+        (
+            ".button-row { height: 10px; overflow: hidden }",
+            "is clipped by div.button-row",
+        ),
+        (".button-row { translate: 0 100vh }", "is off screen"),
+    ] {
+        browser.run(&format!(
+            "const sheet = new CSSStyleSheet(); sheet.replaceSync('{style}'); document.adoptedStyleSheets = [sheet]"
+        ))?;
+        let found = findings(browser)?;
+        check(
+            &format!("one of {found:?} {problem}"),
+            found.iter().any(|finding| finding.contains(problem)),
+        )?;
+    }
+    Ok(())
+}
