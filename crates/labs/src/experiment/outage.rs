@@ -91,7 +91,8 @@ pub fn workload_start_us(scenario: &Scenario) -> u64 {
 }
 
 /// Returns the time that the cluster needs to become ready while its clients are idle. A fault ends
-/// the warm-up early, because its effect must be measured.
+/// the warm-up early, because its effect must be measured. Faults at time zero are the initial
+/// conditions, such as a slow link, and count only if the cluster is not ready before the next one.
 ///
 /// Returns 0 if there are no clients. The same holds if the cluster never becomes ready, so that the
 /// requests are sent and count as failures.
@@ -105,10 +106,18 @@ fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
     }
     let idle = Arc::new(idle);
     let mut world = new_world(&idle, seed);
+    let mut first_fault_us = None;
     while has_next_event(&world, &idle) {
         world.step();
-        if is_ready(&world) || has_just_been_disturbed(&world) {
-            return world.now().0;
+        let now_us = world.now().0;
+        if is_ready(&world) {
+            return now_us;
+        }
+        if has_just_been_disturbed(&world) {
+            let first_us = *first_fault_us.get_or_insert(now_us);
+            if now_us > 0 {
+                return first_us;
+            }
         }
     }
     0
@@ -237,6 +246,21 @@ mod tests {
         // The isolated leader never follows its successor, but writes resume.
         let isolate = scenario("servers 3\nuntil 3s\nwhen leader after 1s isolate leader\n");
         assert!(matches!(outages(&isolate, 1)[..], [Some(..900_000)]));
+    }
+
+    #[test]
+    fn initial_conditions_do_not_end_the_warm_up() {
+        let start_us = |steps: &str| {
+            let text = format!("servers 3\nuntil 3s\nclient pause 20ms\n{steps}\n");
+            workload_start_us(&trial_scenario(&scenario(&text), 1))
+        };
+        // No server times out within 150 ms.
+        for steps in ["at 0s set 1 -> 2 latency 30ms", "at 0s crash 3"] {
+            assert!(start_us(steps) > 150_000, "{steps}");
+        }
+        assert_eq!(start_us("at 50ms crash 3"), 50_000);
+        // The clients must see an outage that lasts from the start until a repair.
+        assert_eq!(start_us("at 0s crash 1 2\nat 1s restart 1"), 0);
     }
 
     #[test]
