@@ -156,13 +156,13 @@ pub(super) fn sample_row(label: String, metric: Metric, sample: &Sample) -> Vec<
     } else {
         format!("{} to {}", cell(low), cell(high))
     };
-    let fractions = if metric.is_duration() {
-        [0.9, 0.99]
+    let tails = if metric.is_duration() {
+        [sample.quantile(0.9), sample.p99().unwrap_or(f64::NAN)]
     } else {
-        [0.0, 1.0]
+        [sample.quantile(0.0), sample.quantile(1.0)]
     };
     let mut row = vec![label, cell(sample.get(metric.statistic())), interval];
-    row.extend(fractions.map(|fraction| cell(sample.quantile(fraction))));
+    row.extend(tails.map(cell));
     row
 }
 

@@ -15,7 +15,7 @@ pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 /// interval and no difference is significant.
 pub const MIN_RUNS: usize = 10;
 
-/// The number of values below which charts and their readings omit the 99th percentile. With this
+/// The number of values below which charts, tables and sentences omit the 99th percentile. With this
 /// many, five values lie above it.
 pub const MIN_VALUES_FOR_P99: usize = 500;
 

@@ -204,9 +204,11 @@ impl Figure16Row {
         let format =
             |ms: Option<f64>| ms.map_or(String::new(), |ms| AxisUnit::Milliseconds.format(ms));
         let quantiles = FIGURE_16_QUANTILES.map(|fraction| {
-            let simulated = results
-                .is_complete
-                .then(|| results.times_ms.quantile(fraction));
+            let simulated = match fraction {
+                _ if !results.is_complete => None,
+                0.99.. => results.times_ms.p99(),
+                _ => Some(results.times_ms.quantile(fraction)),
+            };
             let published = results.case.published_ms(Statistic::Quantile(fraction));
             (format(simulated), format(published))
         });

@@ -4,6 +4,7 @@
 use raftworks_labs::experiment::statistics::Statistic;
 use raftworks_labs::failover::leader_crash::{Agreement, FailoverResults};
 use raftworks_labs::failover::reproduction::ReproductionReport;
+use raftworks_view::describe::NO_VALUE;
 use serde_json::Value;
 
 use crate::lab::experiment_output::{
@@ -64,10 +65,13 @@ impl PrintableReport for ReproductionReport {
 fn row(results: &FailoverResults, statistics: &[Statistic]) -> Vec<String> {
     let mut row = vec![results.case.name.clone()];
     row.extend(statistics.iter().map(|&statistic| {
-        let simulated = results.times_ms.get(statistic);
+        let simulated = match statistic {
+            Statistic::Quantile(0.99..) if results.times_ms.p99().is_none() => NO_VALUE.to_owned(),
+            _ => format!("{:.0}", results.times_ms.get(statistic)),
+        };
         match results.case.published_ms(statistic) {
-            Some(published) => format!("{simulated:.0} ({published:.0})"),
-            None => format!("{simulated:.0}"),
+            Some(published) => format!("{simulated} ({published:.0})"),
+            None => simulated,
         }
     }));
     row.push(agreement_name(results.agreement()).to_owned());
