@@ -12,13 +12,13 @@ use std::sync::Arc;
 use raftworks_labs::crdt;
 use raftworks_labs::crdt::view::{
     APP_ORDER, ComparisonCell, ComparisonRow, ComparisonView, CrdtComparison, ExampleApp,
-    comparison, cues, draw, view,
+    comparison, cues, draw, playback_speed, playback_start, view,
 };
 use raftworks_scenario::{Run, RunAction, Scenario};
 use raftworks_sim::{Action, Time};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::t;
-use raftworks_view::timeline::playback_rate::{PlaybackRate, application_speed};
+use raftworks_view::timeline::playback_rate::PlaybackRate;
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -77,8 +77,7 @@ fn start_application(player: &Player, app: ExampleApp, uses_my_cluster: bool) {
     let adapted = adapted.filter(|_| uses_my_cluster);
     if let Some(scenario) = adapted.map(Arc::new).or_else(|| app.scenario().ok()) {
         player.open_in_current_tab((*scenario).clone());
-        // Start shortly before the network partition.
-        player.seek_time(scenario.until.0 / 12);
+        player.seek_time(playback_start(&scenario).0);
         player.set_playing(!prefers_reduced_motion());
         if is_too_small {
             player.notify(raftworks_labs::t!("crdt-default-cluster").to_owned());
@@ -138,7 +137,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
     );
     let is_embed = ui.state.is_embed();
     let speed = player.with(|run, _| {
-        ExampleApp::from_scenario(run.scenario()).map(|_| application_speed(run.scenario()))
+        ExampleApp::from_scenario(run.scenario()).map(|_| playback_speed(run.scenario()))
     });
     use_effect_with((player.clone(), speed), move |(player, speed)| {
         if let Some(speed) = speed.filter(|_| !is_embed) {

@@ -11,12 +11,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use drawing::draw;
-use raftworks_scenario::Run;
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{ClientId, ServerId, Time};
 use raftworks_view::describe;
 use raftworks_view::describe::{capitalize, number_word};
 use raftworks_view::timeline::caption_pacing::reading_ms;
-use raftworks_view::timeline::playback_rate::APPLICATION_PLAYBACK_S;
 pub use verdicts::conflicts;
 
 pub use crate::crdt::comparison::{CrdtComparison, ExampleApp};
@@ -101,6 +100,8 @@ enum DemoStage {
     Partitioned,
     /// Both sides of the partition have sent requests, which is where the systems diverge.
     Diverged,
+    /// The partition has healed after the systems diverged.
+    Merging,
     Healed,
     After,
 }
@@ -108,6 +109,19 @@ enum DemoStage {
 /// Limits on the size of a run, because the UI is blocked while the comparison is computed.
 const MAX_EVENTS: u64 = 100_000;
 const MAX_REQUESTS: usize = 500;
+
+/// The wall-clock time in which a whole scenario would play, in seconds.
+const PLAYBACK_S: u64 = 14;
+
+/// Returns the time at which the lab opens a built-in scenario: shortly before its partition.
+pub fn playback_start(scenario: &Scenario) -> Time {
+    Time(scenario.until.0 / 4)
+}
+
+/// Returns the speed at which the lab plays a scenario, in simulated seconds per second.
+pub fn playback_speed(scenario: &Scenario) -> f64 {
+    (scenario.until.0 / PLAYBACK_S) as f64 / 1e6
+}
 
 /// Replays `run` on both systems. Returns `None` if its scenario has no application or it is too
 /// large to compute without freezing the UI.
@@ -230,7 +244,6 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
 }
 
 /// The caption of one stage of the demonstration.
-#[derive(PartialEq)]
 struct DemoCaption {
     headline: &'static str,
     explanation: String,
@@ -272,22 +285,17 @@ fn caption(comparison: &CrdtComparison, stage: DemoStage) -> DemoCaption {
             crdt.invariant_holds
         };
     let (headline, explanation) = match stage {
-        DemoStage::Before if is_standard_setup => {
-            return DemoCaption::new(
-                app.before,
-                t!(
-                    "crdt-before-partition",
-                    count = sides[0].len(),
-                    other_count = sides[1].len()
-                ),
-            );
+        DemoStage::Before | DemoStage::Partitioned if is_standard_setup => {
+            (app.before, t!("crdt-the-difference"))
         }
         DemoStage::Before => (t!("crdt-same-requests"), t!("crdt-the-difference")),
-        DemoStage::Diverged if matches_lesson => (app.during, t!("crdt-the-difference")),
+        DemoStage::Diverged | DemoStage::Merging if matches_lesson => {
+            (app.during, t!("crdt-the-difference"))
+        }
         DemoStage::Partitioned | DemoStage::Diverged => {
             (t!("crdt-partitioned"), t!("crdt-the-difference"))
         }
-        DemoStage::Healed => (t!("crdt-healed"), t!("crdt-the-difference")),
+        DemoStage::Merging | DemoStage::Healed => (t!("crdt-healed"), t!("crdt-the-difference")),
         DemoStage::After if !crdt.converged && crdt.conflicts.is_empty() => {
             (t!("crdt-not-converged"), t!("crdt-the-difference"))
         }
@@ -330,15 +338,12 @@ fn supports_lesson(comparison: &CrdtComparison) -> bool {
     holds_for_app && raft.invariant_holds && crdt.converged
 }
 
-/// Returns each caption's start time in microseconds, and the time needed to read its new text in
-/// milliseconds.
+/// Returns each caption's start time in microseconds, and the time needed to read its headline in
+/// milliseconds. Explanations need no time of their own: the first stays until the result is known,
+/// and the second stays after playback has stopped.
 pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
-    let partition = comparison.partition.iter().flat_map(|partition| {
-        let read_at = partition
-            .from
-            .after_us(simulated_us(comparison.until, PARTITION_CAPTION_S));
-        [Some(partition.from), Some(read_at), partition.until]
-    });
+    let partition = comparison.partition.iter();
+    let partition = partition.flat_map(|partition| [Some(partition.from), partition.until]);
     let response_times = comparison.histories[1]
         .requests
         .iter()
@@ -346,17 +351,12 @@ pub fn cues(comparison: &CrdtComparison) -> Vec<(u64, f64)> {
     let mut times: BTreeSet<Time> = partition.chain(response_times).flatten().collect();
     times.extend([Time(0), decided_at(comparison)]);
     let mut cues = Vec::new();
-    let mut before = DemoCaption::new("", String::new());
+    let mut previous = "";
     for time in times {
-        let current = caption(comparison, stage(comparison, time));
-        if current != before {
-            let new_text = if current.explanation == before.explanation {
-                ""
-            } else {
-                &current.explanation
-            };
-            cues.push((time.0, reading_ms(&[current.headline, new_text].join(" "))));
-            before = current;
+        let headline = caption(comparison, stage(comparison, time)).headline;
+        if headline != previous {
+            cues.push((time.0, reading_ms(headline)));
+            previous = headline;
         }
     }
     cues
@@ -388,16 +388,6 @@ fn app_index(app: ExampleApp) -> usize {
         .unwrap_or(0)
 }
 
-/// Minimum real time for which the caption about the partition is shown.
-const PARTITION_CAPTION_S: u64 = 2;
-/// Real time for which the last caption is shown before playback stops.
-const FINAL_CAPTION_S: u64 = 4;
-
-/// Converts `seconds` of playback into simulated microseconds, for a scenario that ends at `until`.
-fn simulated_us(until: Time, seconds: u64) -> u64 {
-    until.0 * seconds / APPLICATION_PLAYBACK_S
-}
-
 /// Returns the earliest time at which the final result is known.
 fn decided_at(comparison: &CrdtComparison) -> Time {
     let [raft, crdt] = &comparison.histories;
@@ -414,8 +404,9 @@ fn decided_at(comparison: &CrdtComparison) -> Time {
     )
 }
 
+/// Returns the time at which playback stops, shortly after the result is known.
 fn playback_end(comparison: &CrdtComparison) -> Time {
-    decided_at(comparison).after_us(simulated_us(comparison.until, FINAL_CAPTION_S))
+    decided_at(comparison).after_us(comparison.until.0 / 8)
 }
 
 fn is_partitioned_at(partition: Option<&PartitionPeriod>, now: Time) -> bool {
@@ -436,17 +427,14 @@ fn stage(comparison: &CrdtComparison, now: Time) -> DemoStage {
     }
     let counts = comparison.counts_at(now);
     let all_sides_accepted = counts.iter().all(|(_, [_, crdt])| crdt.accepted > 0);
-    let is_caption_read = comparison.partition.as_ref().is_none_or(|partition| {
-        now >= partition
-            .from
-            .after_us(simulated_us(comparison.until, PARTITION_CAPTION_S))
-    });
-    if all_sides_accepted && is_caption_read {
-        DemoStage::Diverged
-    } else if is_partitioned_at(comparison.partition.as_ref(), now) {
-        DemoStage::Partitioned
-    } else {
-        DemoStage::Healed
+    match (
+        is_partitioned_at(comparison.partition.as_ref(), now),
+        all_sides_accepted,
+    ) {
+        (true, false) => DemoStage::Partitioned,
+        (true, true) => DemoStage::Diverged,
+        (false, true) => DemoStage::Merging,
+        (false, false) => DemoStage::Healed,
     }
 }
 

@@ -20,9 +20,9 @@ fn cells(row: &ComparisonRow) -> [&str; 2] {
 #[test]
 fn bank_demo_narrates_each_stage() {
     let comparison = run_builtin(ExampleApp::Bank);
-    assert_eq!(cues(&comparison).len(), 4);
+    assert_eq!(cues(&comparison).len(), 3);
     let before = at(&comparison, 1_000);
-    assert!(before.headline.starts_with("The balance is 100") && !before.is_partitioned);
+    assert!(before.headline.starts_with("Two people each") && !before.is_partitioned);
     assert_eq!(
         cells(&before.rows[2]),
         ["100\u{a0}€"; 2],
@@ -31,7 +31,7 @@ fn bank_demo_narrates_each_stage() {
     let partitioned = at(&comparison, 2_300);
     assert_eq!(
         (partitioned.headline, partitioned.is_partitioned),
-        ("The network is partitioned.", true)
+        (before.headline, true)
     );
     assert_eq!(cells(&partitioned.rows[2])[0], "100\u{a0}€");
     let end = view(&comparison, partitioned.skip_to.unwrap());
@@ -62,6 +62,42 @@ fn bank_demo_narrates_each_stage() {
             && after.rows[2].cells[1].is_violation
             && !after.rows[2].cells[0].is_violation
     );
+}
+
+/// Models the player, which stays at a cue until both its reading time and its events have passed.
+#[test]
+fn each_application_shows_its_result_within_ten_seconds() {
+    let slow_cluster = crate::run_of("servers 3\nelection-timeout 1s..2s\n", 0);
+    for app in APP_ORDER {
+        let adapted = Arc::new(app.adapt_to(slow_cluster.world()).unwrap());
+        for scenario in [app.scenario().unwrap(), adapted] {
+            let (start, speed) = (playback_start(&scenario), playback_speed(&scenario));
+            let comparison = compare(app, Run::new(Arc::clone(&scenario), scenario.seed));
+            let wall_s =
+                |from_us: u64, to_us: u64| (to_us - from_us.max(start.0)) as f64 / 1e6 / speed;
+            let partition_s = wall_s(0, comparison.partition.as_ref().unwrap().from.0);
+            assert!(
+                (0.5..2.0).contains(&partition_s),
+                "{app:?}: {partition_s} s"
+            );
+
+            let cues = cues(&comparison);
+            let headlines: Vec<&str> = cues
+                .iter()
+                .map(|cue| view(&comparison, Time(cue.0)).headline)
+                .collect();
+            let texts = labels::app_texts(app);
+            assert_eq!(
+                (headlines[1], headlines.last()),
+                (texts.during, Some(&texts.after))
+            );
+            let shown_s = cues
+                .windows(2)
+                .map(|pair| wall_s(pair[0].0, pair[1].0).max(pair[0].1 / 1e3));
+            let result_s: f64 = shown_s.sum();
+            assert!(result_s < 10.0, "{app:?}: {result_s} s, {headlines:?}");
+        }
+    }
 }
 
 #[test]
