@@ -9,7 +9,7 @@ use raftworks_labs::LabParameters;
 use raftworks_labs::security::labels;
 use raftworks_labs::security::view::{
     AttackCase, AttackOutcome, AttackResult, Attacker, FEATURED_THREATS, THREATS, Threat,
-    captioned_scenario, run_attack, view,
+    captioned_scenario, first_visible_attack, run_attack, view,
 };
 use raftworks_sim::{PROTECTIONS, Protection};
 use raftworks_view::app::commands::UiCommand;
@@ -78,11 +78,15 @@ impl AttackRunner {
     }
 }
 
-/// Plays an attack on the replay page.
+/// Opens an attack on the replay page, with the attacker's first message in view if there is one.
 fn play_attack(ui: &UiContext, case: AttackCase, result: &AttackResult) {
     if let Some(scenario) = captioned_scenario(case, result) {
+        let attack_time = first_visible_attack(&scenario);
         open_replay(ui, scenario);
-        ui.player.first_step();
+        match attack_time {
+            Some(time) => ui.player.seek_time(time.0),
+            None => ui.player.first_step(),
+        }
     }
 }
 

@@ -2,8 +2,10 @@
 //! text explains why an attack succeeds or fails at a given level of message protection, such as
 //! authenticated messages.
 
-use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
-use raftworks_sim::{PROTECTIONS, Protection};
+use std::sync::Arc;
+
+use raftworks_scenario::{Directive, Scenario, ScenarioStep, ScenarioWorld, Schedule};
+use raftworks_sim::{PROTECTIONS, Protection, Time};
 
 use crate::security::labels;
 pub use crate::security::{
@@ -51,7 +53,7 @@ pub const FEATURED_THREATS: [Threat; 12] = [
 /// Description of one attack at one protection level.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ThreatView {
-    /// The title of the attack.
+    /// The attack and its outcome, in one sentence each.
     pub headline: String,
     /// A description of the attack.
     pub description: String,
@@ -84,7 +86,7 @@ pub fn view(
         (case, t!("security-limit"))
     });
     Some(ThreatView {
-        headline: format!("{}.", scenario.title),
+        headline: headline(threat, result.outcome),
         description: scenario.description.clone(),
         reason: outcome_reason(threat, protection, result),
         mitigation: stronger.or(defended),
@@ -96,14 +98,12 @@ pub fn view(
 pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Scenario> {
     let AttackCase { threat, protection } = case;
     let mut scenario = (*threat.scenario(protection).ok()?).clone();
-    let summary = match result.outcome {
-        AttackOutcome::Broken | AttackOutcome::Caught | AttackOutcome::NotApplicable(_) => {
-            return Some(scenario);
-        }
-        AttackOutcome::NoLeader => t!("security-unavailable"),
-        AttackOutcome::Read => t!("security-was-read"),
-        AttackOutcome::Stopped | AttackOutcome::Harmless => t!("security-fails"),
-    };
+    if let AttackOutcome::Broken | AttackOutcome::Caught | AttackOutcome::NotApplicable(_) =
+        result.outcome
+    {
+        return Some(scenario);
+    }
+    let summary = outcome_summary(result.outcome);
     let reason = outcome_reason(threat, protection, result);
     // Add 1 µs so that this caption comes after the one that describes the attack.
     let caption_time = result.evident_at.map(|time| time.after_us(1));
@@ -120,6 +120,32 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
         },
     });
     Some(scenario)
+}
+
+/// Returns a time at which the first caption is shown and one of the attacker's messages is halfway
+/// to its receiver, or being held. The attacker has no place in the cluster view, so only these
+/// messages show it. Returns `None` if there is no such time, as for an attacker who cuts links.
+pub fn first_visible_attack(scenario: &Scenario) -> Option<Time> {
+    let mut world = ScenarioWorld::new(Arc::new(scenario.clone()), scenario.seed);
+    let mut first_caption = None;
+    while world.next_event_by(scenario.until).is_some() {
+        let Some(caption) = world.caption() else {
+            continue;
+        };
+        if *first_caption.get_or_insert(caption.number) != caption.number {
+            return None;
+        }
+        for message in world.in_flight_messages() {
+            if message.held_at.is_some() {
+                return Some(world.now());
+            }
+            if message.tampering.is_some() {
+                let halfway = Time(message.sent_at.0.midpoint(message.ends_at.0));
+                return Some(halfway.max(world.now()));
+            }
+        }
+    }
+    None
 }
 
 /// Explains why an attack says nothing about a cluster.
@@ -144,6 +170,26 @@ pub fn describe_claim(claim: &SignedClaim) -> String {
             command: Some(command),
         } => t!("security-entry-is", term, index, command),
         SignedClaim::Entry { term, index, .. } => t!("security-no-command", term, index),
+    }
+}
+
+fn headline(threat: Threat, outcome: AttackOutcome) -> String {
+    // The names of attacks are verb phrases, such as "Replays a heartbeat".
+    let attack = labels::threat_name(threat).to_lowercase();
+    let outcome = outcome_summary(outcome);
+    match threat.attacker() {
+        Attacker::Network => t!("security-attacker-acts", attack, outcome),
+        Attacker::Insider => t!("security-server-acts", attack, outcome),
+    }
+}
+
+fn outcome_summary(outcome: AttackOutcome) -> &'static str {
+    match outcome {
+        AttackOutcome::Broken | AttackOutcome::Caught => t!("security-violated"),
+        AttackOutcome::NoLeader => t!("security-unavailable"),
+        AttackOutcome::Read => t!("security-was-read"),
+        AttackOutcome::Stopped | AttackOutcome::Harmless => t!("security-fails"),
+        AttackOutcome::NotApplicable(_) => t!("security-no-result"),
     }
 }
 
@@ -208,7 +254,10 @@ mod tests {
         };
         let results = PROTECTIONS.map(of);
         let mac = view(Threat::ReplayHeartbeat, Protection::Mac, &results).unwrap();
-        assert_eq!(mac.headline, "A replayed heartbeat.");
+        assert_eq!(
+            mac.headline,
+            "An attacker replays a heartbeat. The cluster is unavailable."
+        );
         assert_eq!(mac.reason, t!("security-genuine"));
         let with_anti_replay = AttackCase {
             threat: Threat::ReplayHeartbeat,

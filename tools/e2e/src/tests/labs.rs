@@ -460,7 +460,10 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "security", "security")?;
-    wait_for_caption(browser, "A replayed heartbeat.")?;
+    wait_for_caption(
+        browser,
+        "An attacker replays a heartbeat. The cluster is unavailable.",
+    )?;
     let outcome = |expected: &str| {
         let chosen = format!(
             "return document.querySelector('.attacks [aria-pressed=true]')?.dataset.outcome === '{expected}'"
