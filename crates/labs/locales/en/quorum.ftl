@@ -91,6 +91,7 @@ quorum-even-no-gain = no gain from an even number of voters
 quorum-during-joint = during joint consensus
 quorum-better-without = Removing { $server } keeps the same fault tolerance and raises availability from { $before }% to { $after }%.
 quorum-better-with = With { $server }, the cluster { $may_fail }, and availability rises from { $before }% to { $after }%.
+quorum-under-a-second = under 1 s
 quorum-in-seconds = { $value } s
 quorum-in-minutes = { $value } min
 quorum-in-hours = { $value } h

@@ -42,8 +42,32 @@ pub fn cdf_titles(metric: Metric, scale: &AxisScale) -> AxisTitles {
     }
 }
 
+/// Formats a configured duration without rounding it.
+pub(crate) fn exact_duration(us: u64) -> String {
+    if us < 1_000_000 {
+        decimal(us as f64 / 1e3, 3) + " ms"
+    } else {
+        decimal(us as f64 / 1e6, 6) + " s"
+    }
+}
+
+/// Formats a configured range of durations without rounding it.
+pub(crate) fn exact_range(min_us: u64, max_us: u64) -> String {
+    if min_us == max_us {
+        return exact_duration(min_us);
+    }
+    t!(
+        "elections-from-to",
+        duration = exact_duration(min_us),
+        other_duration = exact_duration(max_us)
+    )
+}
+
 /// Formats a duration in seconds, minutes, hours or days, using the largest unit that fits.
 pub fn format_duration(seconds: f64) -> String {
+    if seconds > 0.0 && seconds < 1.0 {
+        return t!("quorum-under-a-second").to_owned();
+    }
     let units = [1.0, 60.0, 3_600.0, 86_400.0];
     let index = units.iter().rposition(|unit| seconds >= *unit);
     let index = index.unwrap_or(0);

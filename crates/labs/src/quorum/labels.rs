@@ -6,6 +6,18 @@ use raftworks_view::describe::{capitalize, number_word, servers};
 
 use crate::t;
 
+/// Says how many servers are down, or returns `None` if all are running.
+pub fn servers_down(count: usize) -> Option<String> {
+    match count {
+        0 => None,
+        1 => Some(t!("quorum-one-down").to_owned()),
+        _ => Some(capitalize(&t!(
+            "quorum-many-down",
+            off = number_word(count)
+        ))),
+    }
+}
+
 /// Describes the fault tolerance of a cluster in which `down` of the `voters` have failed and
 /// `remaining` more failures are tolerated. If no more are, it names the `critical` servers.
 pub fn fault_tolerance(
@@ -14,12 +26,7 @@ pub fn fault_tolerance(
     remaining: usize,
     critical: &[ServerId],
 ) -> String {
-    let down_text = match down {
-        0 => String::new(),
-        1 => t!("quorum-one-down").to_owned(),
-        _ => capitalize(&t!("quorum-many-down", off = number_word(down))),
-    };
-    let tolerance_text = match (remaining, down) {
+    match (remaining, down) {
         (1, 0) => t!("quorum-tolerates-one", voters = number_word(voters)),
         (1.., 0) => t!(
             "quorum-tolerates-many",
@@ -32,6 +39,5 @@ pub fn fault_tolerance(
         _ if critical.len() == voters - down => t!("quorum-each-is-needed").to_owned(),
         _ if critical.len() == 1 => t!("quorum-is-needed", servers = servers(critical)),
         _ => t!("quorum-are-needed", servers = servers(critical)),
-    };
-    [down_text, tolerance_text].join(" ").trim().to_owned()
+    }
 }

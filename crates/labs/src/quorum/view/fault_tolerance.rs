@@ -105,8 +105,15 @@ pub(super) fn view(
     match assessment {
         Ok(tolerance) => {
             let (down, all) = (down_voters.len(), down_voters.len() + running_voters.len());
-            view.headline =
-                labels::fault_tolerance(all, down, tolerance.remaining, &tolerance.critical);
+            // The count includes servers that do not vote, because they are drawn as down too.
+            let mut sentences = Vec::from_iter(labels::servers_down(view.overlay.down.len()));
+            sentences.push(labels::fault_tolerance(
+                all,
+                down,
+                tolerance.remaining,
+                &tolerance.critical,
+            ));
+            view.headline = sentences.join(" ");
             let needed = |&id| (id, t!("quorum-critical").to_owned());
             view.overlay
                 .labels

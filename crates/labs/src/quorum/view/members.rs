@@ -71,10 +71,9 @@ pub(super) fn view(
             t!("quorum-tap-members").clone_into(&mut view.explanation);
         }
         Ok(steps) => {
-            let asked = steps.iter().filter(|step| step.change.is_some()).count();
-            view.headline = match asked {
-                0 | 1 => t!("quorum-one-step").to_owned(),
-                _ => t!("quorum-steps", count = number_word(asked)),
+            view.headline = match steps.len() {
+                1 => t!("quorum-one-step").to_owned(),
+                count => t!("quorum-steps", count = number_word(count)),
             };
             let lowest =
                 |step: &MembershipStep| step.fault_tolerance.min(step.fault_tolerance_before);
