@@ -231,14 +231,9 @@ impl BenchmarkReport {
     }
 
     /// Returns the label of each variant.
-    fn names(&self) -> impl Iterator<Item = &str> {
-        self.benchmark
-            .variants
-            .iter()
-            .map(|variant| match &*variant.name {
-                "" => t!("performance-baseline"),
-                name => name,
-            })
+    fn names(&self) -> impl Iterator<Item = String> {
+        let variants = self.benchmark.variants.iter();
+        variants.map(|variant| labels::settings(&variant.name))
     }
 
     /// Draws the CDFs, and for a single variant also where its time goes.
@@ -278,7 +273,7 @@ impl BenchmarkReport {
     }
 
     fn describe_best(&self, best: usize, runner_up: Option<usize>) -> String {
-        let name = |index: usize| &self.benchmark.variants[index].name;
+        let name = |index: usize| labels::settings(&self.benchmark.variants[index].name);
         let text = t!(
             "performance-best-of",
             name = name(best),
@@ -344,7 +339,7 @@ impl ExperimentReport for BenchmarkReport {
         let (unit, statistic) = (AxisUnit::of(*metric), metric.statistic());
         let (quantity, _) = experiment::labels::metric_labels(*metric);
         let point = |(position, (label, sample)): (usize, (&String, &Sample))| SweepPoint {
-            label: label.clone(),
+            label: labels::setting_value(label),
             x: position as f64,
             value: sample.get(statistic),
             interval: sample.confidence_interval(statistic),
@@ -352,14 +347,15 @@ impl ExperimentReport for BenchmarkReport {
         };
         let values = parameter.values.iter();
         let points: Vec<SweepPoint> = values.zip(&self.samples).enumerate().map(point).collect();
-        Some(sweep_chart(parameter.name(), quantity, &points, unit, size))
+        let title = parameter.name().replace('-', " ");
+        Some(sweep_chart(title, quantity, &points, unit, size))
     }
 
     fn reading(&self) -> Option<String> {
         let metric = self.benchmark.metric;
         match &self.samples[..] {
             [only] => reading::distribution(metric, only),
-            all => reading::extremes(metric, self.names().map(str::to_owned).zip(all)),
+            all => reading::extremes(metric, self.names().zip(all)),
         }
     }
 
@@ -374,13 +370,19 @@ impl ExperimentReport for BenchmarkReport {
 }
 
 /// Draws the CDF of each sample. A single sample has its percentiles marked instead of a label.
-fn distribution_chart<'a>(
+fn distribution_chart(
     metric: Metric,
-    names: impl IntoIterator<Item = &'a str>,
+    names: impl IntoIterator<Item = String>,
     samples: &[Sample],
     size: ChartSize,
 ) -> Chart {
-    let label = |name: &str| if samples.len() == 1 { "" } else { name }.to_owned();
+    let label = |name| {
+        if samples.len() == 1 {
+            String::new()
+        } else {
+            name
+        }
+    };
     let curves = names.into_iter().zip(samples);
     let curves: Vec<CdfCurve<'_>> = curves
         .map(|(name, sample)| CdfCurve::new(label(name), sample))

@@ -1,9 +1,11 @@
 //! Sentences that summarize a benchmark: the measured value and the cluster's bottleneck.
 
+use raftworks_scenario::parse_time;
 use raftworks_view::i18n::decimal;
 
 use crate::experiment::LabSummary;
 use crate::experiment::critical_path::{Bottleneck, DelaySource};
+use crate::experiment::labels::exact_range;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
 use crate::t;
@@ -24,6 +26,45 @@ pub fn headline(metric: Metric, value: &str) -> String {
         Metric::Throughput => t!("performance-headline-throughput", value),
         Metric::Elections => t!("performance-headline-elections", value),
         Metric::Messages => t!("performance-headline-messages", value),
+    }
+}
+
+/// Names the overrides of a variant in prose, such as "3 servers" for `servers 3`. A line that has
+/// no such name is quoted as the user typed it.
+pub(super) fn settings(overrides: &str) -> String {
+    let lines = overrides.split(';').map(str::trim);
+    let names: Vec<String> = lines.filter(|line| !line.is_empty()).map(setting).collect();
+    if names.is_empty() {
+        return t!("performance-baseline").to_owned();
+    }
+    names.join(", ")
+}
+
+fn setting(line: &str) -> String {
+    let words: Vec<&str> = line.split_whitespace().collect();
+    let (keyword, value) = match words[..] {
+        // A log-normal distribution is not the range between its two times.
+        [keyword, value] if !value.contains('~') => (keyword, setting_value(value)),
+        _ => return t!("performance-setting-other", line),
+    };
+    match keyword {
+        "disk" => t!("performance-setting-disk", value),
+        "latency" => t!("performance-setting-latency", value),
+        "loss" => t!("performance-setting-loss", value),
+        "servers" if value == "1" => t!("performance-setting-one-server").to_owned(),
+        "servers" => t!("performance-setting-servers", value),
+        "election-timeout" => t!("performance-setting-timeout", value),
+        "heartbeat" => t!("performance-setting-heartbeat", value),
+        _ => t!("performance-setting-other", line),
+    }
+}
+
+/// Spells out a time or a range of times. Any other value stays as it is.
+pub(super) fn setting_value(text: &str) -> String {
+    let (min, max) = text.split_once("..").unwrap_or((text, text));
+    match (parse_time(min), parse_time(max)) {
+        (Some(min), Some(max)) => exact_range(min.0, max.0),
+        _ => text.to_owned(),
     }
 }
 

@@ -79,7 +79,10 @@ fn overrides_are_compared_with_the_baseline() {
 fn setting_that_never_elects_is_not_the_best() {
     let goal = PerformanceGoal::Metric(Metric::Messages);
     let (report, summary) = run(&lab(CLUSTER, goal, "loss 0%,100%"));
-    assert!(summary.details.contains("for loss 0%"), "{summary:?}");
+    assert!(
+        summary.details.contains("for 0% message loss"),
+        "{summary:?}"
+    );
     assert!(summary.details.contains("One setting is excluded"));
     assert!(report.chart(SIZE).is_some());
     let (_, summary) = run(&lab(CLUSTER, goal, "loss 99%,100%"));
@@ -120,7 +123,9 @@ fn a_list_is_swept() {
     let lab = lab(CLUSTER, LATENCY, "latency 30ms,2ms,9ms");
     let (report, summary) = run(&lab);
     assert!(
-        summary.details.contains("latency 2ms, the best of 3"),
+        summary
+            .details
+            .contains("for 2 ms network latency, the best of 3"),
         "{summary:?}"
     );
     assert_eq!(
@@ -134,9 +139,28 @@ fn a_list_is_swept() {
     );
     assert!(report.chart(SIZE).unwrap().name.ends_with("by latency"));
     let reading = report.reading().unwrap();
-    assert!(reading.contains("(latency 2ms) to"), "{reading}");
-    assert!(reading.ends_with("(latency 30ms)."), "{reading}");
+    assert!(reading.contains("(2 ms network latency) to"), "{reading}");
+    assert!(reading.ends_with("(30 ms network latency)."), "{reading}");
     assert!(lab.command().ends_with("--sweep 'latency 30ms,2ms,9ms'"));
+}
+
+#[test]
+fn settings_are_named_in_prose() {
+    for (overrides, name) in [
+        ("servers 3", "3 servers"),
+        (
+            "election-timeout 100ms..1500ms",
+            "100 ms to 1.5 s election timeouts",
+        ),
+        (
+            "disk 250us; loss 1%",
+            "0.25 ms disk latency, 1% message loss",
+        ),
+        ("disk 4ms~20ms", "“disk 4ms~20ms”"),
+        ("option pre-vote on", "“option pre-vote on”"),
+    ] {
+        assert_eq!(labels::settings(overrides), name);
+    }
 }
 
 #[test]

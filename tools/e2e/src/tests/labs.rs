@@ -264,13 +264,13 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(&format!("const field = document.querySelector('#overrides'); field.value = '{settings}'; field.dispatchEvent(new Event('change', {{ bubbles: true }}))"))
     };
     enter("latency 20ms,2ms")?;
-    expect_text("for latency 2ms, the best of 2")?;
+    expect_text("for 2 ms network latency, the best of 2")?;
     enter("latncy 2ms")?;
     let error_shown =
         "return document.querySelector('.lab-form [role=alert]')?.innerText.includes('latency')";
     browser.wait("the validation error", error_shown)?;
     enter("latency 5ms,1ms")?;
-    expect_text("for latency 1ms, the best of 2")?;
+    expect_text("for 1 ms network latency, the best of 2")?;
     check_controls_did_not_move(browser)?;
     browser.click("[data-command=play-run]")?;
     browser.click("[data-command=open-in-explore]")?;
