@@ -172,6 +172,12 @@ impl Cluster {
         slowest_us.unwrap_or(0).max(1)
     }
 
+    /// Returns the highest message loss of a link between two members, in parts per million.
+    pub fn loss_ppm(&self) -> u32 {
+        let losses = self.links.iter().map(|(_, _, link)| link.loss_ppm);
+        losses.max().unwrap_or(self.settings.link.loss_ppm)
+    }
+
     /// Gives all links a log-normal latency. Each direction takes half of the median and of the
     /// 99th percentile, which by default keeps its ratio to the median.
     pub fn set_round_trip(&mut self, median_us: u64, p99_us: Option<u64>) {

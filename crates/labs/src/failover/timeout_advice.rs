@@ -297,12 +297,17 @@ impl TimeoutReport {
         overrides
     }
 
-    /// Says what the advice means for the per-server timers of `running`.
-    pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
+    /// Says what the advice means for the per-server timers of `running`, each of which is
+    /// formatted by `name`.
+    pub fn describe_overrides(
+        &self,
+        running: &Cluster,
+        name: fn(&Setting) -> String,
+    ) -> Vec<String> {
         let (obsolete, mut kept) = (self.obsolete_overrides(running), running.timer_overrides());
         kept.retain(|setting| !obsolete.contains(setting));
         let list = |settings: Vec<Setting>| {
-            let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
+            let lines: Vec<String> = settings.iter().map(name).collect();
             (!lines.is_empty()).then(|| lines.join("; "))
         };
         let obsolete = list(obsolete).map(|settings| t!("timeouts-remove-overrides", settings));
@@ -318,7 +323,7 @@ impl TimeoutReport {
             .map(|(label, assessment)| Band {
                 label: t!("timeouts-band", label, count = assessment.spurious_text()),
                 range: assessment.range_ms(),
-                rate: assessment.spurious_per_year,
+                rate: assessment.spurious_bound(),
             });
         let bands: Vec<Band> = bands.collect();
         let ends: Vec<f64> = bands.iter().map(|band| band.range.1).collect();
@@ -430,8 +435,12 @@ impl ExperimentReport for TimeoutReport {
 impl TimeoutAssessment {
     /// Formats the spurious timeouts per year, rounded up to two significant digits.
     pub fn spurious_text(&self) -> String {
+        i18n::decimal(self.spurious_bound(), 1)
+    }
+
+    fn spurious_bound(&self) -> f64 {
         let unit = 10_f64.powf(self.spurious_per_year.max(1.0).log10().floor() - 1.0);
-        i18n::decimal((self.spurious_per_year / unit).ceil() * unit, 1)
+        (self.spurious_per_year / unit).ceil() * unit
     }
 
     /// Formats the range.

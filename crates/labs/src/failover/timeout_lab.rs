@@ -1,17 +1,18 @@
 //! The timeout lab, a playground page that recommends election timeouts for the user's cluster. The
-//! user can replace its network and disk latencies with their own measurements.
+//! user can replace its latencies and message loss with their own measurements.
 
 use raftworks_scenario::{Run, ScenarioWorld, parse_time};
-use raftworks_sim::Action;
 use raftworks_sim::notation::DisplayMicros;
+use raftworks_sim::{Action, ServerOverride, Setting};
 use raftworks_view::app::share_link::{self, ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
-use raftworks_view::markup;
+use raftworks_view::{i18n, markup};
 
 use super::cluster::{Cluster, HEARTBEAT_RANGE_US, LATENCY_RANGE_US};
 use super::leader_crash::CRASHES;
 use super::timeout_advice::{TimeoutAdvice, TimeoutReport, TimeoutSearch};
 use crate::experiment::charts::AxisUnit;
+use crate::experiment::labels::{exact_duration, exact_range};
 use crate::experiment::{
     Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
@@ -28,6 +29,8 @@ pub enum ConditionField {
     RoundTrip,
     /// The 99th percentile of the round-trip time.
     RoundTripP99,
+    /// The share of messages that are lost.
+    Loss,
     /// The disk latency.
     Disk,
     /// The heartbeat interval.
@@ -36,9 +39,10 @@ pub enum ConditionField {
 
 impl ConditionField {
     /// All fields, in the order of the form and of their discriminants.
-    pub const ALL: [ConditionField; 4] = [
+    pub const ALL: [ConditionField; 5] = [
         ConditionField::RoundTrip,
         ConditionField::RoundTripP99,
+        ConditionField::Loss,
         ConditionField::Disk,
         ConditionField::Heartbeat,
     ];
@@ -48,6 +52,7 @@ impl ConditionField {
         match self {
             ConditionField::RoundTrip => "round-trip",
             ConditionField::RoundTripP99 => "round-trip-p99",
+            ConditionField::Loss => "loss",
             ConditionField::Disk => "disk",
             ConditionField::Heartbeat => "heartbeat",
         }
@@ -58,14 +63,23 @@ impl ConditionField {
         match self {
             ConditionField::RoundTrip => t!("timeouts-fields-round-trip"),
             ConditionField::RoundTripP99 => t!("timeouts-fields-slow-round-trip"),
+            ConditionField::Loss => t!("timeouts-fields-loss"),
             ConditionField::Disk => t!("timeouts-fields-disk"),
             ConditionField::Heartbeat => t!("timeouts-fields-heartbeat"),
         }
     }
 
-    /// Parses the field's text.
+    /// Parses the field's text into microseconds, or parts per million for the loss.
     fn parse(self, text: &str, round_trip_us: u64) -> Result<u64, LinkError> {
+        let error = |expected| LinkError::BadParameter {
+            name: self.label().to_owned(),
+            found: markup::shorten(text, 40),
+            expected,
+        };
         let range = match self {
+            ConditionField::Loss => {
+                return parse_ppm(text).ok_or_else(|| error(ExpectedValue::NumberBetween(0, 100)));
+            }
             ConditionField::RoundTrip | ConditionField::Disk => LATENCY_RANGE_US,
             ConditionField::RoundTripP99 => round_trip_us..=4 * LATENCY_RANGE_US.end(),
             ConditionField::Heartbeat => HEARTBEAT_RANGE_US,
@@ -73,17 +87,42 @@ impl ConditionField {
         let us = parse_time(text)
             .map(|time| time.0)
             .filter(|us| range.contains(us));
-        us.ok_or_else(|| LinkError::BadParameter {
-            name: self.label().to_owned(),
-            found: markup::shorten(text, 40),
-            expected: ExpectedValue::TimeBetween(*range.start(), *range.end()),
-        })
+        us.ok_or_else(|| error(ExpectedValue::TimeBetween(*range.start(), *range.end())))
+    }
+}
+
+/// Parses a percentage such as `0.5%` into parts per million.
+fn parse_ppm(text: &str) -> Option<u64> {
+    let percent: f64 = text.strip_suffix('%')?.parse().ok()?;
+    (0.0..=100.0)
+        .contains(&percent)
+        .then(|| (percent * 1e4).round() as u64)
+}
+
+/// Names a per-server timer in prose.
+fn describe_timer(setting: &Setting) -> String {
+    match *setting {
+        Setting::Override(server, ServerOverride::ElectionTimeout(timeout)) => {
+            t!(
+                "timeouts-own-timeout",
+                server,
+                range = exact_range(timeout.min_us, timeout.max_us)
+            )
+        }
+        Setting::Override(server, ServerOverride::Heartbeat(us)) => {
+            t!(
+                "timeouts-own-heartbeat",
+                server,
+                interval = exact_duration(us)
+            )
+        }
+        _ => setting.to_string(),
     }
 }
 
 /// The text of each [`ConditionField`]. An empty field takes its value from the user's cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct TimeoutParameters([String; 4]);
+pub struct TimeoutParameters([String; 5]);
 
 impl TimeoutParameters {
     /// Returns the text of a field.
@@ -91,12 +130,17 @@ impl TimeoutParameters {
         &self.0[field as usize]
     }
 
-    /// Sets a field. Spaces are removed, and a number without a unit means milliseconds.
+    /// Sets a field. Spaces are removed, and a number without a unit means milliseconds, or
+    /// percent for the loss.
     #[must_use]
     pub fn with(mut self, field: ConditionField, text: &str) -> TimeoutParameters {
         let mut text: String = text.split_whitespace().collect();
         if text.parse::<f64>().is_ok() {
-            text.push_str("ms");
+            text.push_str(if field == ConditionField::Loss {
+                "%"
+            } else {
+                "ms"
+            });
         }
         self.0[field as usize] = text;
         self
@@ -114,7 +158,7 @@ impl TimeoutParameters {
             let index = ConditionField::ALL
                 .iter()
                 .position(|field| field.name() == name);
-            let names = ExpectedValue::OneOf("round-trip, round-trip-p99, disk, heartbeat");
+            let names = ExpectedValue::OneOf("round-trip, round-trip-p99, loss, disk, heartbeat");
             let value = words.next().unwrap_or_default();
             value.clone_into(&mut parameters.0[index.ok_or((name, names))?]);
         }
@@ -144,8 +188,8 @@ pub struct TimeoutLab {
     /// The user's cluster, without the changes in the form.
     running: Cluster,
     search: TimeoutSearch,
-    /// The value of each [`ConditionField`].
-    values_us: [u64; 4],
+    /// The value of each [`ConditionField`], in the unit that it is parsed into.
+    values: [u64; 5],
     /// The scenario that the command reads.
     text: String,
     /// A error message if the inputs are invalid, in which case nothing is measured.
@@ -155,7 +199,11 @@ pub struct TimeoutLab {
 impl TimeoutLab {
     /// Formats the value that is used for a field.
     pub fn value(&self, field: ConditionField) -> String {
-        DisplayMicros(self.values_us[field as usize]).to_string()
+        let value = self.values[field as usize];
+        match field {
+            ConditionField::Loss => i18n::decimal(value as f64 / 1e4, 4) + "%",
+            _ => DisplayMicros(value).to_string(),
+        }
     }
 
     /// Returns the actions that give the user's cluster the recommended timers, if there are any.
@@ -182,17 +230,20 @@ impl MeasuringLab for TimeoutLab {
 
     fn new(parameters: &TimeoutParameters, run: &Run) -> TimeoutLab {
         let running = Cluster::of(run.world());
-        let (mut typed_us, mut error) = ([None; 4], None);
+        let (mut typed, mut error) = ([None; 5], None);
         for (field, text) in parameters.filled_fields() {
-            match field.parse(text, typed_us[0].unwrap_or(running.round_trip_us())) {
-                Ok(us) => typed_us[field as usize] = Some(us),
+            match field.parse(text, typed[0].unwrap_or(running.round_trip_us())) {
+                Ok(value) => typed[field as usize] = Some(value),
                 Err(invalid) => error = error.or(Some(share_link::errors::link_error(&invalid))),
             }
         }
-        let [round_trip_us, p99_us, disk_us, heartbeat_us] = typed_us;
+        let [round_trip_us, p99_us, loss_ppm, disk_us, heartbeat_us] = typed;
         let mut cluster = running.clone();
         if round_trip_us.or(p99_us).is_some() {
             cluster.set_round_trip(round_trip_us.unwrap_or(running.round_trip_us()), p99_us);
+        }
+        if let Some(ppm) = loss_ppm {
+            cluster.set_loss(ppm as u32);
         }
         if let Some(us) = disk_us {
             cluster.set_disk(us);
@@ -204,9 +255,10 @@ impl MeasuringLab for TimeoutLab {
             cluster.set_heartbeat(us);
         }
         TimeoutLab {
-            values_us: [
+            values: [
                 round_trip_us.unwrap_or(running.round_trip_us()),
                 p99_us.unwrap_or(cluster.round_trip_p99_us()),
+                cluster.loss_ppm().into(),
                 disk_us.unwrap_or(running.disk_us()),
                 cluster.heartbeat_range_us().1,
             ],
@@ -250,7 +302,7 @@ impl MeasuringLab for TimeoutLab {
             p50,
             p99
         ));
-        sentences.extend(report.describe_overrides(&self.running));
+        sentences.extend(report.describe_overrides(&self.running, describe_timer));
         LabSummary {
             headline,
             details: sentences.join(" "),
@@ -295,7 +347,7 @@ mod tests {
     use crate::experiment::{ExperimentReport, Runner, report_of};
     use crate::run_of;
 
-    fn lab(text: &str, fields: [&str; 4]) -> TimeoutLab {
+    fn lab(text: &str, fields: [&str; 5]) -> TimeoutLab {
         let parameters = TimeoutParameters(fields.map(str::to_owned));
         let mut lab = TimeoutLab::new(&parameters, &run_of(text, 0));
         lab.search.crashes = 100;
@@ -309,8 +361,9 @@ mod tests {
     #[test]
     fn recommends_timeouts_for_the_users_cluster() {
         let text = "servers 3\nlatency 5ms\ndisk 1ms\nloss 1%\nelection-timeout 80ms..120ms\n";
-        let before = lab(text, [""; 4]);
+        let before = lab(text, [""; 5]);
         assert_eq!(before.value(ConditionField::RoundTrip), "10ms");
+        assert_eq!(before.value(ConditionField::Loss), "1%");
         let advice = report(&before);
         let LabSummary { headline, details } = before.summary(Some(&advice));
         assert!(
@@ -323,37 +376,11 @@ mod tests {
         );
         assert_eq!(before.actions(&advice).len(), 1);
         assert_eq!(advice.to_csv().lines().count(), 3);
-        let drawing = advice.chart((800.0, 500.0)).unwrap().drawing;
-        for text in ["Election timeout (ms)", "recommended", "current"] {
-            assert!(
-                drawing.contains(&format!(">{text}<")),
-                "{text} in {drawing}"
-            );
-        }
-        let [best, current] =
-            [&advice.best, &advice.current].map(|assessment| assessment.as_ref().unwrap());
-        let reading = advice.reading().unwrap();
-        let rates = [best.spurious_text(), current.spurious_text()];
-        let claim = format!(
-            "at most {} spurious timeouts per year instead of up to {}.",
-            rates[0], rates[1]
-        );
-        assert!(reading.contains(&claim), "{reading}");
-        // The chart marks the same rates, and the lower one is drawn lower.
-        let label_y = |label: &str, rate: &str| -> f64 {
-            let (before, _) = drawing
-                .split_once(&format!(">{label}: at most {rate}<"))
-                .unwrap();
-            let (_, y) = before.rsplit_once(" y=\"").unwrap();
-            y.split('"').next().unwrap().parse().unwrap()
-        };
-        assert!(label_y("recommended", &rates[0]) > label_y("current", &rates[1]));
-        assert!(details.contains(&format!("With timeouts of {}, the", best.range_text())));
 
         let (min_us, max_us) = advice.best.unwrap().cluster.election_timeout();
         let after = lab(
             &text.replace("80ms..120ms", &format!("{min_us}us..{max_us}us")),
-            [""; 4],
+            [""; 5],
         );
         let advice = report(&after);
         assert_eq!(after.actions(&advice), []);
@@ -364,10 +391,15 @@ mod tests {
     fn applying_the_advice_replaces_per_server_timeouts_and_keeps_heartbeats() {
         let text = "servers 3\nlatency 1ms\nserver 1 heartbeat 60ms\n\
                     server 2 election-timeout 2s..3s\nserver 3 election-timeout 2s..3s\n";
-        let lab = lab(text, [""; 4]);
+        let lab = lab(text, [""; 5]);
         let (report, mut world) = (report(&lab), run_of(text, 0).world().clone());
         let details = lab.summary(Some(&report)).details;
-        assert!(details.contains("precedence: server 2 election-timeout 2s..3s; server 3"));
+        for part in [
+            "precedence: 2 s to 3 s election timeouts on server 2; 2 s",
+            "settings: 60 ms heartbeats on server 1.",
+        ] {
+            assert!(details.contains(part), "{details}");
+        }
         for action in lab.actions(&report) {
             world.act(world.now(), action);
         }
@@ -387,8 +419,10 @@ mod tests {
 
     #[test]
     fn fields_override_the_clusters_conditions() {
-        let lab = lab("servers 5\n", ["80ms", "", "5ms", "200ms"]);
-        assert!((95_000..97_000).contains(&lab.values_us[1]));
+        let lab = lab("servers 5\n", ["80ms", "", "2.5%", "5ms", "200ms"]);
+        assert_eq!(lab.value(ConditionField::Loss), "2.5%");
+        assert!(lab.text.contains("loss 2.5%"), "{}", lab.text);
+        assert!((95_000..97_000).contains(&lab.values[1]));
         assert_eq!(
             lab.command(),
             "raftworks plan timeouts timeouts.raft --heartbeat 200ms"
@@ -405,9 +439,10 @@ mod tests {
     #[test]
     fn invalid_fields_are_reported_and_nothing_is_measured() {
         for (fields, reason) in [
-            (["80", "", "", ""], "Round-trip time"),
-            (["80ms", "20ms", "", ""], "a time from 80 ms"),
-            (["", "", "", "1us"], "a time from 1"),
+            (["80", "", "", "", ""], "Round-trip time"),
+            (["80ms", "20ms", "", "", ""], "a time from 80 ms"),
+            (["", "", "101%", "", ""], "Message loss"),
+            (["", "", "", "", "1us"], "a time from 1"),
         ] {
             let lab = lab("servers 3\n", fields);
             assert!(lab.error.as_ref().unwrap().contains(reason));

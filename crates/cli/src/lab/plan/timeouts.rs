@@ -316,7 +316,10 @@ impl PrintableReport for TimeoutPlan {
                 None => format!("election-timeout {}", range_of(&chosen.cluster)),
             };
             let mut notes = vec![format!("{verb}: {setting}")];
-            notes.extend(self.report.describe_overrides(&self.written));
+            notes.extend(
+                self.report
+                    .describe_overrides(&self.written, ToString::to_string),
+            );
             notes.push(self.report.advice.reason().to_owned());
             notes
         });
