@@ -64,8 +64,8 @@ timeouts-how = Election timeouts should be short enough for a fast failover, but
 
 reproduction-title = Figure 16 of the paper
 reproduction-crashes = { $finished } of { $total } crashes
-reproduction-all-agree = All { $total } curves are within tolerance of the published values.
-reproduction-some-agree = { $matching } of { $total } curves are within tolerance of the published values.
+reproduction-all-agree = All { $total } results are within tolerance of the published values.
+reproduction-some-agree = { $matching } of { $total } results are within tolerance of the published values.
 reproduction-within-sampling-error = within sampling error
 reproduction-method = Each curve is based on up to 1,000 leader crashes in a five-server cluster. As in the paper, the measurement ends with the election, not with the next commit. The published value is shown below each result.
 reproduction-fitted = Two parameters were fitted: disk latency (median 2.8 ms) and timer jitter for the fixed 150 ms timeout (up to 60 µs). All others come from the paper.

@@ -295,8 +295,7 @@ fn time_scale() -> AxisScale {
 
 /// Formats a failover time, or returns `None` if the failover did not complete.
 fn format_failover(ms: f64) -> Option<String> {
-    ms.is_finite()
-        .then(|| i18n::duration((ms * 1_000.0) as u64))
+    ms.is_finite().then(|| AxisUnit::Milliseconds.format(ms))
 }
 
 #[cfg(test)]

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Scenario, ScenarioStep};
 use raftworks_sim::{Action, Selector, Time};
-use raftworks_view::i18n;
 use raftworks_view::markup::svg::Point;
 
 use super::{ElectionReport, format_failover, time_scale};
@@ -67,7 +66,8 @@ impl ElectionReport {
         let mut scenario = self.current.cluster.scenario();
         let crash = crash_leader(&Arc::new(scenario.clone()), seed);
         let failover_us = crash.and_then(|crash| crash.failover_us);
-        let title = failover_us.map(|us| t!("elections-replay-title", time = i18n::duration(us)));
+        let time = failover_us.and_then(|us| format_failover(us as f64 / 1_000.0));
+        let title = time.map(|time| t!("elections-replay-title", time));
         scenario.seed = seed;
         scenario.title =
             title.unwrap_or_else(|| t!("elections-replay-title-incomplete").to_owned());
