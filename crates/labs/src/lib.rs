@@ -48,4 +48,6 @@ fn run_of(text: &str, until_us: u64) -> raftworks_scenario::Run {
 }
 
 #[cfg(test)]
+mod chart_tests;
+#[cfg(test)]
 mod tests;

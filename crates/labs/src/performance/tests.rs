@@ -1,9 +1,10 @@
 //! Tests of the performance lab as the playground uses it.
 
 use super::*;
+use crate::chart_tests::{assert_states, attribute, durations_ms, example};
 use crate::experiment::Runner;
 use crate::parameters::LabParameters;
-use crate::{gallery, run_of};
+use crate::run_of;
 
 const CLUSTER: &str = "servers 3\nuntil 2s\n";
 const LATENCY: PerformanceGoal = PerformanceGoal::Metric(Metric::Latency);
@@ -214,12 +215,6 @@ fn the_command_quotes_overrides_for_the_shell() {
     assert!(lab.command().ends_with("--compare 'title \"it'\\''s\"'"));
 }
 
-/// Returns the number in an attribute of an SVG element.
-fn attribute(element: &str, name: &str) -> f64 {
-    let (_, rest) = element.split_once(&format!(" {name}=\"")).unwrap();
-    rest.split('"').next().unwrap().parse().unwrap()
-}
-
 /// Reads the medians off a sweep chart as a person would, from the curve and the axis labels.
 fn plotted_medians(chart: &Chart) -> Vec<f64> {
     let elements: Vec<&str> = chart.drawing.split('<').collect();
@@ -250,41 +245,13 @@ fn plotted_medians(chart: &Chart) -> Vec<f64> {
         .collect()
 }
 
-/// Returns the durations that a sentence states, in milliseconds.
-fn durations_ms(sentence: &str) -> Vec<f64> {
-    let words: Vec<&str> = sentence.split_whitespace().collect();
-    let duration = |pair: &[&str]| match pair[1].trim_end_matches([',', '.']) {
-        "µs" => Some(pair[0].parse::<f64>().ok()? / 1_000.0),
-        "ms" => pair[0].parse().ok(),
-        "s" => Some(1_000.0 * pair[0].parse::<f64>().ok()?),
-        _ => None,
-    };
-    words.windows(2).filter_map(duration).collect()
-}
-
-/// Asserts that `sentence` states exactly the `plotted` durations, apart from rounding.
-fn assert_states(sentence: &str, plotted: &[f64]) {
-    let stated = durations_ms(sentence);
-    let is_close =
-        |(stated, plotted): (&f64, &f64)| (stated - plotted).abs() < 0.6 + 0.01 * plotted;
-    assert!(
-        stated.len() == plotted.len() && stated.iter().zip(plotted).all(is_close),
-        "{sentence}, but the chart shows {plotted:?}"
-    );
-}
-
 fn extremes(values: &[f64]) -> [f64; 2] {
     [f64::min, f64::max].map(|pick| values.iter().copied().reduce(pick).unwrap())
 }
 
-fn example() -> &'static str {
-    let (_, section) = gallery::find(PerformanceParameters::TAB).unwrap();
-    section.example.unwrap()
-}
-
 #[test]
 fn the_reading_of_a_distribution_agrees_with_its_chart() {
-    let (report, _) = run(&lab(example(), LATENCY, ""));
+    let (report, _) = run(&lab(example(PerformanceParameters::TAB), LATENCY, ""));
     let (drawing, reading) = (
         report.chart(SIZE).unwrap().drawing,
         report.reading().unwrap(),
@@ -315,7 +282,11 @@ fn the_sentences_about_a_sweep_agree_with_its_chart() {
 
 #[test]
 fn the_load_test_of_the_example_shows_a_knee_and_describes_its_chart() {
-    let (report, summary) = run(&lab(example(), PerformanceGoal::MaxLoad, ""));
+    let (report, summary) = run(&lab(
+        example(PerformanceParameters::TAB),
+        PerformanceGoal::MaxLoad,
+        "",
+    ));
     let plotted = plotted_medians(&report.chart(SIZE).unwrap());
     assert_states(&report.reading().unwrap(), &extremes(&plotted));
     let PerformanceReport::Load(report) = report else {
