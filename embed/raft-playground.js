@@ -2,7 +2,8 @@
 //
 // The element runs the player (embed.html) in a frame and talks to it with postMessage; the
 // other end is embed.js. A player from another origin is untrusted: its frame is sandboxed, and
-// its messages can only resize the element, answer calls and fire the events listed below.
+// its messages can only resize the element, answer calls, fire the events listed below and request
+// the WebAssembly modules in the player's folder.
 
 const PROTOCOL = 1;
 // Kept in a variable because bundlers treat `new URL(…, import.meta.url)` as an asset to bundle.
@@ -25,6 +26,8 @@ const KEYWORDS = {
 const GLOBAL_ATTRIBUTE =
   /^(on.*|.*[^a-z].*|accesskey|autofocus|class|dir|draggable|exportparts|hidden|id|inert|is|item[a-z]+|lang|nonce|part|popover|role|slot|spellcheck|style|tabindex|translate)$/;
 const PLAYER_EVENTS = ["ready", "play", "pause", "ended", "timeupdate", "leaderchange", "commit", "caption", "violation"];
+/** A module's file name and optional version. It has no slash or colon, so it cannot leave a folder. */
+const MODULE_NAME = /^[\w.-]+\.wasm(\?[\w-]+)?$/;
 
 /** Time that a loaded frame has to answer the first message. */
 const HANDSHAKE_TIMEOUT_MS = 5000;
@@ -146,6 +149,27 @@ async function fetchFile(name, src, player) {
   throw !response || response.status >= 500 ? new DownloadError(message) : new Error(message);
 }
 
+/** Module downloads in flight, by URL. All players on the page share them. */
+const moduleDownloads = new Map();
+
+/**
+ * Downloads a WebAssembly module for a sandboxed frame, whose own requests bypass the HTTP cache
+ * because its origin is opaque. Resolves to the bytes, or to null if that fails or is not allowed.
+ */
+async function fetchModule(name, player) {
+  // The frame is untrusted, so it must not be able to read anything from the page's origin.
+  if (player.isLocal || typeof name !== "string" || !MODULE_NAME.test(name)) return null;
+  const url = new URL(name, player.url).href;
+  if (!moduleDownloads.has(url)) {
+    const download = fetch(url, { credentials: "omit", redirect: "error" })
+      .then((response) => (response.ok ? response.arrayBuffer() : null))
+      .catch(() => null)
+      .finally(() => moduleDownloads.delete(url));
+    moduleDownloads.set(url, download);
+  }
+  return moduleDownloads.get(url);
+}
+
 /** Creates the player's frame. The query holds the settings, and the fragment the scenario. */
 function createFrame(player, query, fragment) {
   const frame = createElement("iframe");
@@ -159,7 +183,7 @@ function createFrame(player, query, fragment) {
     policy.content = policy.content.replace("base-uri 'none'", "base-uri 'self'").replaceAll("'self'", player.url.origin);
   }
   page.head.prepend(Object.assign(page.createElement("base"), { href: player.url }));
-  Object.assign(page.documentElement.dataset, { query, fragment });
+  Object.assign(page.documentElement.dataset, { query, fragment, modules: "element" });
   frame.setAttribute("sandbox", "allow-scripts allow-popups allow-popups-to-escape-sandbox");
   frame.srcdoc = `<!doctype html>${page.documentElement.outerHTML}`;
   return frame;
@@ -556,24 +580,25 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const fragment = text ? new URLSearchParams({ text }).toString() : link.replace(/^[^#]*#?/, "");
     session.frame = createFrame(player, search.toString(), fragment);
     session.frame.title = session.title;
-    this.#connect(session, player.url);
+    this.#connect(session, player);
     this.#box.append(session.frame);
     if (hadFocus) session.frame.focus();
   }
 
   /** Listens to the frame, and follows the page's theme, until the session ends. */
-  #connect(session, url) {
+  #connect(session, player) {
     const { frame, signal } = session;
     let timeout;
     const onLoad = () => {
-      const message = `The player at ${url} did not start. If this page has a Content Security Policy, serve the player from your own origin.`;
+      const message = `The player at ${player.url} did not start. If this page has a Content Security Policy, serve the player from your own origin.`;
       clearTimeout(timeout);
       timeout = setTimeout(() => this.#fail(session, message), HANDSHAKE_TIMEOUT_MS);
       this.#updateTheme();
       session.post({ hello: true, recording: session.recording });
     };
-    const onMessage = ({ source, data }) => {
+    const onMessage = ({ source, data, ports }) => {
       if (source !== frame.contentWindow || data?.raftworks !== PROTOCOL) return;
+      if (data.module) return fetchModule(data.module, player).then((bytes) => ports[0]?.postMessage(bytes));
       clearTimeout(timeout);
       this.#receive(session, data);
     };

@@ -1,10 +1,13 @@
 // The frame's end of the <raft-playground> protocol (see embed/raft-playground.js). It runs the
-// element's calls, and reports state, events and the height that the player needs. Nothing is
-// sent before the element's `hello`, so a plain <iframe> posts no messages.
+// element's calls, and reports state, events and the height that the player needs. Only requests
+// for modules are sent before the element's `hello`, and a plain <iframe> posts no messages.
 (() => {
   "use strict";
   const PROTOCOL = 1;
   const SCROLLBAR_PX = 24;
+  const MAIN_MODULE = "raftworks-web_bg.wasm";
+  /** `cargo xtask build` replaces this text with a hash of the main module. */
+  const BUILD = "build-unknown";
   const root = document.documentElement;
   let isConnected = false;
   let failure = null;
@@ -13,8 +16,32 @@
   const recording = {};
   window.raftworksRecording = new Promise((resolve) => (recording.resolve = resolve));
 
-  const post = (message) => parent.postMessage({ raftworks: PROTOCOL, ...message }, "*");
+  const post = (message, ports) => parent.postMessage({ raftworks: PROTOCOL, ...message }, "*", ports);
   const emit = (event, detail) => post({ event, detail });
+
+  const folder = new URL(".", document.currentScript.src).href;
+  const fetchDirectly = fetch.bind(window);
+
+  /** Asks the element for a module. Resolves to its bytes, or to null. */
+  function requestModule(name) {
+    // The main module has no hash in its name, and a cached one may not match this frame's scripts.
+    const module = name === MAIN_MODULE ? `${name}?${BUILD}` : name;
+    const { port1, port2 } = new MessageChannel();
+    post({ module }, [port2]);
+    return new Promise((resolve) => (port1.onmessage = ({ data }) => resolve(data)));
+  }
+
+  // A sandboxed frame cannot use the HTTP cache, so the element downloads its modules. The generated
+  // loader of the lazy modules has no hook for that other than `fetch` itself.
+  window.fetch = async (resource, options) => {
+    const url = String(resource);
+    if (!url.startsWith(folder) || !url.endsWith(".wasm")) return fetchDirectly(resource, options);
+    const name = url.slice(folder.length);
+    const bytes = root.dataset.modules === "element" && (await requestModule(name));
+    // A direct request follows redirects, and gives the caller the real error.
+    if (!bytes) return fetchDirectly(resource, options);
+    return new Response(bytes, { headers: { "Content-Type": "application/wasm" } });
+  };
 
   const CALLS = new Map(Object.entries({
     // Like the play button, this continues past a pending invitation.

@@ -3,7 +3,9 @@
 //! its paths are relative.
 
 use std::path::{Component, Path, PathBuf};
+use std::sync::{Arc, Mutex};
 
+use hyper::header::{CACHE_CONTROL, HeaderValue};
 use hyper::{Response, StatusCode};
 
 use crate::hosts::{HostedFiles, WebHost};
@@ -39,11 +41,22 @@ for (const level of ['error', 'warn']) {
 pub(crate) struct TestServer {
     http: HttpServer,
     folder: PathBuf,
+    /// The paths of the requests since the last call of [`TestServer::take_requests`].
+    requests: Arc<Mutex<Vec<String>>>,
 }
 
 impl TestServer {
-    /// Serves `folder` on a free local port.
+    /// Serves `folder` on a free local port, and forbids caching.
     pub(crate) fn start(folder: &Path) -> Result<TestServer, String> {
+        TestServer::listen(folder, "no-store")
+    }
+
+    /// Like [`TestServer::start`], but lets browsers cache files for ten minutes, as GitHub Pages does.
+    pub(crate) fn start_cacheable(folder: &Path) -> Result<TestServer, String> {
+        TestServer::listen(folder, "max-age=600")
+    }
+
+    fn listen(folder: &Path, cache_control: &'static str) -> Result<TestServer, String> {
         if !folder.join("index.html").is_file() {
             return Err(format!(
                 "cannot find index.html in {}; run `cargo xtask build` first",
@@ -51,11 +64,26 @@ impl TestServer {
             ));
         }
         let files = HostedFiles::new(folder);
-        let http = HttpServer::start(move |port, path| respond(&files, port, path));
+        let requests = Arc::new(Mutex::new(Vec::new()));
+        let log = Arc::clone(&requests);
+        let http = HttpServer::start(move |port, path| {
+            log.lock().expect("no thread panics").push(path.to_owned());
+            let mut response = respond(&files, port, path);
+            let value = HeaderValue::from_static(cache_control);
+            response.headers_mut().insert(CACHE_CONTROL, value);
+            response
+        });
         Ok(TestServer {
             http: http.map_err(|error| error.to_string())?,
             folder: folder.to_owned(),
+            requests,
         })
+    }
+
+    /// Returns the paths of the requests since the last call.
+    pub(crate) fn take_requests(&self) -> Vec<String> {
+        let mut requests = self.requests.lock().expect("no thread panics");
+        std::mem::take(&mut *requests)
     }
 
     /// Returns the directory being served.
@@ -90,9 +118,7 @@ fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
         kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
         kind => kind,
     };
-    let mut response = Response::builder()
-        .header("Content-Type", kind)
-        .header("Cache-Control", "no-store");
+    let mut response = Response::builder().header("Content-Type", kind);
     for &(name, value) in host.headers() {
         response = response.header(name, value);
     }

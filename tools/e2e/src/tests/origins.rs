@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::element::{HOST, script};
 use super::{BrowserTest, test};
-use crate::browser::{Browser, TestResult, check_eq};
+use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 const BLANK: &str = "blank/host.html";
@@ -15,6 +15,12 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("element_distrusts_players_on_other_origins", BLANK, foreign),
     test("element_explains_why_the_player_is_missing", HOST, missing),
     test("element_survives_hostile_attribute_values", BLANK, hostile),
+    test("element_downloads_each_module_once", BLANK, cached),
+    test(
+        "element_downloads_only_modules_for_a_frame",
+        BLANK,
+        confined,
+    ),
 ];
 
 /// Loads the element's script and checks its export.
@@ -49,6 +55,68 @@ fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let has_link = script(browser, body)?;
     browser.switch_to_frame(None)?;
     check_eq("the link to the playground", has_link, has_playground)
+}
+
+/// Opens a page with six players from the CDN. Returns the modules that the server has sent for it.
+fn view_six_players(browser: &Browser<'_>, server: &TestServer) -> TestResult<Vec<String>> {
+    browser.navigate("about:blank")?;
+    browser.navigate(&server.url(BLANK))?;
+    import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
+    let body = r#"
+        const html = "<raft-playground scenario=leader-crash views='cluster logs' start=1s></raft-playground>";
+        await Promise.all(mount(html.repeat(6)).map((player) => player.state()));"#;
+    script(browser, body)?;
+    for number in 1..=6 {
+        // Browsers do not render a frame from another origin while it is off screen.
+        let player = format!("raft-playground:nth-of-type({number})");
+        browser.run(&format!(
+            "document.querySelector('{player}').scrollIntoView()"
+        ))?;
+        browser.switch_to_player_frame(&player)?;
+        browser.wait(
+            "the logs",
+            "return !!document.querySelector('.logs tbody tr')",
+        )?;
+        browser.switch_to_frame(None)?;
+    }
+    let mut modules = server.take_requests();
+    modules.retain(|path| path.contains(".wasm"));
+    modules.sort();
+    Ok(modules)
+}
+
+fn cached(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let own = TestServer::start_cacheable(server.folder())?;
+    let first = view_six_players(browser, &own)?;
+    let mut distinct = first.clone();
+    distinct.dedup();
+    check("the main module and a lazy one load", distinct.len() > 1)?;
+    check_eq("the downloads of the first page view", first, distinct)?;
+    let second = view_six_players(browser, &own)?;
+    check_eq("the downloads of the second page view", second, Vec::new())
+}
+
+/// Every refused name leads to a file that exists and that the page may read.
+fn confined(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
+    let body =
+        r#"await mount("<raft-playground scenario=leader-crash></raft-playground>")[0].state()"#;
+    script(browser, body)?;
+    browser.switch_to_player_frame("raft-playground")?;
+    let body = r#"
+        const isSent = (module) => new Promise((resolve) => {
+            const { port1, port2 } = new MessageChannel();
+            port1.onmessage = ({ data }) => resolve(data !== null);
+            parent.postMessage({ raftworks: 1, module }, "*", [port2]);
+        });
+        const main = "raftworks-web_bg.wasm";
+        same("the main module is sent", await isSent(main), true);
+        for (const name of [host + main, `/${main}`, `../${main}`, `..\\${main}`, `%2e%2e/${main}`, "embed.html", "embed.html?.wasm", [main]]) {
+            same(`${name} is sent`, await isSent(name), false);
+        }"#;
+    let host = json!(server.url(""));
+    script(browser, &format!("const host = {host}; {body}"))?;
+    browser.switch_to_frame(None)
 }
 
 fn foreign(browser: &Browser<'_>, server: &TestServer) -> TestResult {

@@ -72,7 +72,7 @@ fn publish(parts: &Path) -> std::io::Result<()> {
 }
 
 /// Appends a content hash to a name.
-fn hashed(name: &str, bytes: &[u8]) -> String {
+pub(crate) fn hashed(name: &str, bytes: &[u8]) -> String {
     let mut hasher = DefaultHasher::new();
     bytes.hash(&mut hasher);
     format!("{name}-{:016x}", hasher.finish())

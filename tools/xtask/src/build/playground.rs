@@ -13,6 +13,9 @@ pub(crate) const DIST: &str = "dist";
 /// Name of the playground's binary.
 pub(crate) const NAME: &str = "raftworks-web";
 const MODULE: &str = "dist/raftworks-web_bg.wasm";
+/// The script of an embed's frame, and the text in it that stands for the main module's hash.
+const EMBED_SCRIPT: &str = "dist/embed.js";
+const BUILD_PLACEHOLDER: &str = "build-unknown";
 /// Compiler flags for the WebAssembly target only, so that build scripts are unaffected.
 const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
@@ -31,6 +34,7 @@ pub(crate) fn build() -> TaskResult {
         println!("Built without code splitting; the initial download will be larger.");
     }
     minify(&tools)?;
+    write_module_hash()?;
     service_worker::write(Path::new(DIST))?;
     println!("The playground is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
@@ -69,6 +73,21 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
             .env("PATH", &tools.path))?;
     }
     Ok(())
+}
+
+/// Writes the main module's hash into `embed.js`, which adds it to the module's URL. Otherwise, a
+/// sandboxed player could combine the scripts of this build with a cached module of an earlier one.
+fn write_module_hash() -> TaskResult {
+    let module = std::fs::read(MODULE).map_err(|error| format!("{MODULE}: {error}"))?;
+    let fail = |error: std::io::Error| format!("{EMBED_SCRIPT}: {error}");
+    let script = std::fs::read_to_string(EMBED_SCRIPT).map_err(fail)?;
+    if !script.contains(BUILD_PLACEHOLDER) {
+        return Err(format!(
+            "{EMBED_SCRIPT} does not contain {BUILD_PLACEHOLDER}"
+        ));
+    }
+    let build = code_splitting::hashed("build", &module);
+    std::fs::write(EMBED_SCRIPT, script.replace(BUILD_PLACEHOLDER, &build)).map_err(fail)
 }
 
 /// Returns the flag that keeps the build machine's folders out of panic messages.
