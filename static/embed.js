@@ -6,6 +6,8 @@
   const PROTOCOL = 1;
   const SCROLLBAR_PX = 24;
   const MAIN_MODULE = "raftworks-web_bg.wasm";
+  /** The generated script that names the lazy modules. */
+  const LOADER = "__wasm_split.js";
   /** `cargo xtask build` replaces this text with a hash of the main module. */
   const BUILD = "build-unknown";
   const root = document.documentElement;
@@ -21,6 +23,8 @@
 
   const folder = new URL(".", document.currentScript.src).href;
   const fetchDirectly = fetch.bind(window);
+  /** The lazy modules that this frame has requested. */
+  const lazyModules = new Set();
 
   /** Asks the element for a module. Resolves to its bytes, or to null. */
   function requestModule(name) {
@@ -37,6 +41,7 @@
     const url = String(resource);
     if (!url.startsWith(folder) || !url.endsWith(".wasm")) return fetchDirectly(resource, options);
     const name = url.slice(folder.length);
+    if (name !== MAIN_MODULE) lazyModules.add(name);
     const bytes = root.dataset.modules === "element" && (await requestModule(name));
     // A direct request follows redirects, and gives the caller the real error.
     if (!bytes) return fetchDirectly(resource, options);
@@ -168,6 +173,39 @@
     if (isConnected) post(failure);
   }
 
+  /** Returns whether the host now has a build that lacks one of the requested lazy modules. */
+  async function isOutdated() {
+    const response = await fetchDirectly(folder + LOADER, { cache: "no-store" });
+    const loader = response.ok ? await response.text() : "";
+    // An error page or a captive portal names no module at all.
+    return loader.includes(".wasm") && [...lazyModules].some((name) => !loader.includes(name));
+  }
+
+  /** Replaces the cached copies of this frame's files. Lazy modules never change under one name. */
+  function refreshCache() {
+    const urls = new Set([location.href, ...performance.getEntriesByType("resource").map(({ name }) => name)]);
+    const files = [...urls].filter((url) => url.startsWith(folder) && !lazyModules.has(url.slice(folder.length)));
+    return Promise.all(files.map(async (url) => (await fetchDirectly(url, { cache: "reload" })).arrayBuffer()));
+  }
+
+  let isCheckingBuild = false;
+
+  /** Restarts the player if a deployment has deleted a module, because no retry could succeed. */
+  async function restartIfOutdated() {
+    if (isCheckingBuild) return;
+    isCheckingBuild = true;
+    try {
+      if (!(await isOutdated())) return;
+      await refreshCache();
+      if (isConnected) fail("The player has been updated. Restarting…", true);
+      else location.reload();
+    } catch {
+      // The connection is lost, which the player already reports.
+    } finally {
+      isCheckingBuild = false;
+    }
+  }
+
   function connect() {
     isConnected = true;
     post(failure ?? {});
@@ -203,6 +241,7 @@
   }
 
   addEventListener("raftworks:ready", countLanes, { once: true });
+  addEventListener("raftworks:retry", restartIfOutdated);
   addEventListener("raftworks:refused", () => fail(document.querySelector("[role=alert]").textContent));
   addEventListener("unhandledrejection", ({ reason }) => window.raftworks || fail(`The player could not be loaded: ${reason?.message}`, true));
   addEventListener("error", ({ target }) => target.src && fail(`The player could not load ${target.src}.`, true), true);

@@ -38,7 +38,7 @@ impl Player {
             on_failure();
             let mut delay_ms = FIRST_RETRY_DELAY_MS;
             loop {
-                // `static/boot.js` reloads the page if an update has removed the file.
+                // `static/boot.js` or `static/embed.js` restarts if an update has removed the file.
                 platform::dispatch_event("raftworks:retry");
                 platform::TimeoutFuture::new(delay_ms).await;
                 if let Some(module) = fetch().await {

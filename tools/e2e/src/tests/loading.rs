@@ -3,6 +3,8 @@
 
 use serde_json::json;
 
+use super::element;
+use super::offline::SiteCopy;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::driver::BrowserKind;
@@ -28,6 +30,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "a_recording_can_be_dropped_before_the_lazy_module_loads",
         "index.html",
         dropped_recording,
+    ),
+    test(
+        "an_embed_restarts_after_a_deployment",
+        "blank/host.html",
+        deployment,
     ),
     network(
         "the_first_animation_plays_and_the_main_module_is_retried",
@@ -319,4 +326,24 @@ fn dropped_recording(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let recording = include_str!("../../../../docs/recordings/noraft-0.4.0.raftrec");
     browser.run_with(drop_file, &json!([recording]))?;
     wait_for(browser, "[data-part=verdicts]")
+}
+
+/// The browser has cached a loader that names modules which the host no longer has.
+fn deployment(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("deployment-{}", browser.kind()))?;
+    let own = TestServer::start_cacheable(copy.folder())?;
+    visit(browser, &own, "blank/host.html")?;
+    let body = r#"
+        await import("/raft-playground.js");
+        await mount("<raft-playground scenario=leader-crash start=1s></raft-playground>")[0].state();"#;
+    element::script(browser, body)?;
+    copy.rename_lazy_modules()?;
+    let body = r#"
+        const [player] = mount("<raft-playground scenario=leader-crash start=1s views=logs></raft-playground>");
+        await until(() => alertOf(player).textContent.includes("has been updated"));
+        await until(() => frameOf(player)?.contentDocument?.querySelector(".logs tbody tr"));
+        same("the restarts", player.events.filter((event) => event === "error").length, 1);"#;
+    element::script(browser, body)?;
+    // Discard the errors for the deleted modules.
+    browser.take_console_errors().map(drop)
 }

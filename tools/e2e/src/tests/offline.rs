@@ -57,6 +57,23 @@ impl SiteCopy {
         std::fs::remove_file(self.0.join(file)).map_err(|error| format!("{file}: {error}").into())
     }
 
+    /// Renames the module of each split point, as a new build does.
+    pub(super) fn rename_lazy_modules(&self) -> TestResult {
+        let files = std::fs::read_dir(&self.0).map_err(|error| error.to_string())?;
+        let names: Vec<String> = files
+            .flatten()
+            .map(|file| file.file_name().to_string_lossy().into_owned())
+            .filter(|name| name.starts_with("split_"))
+            .collect();
+        for old in names {
+            let new = old.replace(".wasm", "-newer.wasm");
+            self.replace("__wasm_split.js", &old, &new)?;
+            let renamed = std::fs::rename(self.0.join(old), self.0.join(new));
+            renamed.map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+
     /// Replaces the first occurrence of `old` in a file, and fails if there is none.
     fn replace(&self, file: &str, old: &str, new: &str) -> TestResult {
         let file = self.0.join(file);
