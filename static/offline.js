@@ -8,9 +8,10 @@ const VERSION = "";
 const FILES = {};
 const BUILD_FILES = {};
 
-const PREFIX = "raftworks ";
-const CACHE = PREFIX + VERSION;
 const ROOT = new URL("./", self.location.href).href;
+// All copies of the playground on an origin share its caches, and each must delete only its own.
+const PREFIX = `raftworks ${ROOT} `;
+const CACHE = PREFIX + VERSION;
 
 // Converts a URL to the form of the keys of `FILES`.
 const cacheKey = (url) => {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::build_tab::{BUILD, run_tests, wait_for_tab};
-use crate::server::TestServer;
+use crate::server::{SUB_FOLDER, TestServer};
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test("the_playground_works_offline", "index.html", offline),
@@ -22,13 +22,20 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         outdated,
     ),
+    test(
+        "two_copies_on_one_origin_both_work_offline",
+        "index.html",
+        two_copies,
+    ),
 ];
 
 /// Returns the files of the Build tab in all caches.
 const CACHED_BUILD_FILES: &str = "const files = caches.keys()
   .then(names => Promise.all(names.map(async name => (await caches.open(name)).keys())))
   .then(lists => lists.flat().map(request => request.url.split('/').pop()).filter(name => /build|quickjs/.test(name)));";
-const HAS_ONLY_NEWER_CACHE: &str = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
+const IS_NEWER: &str = "return 'newer' in document.getElementById('app').dataset";
+const HAS_ONLY_NEWER_CACHE: &str =
+    "return caches.keys().then(names => names.length === 1 && names[0].includes('/ newer'))";
 
 /// A temporary, writable copy of the built playground, removed on drop.
 pub(super) struct SiteCopy(PathBuf);
@@ -142,6 +149,26 @@ fn offline(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.take_console_errors().map(drop)
 }
 
+/// The server has the site in several folders, which are visited before and after an update.
+fn two_copies(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("copies-{}", browser.kind()))?;
+    let own = TestServer::start(&copy.0)?;
+    let older = own.url("unprotected/index.html");
+    let newer = own.url(&format!("{SUB_FOLDER}index.html"));
+    visit(browser, &older)?;
+    wait_for_service_worker(browser)?;
+    release_update(&copy)?;
+    visit(browser, &newer)?;
+    wait_for_service_worker(browser)?;
+    drop(own);
+    for (url, is_newer) in [(older, false), (newer, true)] {
+        visit(browser, &url)?;
+        check_eq(&url, browser.run(IS_NEWER)?, is_newer.into())?;
+    }
+    // Discard the errors for the test's error recorder and other uncached files.
+    browser.take_console_errors().map(drop)
+}
+
 fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let copy = SiteCopy::new(server.folder(), &format!("update-{}", browser.kind()))?;
     let own = TestServer::start(&copy.0)?;
@@ -155,17 +182,16 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // This visit still gets the cached version, and downloads the new one.
     visit(browser, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
-    let is_newer = "return 'newer' in document.getElementById('app').dataset";
     check_eq(
         "the update is active on the first visit",
-        browser.run(is_newer)?,
+        browser.run(IS_NEWER)?,
         false.into(),
     )?;
     browser.wait("the new cache to replace the old one", HAS_ONLY_NEWER_CACHE)?;
     visit(browser, &own.url("index.html"))?;
     check_eq(
         "the update is active on the next visit",
-        browser.run(is_newer)?,
+        browser.run(IS_NEWER)?,
         true.into(),
     )?;
     check_eq(
@@ -235,8 +261,7 @@ fn outdated(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     browser.wait("the update", HAS_ONLY_NEWER_CACHE)?;
     browser.click("[data-nav=build]")?;
-    let is_newer = "return 'newer' in document.getElementById('app').dataset";
-    browser.wait("the newer version", is_newer)?;
+    browser.wait("the newer version", IS_NEWER)?;
     wait_for_tab(browser)
 }
 
