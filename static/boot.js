@@ -77,6 +77,7 @@ const isAtBuild = () => location.hash.includes("tab=build");
 let usesBuild = isAtBuild();
 if (serviceWorker?.controller) {
   serviceWorker.addEventListener("controllerchange", () => {
+    offerUpdate();
     addEventListener("raftworks:retry", () => location.reload());
     addEventListener("raftworks:build", () => {
       // The URL is updated with a delay.
@@ -90,6 +91,36 @@ addEventListener("raftworks:build", () => {
   serviceWorker?.ready.then(({ active }) => active?.postMessage("build"));
 });
 
+// Tells the user that this page is outdated. Reloading without asking would interrupt their run.
+function offerUpdate() {
+  if (document.querySelector(".status-bar.update")) return;
+  const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const bar = create("div", { className: "status-bar update", role: "alert" });
+  bar.appendChild(create("p")).append(
+    create("span", { textContent: "A new version is available." }),
+    create("button", { id: "load-update", type: "button", textContent: "Reload", onclick: loadUpdate }),
+    create("button", { type: "button", textContent: "Later", onclick: () => bar.replaceChildren() }),
+  );
+  document.body.append(bar);
+}
+
+async function loadUpdate() {
+  const waiting = (await serviceWorker.getRegistration())?.waiting;
+  if (!waiting) return location.reload();
+  // A reload alone does not activate an update that the Build tab has postponed.
+  serviceWorker.addEventListener("controllerchange", () => location.reload());
+  waiting.postMessage("loaded");
+}
+
+// Offers an update that is installed, whether or not it may take over.
+function watchForUpdate(registration) {
+  const check = () => registration.waiting && offerUpdate();
+  const watch = () => registration.installing?.addEventListener("statechange", check);
+  registration.addEventListener("updatefound", watch);
+  watch();
+  check();
+}
+
 // Registers the service worker, which makes the playground (but not embeds) work offline.
 // A newer version takes over only after this one has loaded, and serves the next visit.
 async function keep() {
@@ -100,7 +131,9 @@ async function keep() {
     registration.addEventListener("updatefound", goOn);
     goOn();
     // On a first visit there is no cached version to update.
-    if (serviceWorker.controller) await registration.update();
+    if (!serviceWorker.controller) return;
+    watchForUpdate(registration);
+    await registration.update();
   } catch {
     // The playground still works online without the service worker.
   }

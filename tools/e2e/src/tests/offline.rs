@@ -27,6 +27,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         two_copies,
     ),
+    test("an_outdated_page_offers_the_update", "index.html", offer),
 ];
 
 /// Returns the files of the Build tab in all caches.
@@ -199,6 +200,27 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.run(caches)?.as_array().map(Vec::len),
         Some(1),
     )
+}
+
+/// The update takes over at once on the start page, and waits on the Build tab.
+fn offer(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    for path in ["index.html", BUILD] {
+        let copy = SiteCopy::new(server.folder(), &format!("offer-{}", browser.kind()))?;
+        let own = TestServer::start(&copy.0)?;
+        visit(browser, &own.url("index.html"))?;
+        wait_for_service_worker(browser)?;
+        let is_offered = browser.run("return !!document.getElementById('load-update')")?;
+        check_eq("an offer on the first visit", is_offered, false.into())?;
+        release_update(&copy)?;
+        visit(browser, &own.url(path))?;
+        browser.run("raftworks.pause()")?;
+        browser.click("#load-update")?;
+        browser.wait("the newer version", IS_NEWER)?;
+        browser.wait_ready()?;
+        // The page must not outlive its server.
+        browser.navigate("about:blank")?;
+    }
+    Ok(())
 }
 
 /// Turns the copy into a newer version, whose `#app` has the attribute `data-newer`.
