@@ -121,6 +121,7 @@ pub(super) fn open_stage(stage: Stage) {
     }
     change(|state| {
         state.show(None);
+        state.offered_stage = None;
         state.pane = Pane::Cluster;
     });
 }
@@ -153,7 +154,17 @@ pub(super) fn open_link(player: &Player, fragment: &str) {
         player.notify(error.notice());
         None
     });
-    open_stage(stage.unwrap_or(SavedFile::get().stage()));
+    let file = SavedFile::get();
+    let stage = stage.unwrap_or(file.stage());
+    if stage == file.stage() || !file.has_own_code() {
+        return open_stage(stage);
+    }
+    // Another stage can add stubs to the user's code, which a link must not do without asking.
+    change(|state| {
+        state.show(None);
+        state.offered_stage = Some(stage);
+        state.pane = Pane::Code;
+    });
 }
 
 /// Identifies the run to show: the ID of its test, or 0 for the idle cluster.

@@ -50,6 +50,11 @@ impl SavedFile {
         STORE.with_borrow(Store::stage)
     }
 
+    /// Returns whether the file is anything but an unedited starting file.
+    pub(super) fn has_own_code(self) -> bool {
+        STORE.with_borrow(Store::has_own_code)
+    }
+
     /// Returns whether some version of the file has passed `stage`.
     pub(super) fn has_passed(self, stage: Stage) -> bool {
         STORE.with_borrow(|store| store.has_passed(stage))

@@ -26,6 +26,8 @@ pub(super) struct State {
     read_only: Option<(ReadOnly, Option<TestResult>)>,
     test: Option<Test>,
     last_id: u64,
+    /// The stage that a link has named, until the user accepts or declines it.
+    pub(super) offered_stage: Option<Stage>,
     /// The part that a narrow screen shows.
     pub(super) pane: Pane,
 }
@@ -120,6 +122,7 @@ impl State {
             read_only: None,
             test: None,
             last_id: 0,
+            offered_stage: None,
             pane: Pane::Cluster,
         }
     }
@@ -167,6 +170,7 @@ impl State {
     /// Follows the user's file to `stage`. The result of another stage is discarded.
     pub(super) fn set_own_stage(&mut self, stage: Stage) {
         if std::mem::replace(&mut self.own_stage, stage) != stage {
+            self.offered_stage = None;
             self.discard_own_result();
         }
     }

@@ -186,7 +186,7 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
     html! {
         <div class="code">
             <h1 class="hidden">{ t!("tab-code") }</h1>
-            { read_only_notice(frame) }
+            { top_notice(frame) }
             <CodeEditor {mark} {jump} on_run={on_run.clone()}
                 read_only={state.read_only().map(|read_only| read_only.code().source)}
                 tested={state.result().map(|result| Rc::clone(&result.code.source))}
@@ -197,10 +197,11 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
     }
 }
 
-fn read_only_notice(frame: &Frame<'_>) -> Html {
+/// Renders the notice above the editor, if there is one.
+fn top_notice(frame: &Frame<'_>) -> Html {
     let close = || change(|state| state.show(None));
     match frame.state.read_only() {
-        None => Html::default(),
+        None => stage_offer(frame),
         Some(ReadOnly::Shared(shared)) => html! {
             <SharedNotice shared={shared.clone()} on_close={move |()| close()} />
         },
@@ -210,6 +211,22 @@ fn read_only_notice(frame: &Frame<'_>) -> Html {
                 { link_button(t!("shared-back"), "back-to-my-code", close) }
             </div>
         },
+    }
+}
+
+/// Asks whether to switch the user's file to the stage that a link has named.
+fn stage_offer(frame: &Frame<'_>) -> Html {
+    let Some(stage) = frame.state.offered_stage else {
+        return Html::default();
+    };
+    let accept = move || controller::open_stage(stage);
+    let decline = || change(|state| state.offered_stage = None);
+    html! {
+        <div class="code-notice is-top" data-part="stage-offer" role="alert">
+            <p>{ t!("tab-stage-offer", linked = stage, own = frame.code.stage) }</p>
+            { link_button(t!("tab-stage-offer.accept"), "accept-stage", accept) }
+            { link_button(t!("tab-stage-offer.decline"), "decline-stage", decline) }
+        </div>
     }
 }
 

@@ -24,6 +24,9 @@ tab-reset = Reset to starting file
 tab-show-solution = Show solution
 tab-solution = Solution
 tab-solution-note = This code passes stage { $stage }. Your own file is unchanged.
+tab-stage-offer = This link is for stage { $linked }, but you are on stage { $own }. Switching keeps your code and adds stubs for any missing functions.
+    .accept = Switch stage
+    .decline = Keep my stage
 
 ## The brief
 

@@ -19,6 +19,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("build_and_explore_keep_their_runs", RUN, other_tabs),
     chromium_only(test("build_says_what_it_cannot_load", RUN, missing_engine)),
     chromium_only(test("build_follows_the_course_and_links", RUN, entrances)),
+    chromium_only(test(
+        "build_asks_before_a_link_changes_the_stage",
+        RUN,
+        stage_link,
+    )),
     BrowserTest {
         device: DeviceProfile::PHONE,
         ..test("build_switches_between_panes_on_a_phone", RUN, phone)
@@ -316,6 +321,28 @@ fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     wait_for(browser, ".player.learn")?;
     super::reachability::run_command(browser, "build stage 2")?;
     wait_for_text(browser, "[data-part=where]", "stage 2 of 8")
+}
+
+fn stage_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let code = "function onStart() {}\n";
+    let link = server.url("index.html#tab=build&stage=8");
+    open(browser, 1, code)?;
+    browser.navigate(&link)?;
+    wait_for_text(browser, "[data-part=stage-offer]", "stage 8")?;
+    browser.click("[data-action=decline-stage]")?;
+    wait_for(browser, ".code:not(:has([data-part=stage-offer]))")?;
+    wait_for_text(browser, "[data-part=where]", "stage 1 of 8")?;
+    check_eq("the code", saved_file(browser)?.as_str(), code)?;
+
+    browser.wait("the URL", "return location.hash === '#tab=build'")?;
+    browser.navigate(&link)?;
+    browser.click("[data-action=accept-stage]")?;
+    wait_for_text(browser, "[data-part=where]", "stage 8 of 8")?;
+    let file = saved_file(browser)?;
+    check(
+        &file,
+        file.starts_with(code) && file.contains("onClientRead"),
+    )
 }
 
 fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {

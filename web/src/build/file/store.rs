@@ -99,6 +99,11 @@ impl<S: Storage> Store<S> {
         self.stage
     }
 
+    /// Returns whether the file is anything but an unedited starting file.
+    pub(super) fn has_own_code(&self) -> bool {
+        !is_starting_file(&self.source())
+    }
+
     pub(super) fn has_passed(&self, stage: Stage) -> bool {
         self.passed.contains(&stage)
     }
