@@ -2,7 +2,7 @@
 //! entries and brings its followers up to date.
 
 use raftworks_core::{Index, Leave, ServerId, Term, Time};
-use raftworks_sim::{Client, ClientId, Digest, HealedQuorum, Host, World};
+use raftworks_sim::{Client, Digest, HealedQuorum, Host, World};
 
 use super::guarantee::Guarantee;
 use super::{
@@ -287,7 +287,9 @@ impl LivenessChecker {
     fn clients_progressed(&self, world: &World) -> bool {
         debug_assert!(self.tenure.is_some(), "the targets belong to a tenure");
         let mut pairs = world.clients().iter().zip(&self.client_targets);
-        pairs.all(|(client, &target)| client.id() == ClientId::USER || client.completed() >= target)
+        pairs.all(|(client, &target)| {
+            world.is_manual_client(client.id()) || client.completed() >= target
+        })
     }
 
     /// Returns whether the followers have applied the log that the tenure began with, and agree on

@@ -9,7 +9,9 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::{Capabilities, External, MembershipModel};
-use raftworks_sim::{Action, ClusterSettings, LinkSettings, MemberSettings, Options, Selector};
+use raftworks_sim::{
+    Action, ClientId, ClusterSettings, LinkSettings, MemberSettings, Options, Selector,
+};
 
 use super::faults::{FaultKind, select};
 use super::injector::FaultInjector;
@@ -155,7 +157,7 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         value: "last".to_owned(),
         to: None,
     };
-    world.append_step(time, Action::Abandon);
+    world.append_step(time, Action::Abandon(ClientId::USER));
     world.append_step(time, write);
     time
 }

@@ -5,8 +5,9 @@ use raftworks_core::ServerId;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::host::{NodeInput, NodeReply};
 use raftworks_sim::{
-    Action, ClockFault, ClusterSettings, DelayDistribution, DeliveryOutcome, DiskFault, DutyCycle,
-    Fault, Host, InFlightPolicy, LinkChange, MessageId, Selector, SurvivingWrites, Topology,
+    Action, ClientId, ClockFault, ClusterSettings, DelayDistribution, DeliveryOutcome, DiskFault,
+    DutyCycle, Fault, Host, InFlightPolicy, LinkChange, MessageId, Selector, SurvivingWrites,
+    Topology,
 };
 
 use super::rng::SwarmRng;
@@ -557,7 +558,7 @@ impl<'a> FaultGenerator<'a> {
     fn submit(&self, request: Action) -> Injection {
         let mut injection = Injection::new(request, []);
         if self.is_user_busy() {
-            injection.actions.insert(0, Action::Abandon);
+            injection.actions.insert(0, Action::Abandon(ClientId::USER));
         }
         injection
     }

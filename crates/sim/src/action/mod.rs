@@ -23,7 +23,7 @@ use raftworks_core::{
     ChangeRefusal, ConfigError, ConfigurationError, Index, ServerId, TransferRefusal,
 };
 
-use crate::kv::ReadMode;
+use crate::kv::{ClientId, ReadMode};
 use crate::message::MessageId;
 use crate::settings::{LinkChange, MemberSettings, Setting};
 
@@ -92,6 +92,19 @@ pub enum Action {
         /// The server to contact first. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
+    /// Sends a write exactly once. The client neither times out nor follows a redirect: it waits for
+    /// the result, and abandons the write if the server refuses it.
+    WriteOnce {
+        /// The sender, which must be idle and [manual](crate::World::is_manual_client). The next
+        /// unused ID creates a client.
+        client: ClientId,
+        /// The key to set.
+        key: String,
+        /// The new value.
+        value: String,
+        /// The server to contact.
+        to: Selector,
+    },
     /// Submits a read from the user's client.
     Read {
         /// The key to read.
@@ -117,8 +130,8 @@ pub enum Action {
         /// The server to contact. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
-    /// Abandons the pending request of the user's client, leaving its outcome unknown.
-    Abandon,
+    /// Abandons the pending request of a manual client, leaving its outcome unknown.
+    Abandon(ClientId),
     /// Transfers leadership (dissertation §3.10).
     Transfer {
         /// The server that should become leader.
@@ -185,6 +198,7 @@ macro_rules! selectors_of {
             | Action::Snapshot(target)
             | Action::Wipe(target)
             | Action::Readmit(target)
+            | Action::WriteOnce { to: target, .. }
             | Action::ForceMembers { on: target, .. } => [Some(target), None],
             Action::Cut { from, to, .. }
             | Action::Restore { from, to }
@@ -206,7 +220,7 @@ macro_rules! selectors_of {
             | Action::Heal
             | Action::Settle
             | Action::SettleAll
-            | Action::Abandon
+            | Action::Abandon(_)
             | Action::Switch(_)
             | Action::AddServer
             | Action::Drop(_)
@@ -249,10 +263,11 @@ impl Action {
         matches!(
             self,
             Action::Write { .. }
+                | Action::WriteOnce { .. }
                 | Action::Read { .. }
                 | Action::CompareAndSet { .. }
                 | Action::SendAgain { .. }
-                | Action::Abandon
+                | Action::Abandon(_)
         )
     }
 
@@ -416,6 +431,8 @@ pub enum FailedPrecondition {
     NoBackup(ServerId),
     /// The user's client has no request to resend or abandon.
     NoRequest,
+    /// The client is waiting for a response, has a workload of its own, or cannot be created yet.
+    ClientUnavailable(ClientId),
     /// No matching message has been captured, is in flight or is being held.
     NoSuchMessage,
     /// The membership change lacks an administrator's signature.

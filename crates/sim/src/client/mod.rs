@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
-pub(crate) use requests::{ClientDriver, create_clients};
+pub(crate) use requests::{ClientDriver, create_clients, manual_client};
 
 use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
@@ -46,6 +46,8 @@ pub struct PendingOperation {
     pub(crate) wakes_at: Option<Time>,
     /// Time at which the client abandons the operation, regardless of retries.
     pub(crate) abandon_at: Option<Time>,
+    /// Whether the client sends the request only once, and never times out.
+    pub(crate) is_single_attempt: bool,
 }
 
 impl PendingOperation {
@@ -61,6 +63,7 @@ impl PendingOperation {
             refused: false,
             wakes_at: None,
             abandon_at: None,
+            is_single_attempt: false,
         }
     }
 }
@@ -96,9 +99,9 @@ pub struct Client {
 }
 
 impl Client {
-    /// Creates an idle client. Client 0 is the user's, and all others generate their own requests.
-    pub(crate) fn new(number: u32, settings: ClientSettings) -> Client {
-        let keys = if number > 0 { settings.keys } else { 0 };
+    /// Creates an idle client. An `automatic` one generates its own requests.
+    pub(crate) fn new(number: u32, settings: ClientSettings, automatic: bool) -> Client {
+        let keys = if automatic { settings.keys } else { 0 };
         let keys: Arc<[Arc<str>]> = (0..keys)
             .map(|key_index| key_name(key_index).into())
             .collect();
@@ -106,7 +109,7 @@ impl Client {
         Client {
             id: ClientId(number),
             settings,
-            automatic: number > 0,
+            automatic,
             sequence: 0,
             skipped: 0,
             in_flight: Vec::new(),

@@ -31,22 +31,24 @@ const USER_TIMEOUT_US: u64 = 400_000;
 
 /// Creates the user's client, followed by the scenario's automatic clients.
 pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<Client> {
-    let user = ClientSettings {
+    let automatic = settings.iter().zip(1_u32..).map(|(settings, number)| {
+        let mut client = Client::new(number, *settings, true);
+        client.next_operation_at = Some(next_start_time(rng, &client, Time(settings.start_us)));
+        client.update_wake_time();
+        client
+    });
+    let user = manual_client(ClientId::USER);
+    std::iter::once(user).chain(automatic).collect()
+}
+
+/// Creates a client that sends only the requests that actions submit.
+pub(crate) fn manual_client(id: ClientId) -> Client {
+    let settings = ClientSettings {
         think_time: DelayDistribution::exactly(0),
         timeout_us: USER_TIMEOUT_US,
         ..ClientSettings::default()
     };
-    let automatic = settings.iter().copied();
-    let all = std::iter::once(user).chain(automatic).zip(0_u32..);
-    all.map(|(settings, number)| {
-        let mut client = Client::new(number, settings);
-        if client.automatic {
-            client.next_operation_at = Some(next_start_time(rng, &client, Time(settings.start_us)));
-            client.update_wake_time();
-        }
-        client
-    })
-    .collect()
+    Client::new(id.0, settings, false)
 }
 
 /// Returns the start time of a client's next operation, after a random think time.
@@ -200,6 +202,20 @@ impl ClientDriver<'_> {
         true
     }
 
+    /// Sends a write from an idle client, which will neither time out nor retry.
+    pub(crate) fn write_once(&mut self, key: &str, value: &str, to: ServerId) {
+        let client = &mut *self.client;
+        debug_assert!(client.in_flight.is_empty());
+        client.sequence += 1;
+        let (sequence, value) = (client.sequence, value.into());
+        let write = KeyOperation::Write(CommandKind::Set { value });
+        let invocation = build_invocation(client.id, sequence, sequence, key.into(), write);
+        self.start_operation(PendingOperation {
+            is_single_attempt: true,
+            ..PendingOperation::new(invocation, to)
+        });
+    }
+
     /// Resends the last request of the user's client. Returns `false` if there is none.
     pub(crate) fn resend_user_request(&mut self, to: Option<ServerId>) -> bool {
         let client = &*self.client;
@@ -211,7 +227,7 @@ impl ClientDriver<'_> {
         true
     }
 
-    /// Abandons the pending operation of the user's client. Returns `false` if there is none.
+    /// Abandons the pending operation of a manual client. Returns `false` if there is none.
     pub(crate) fn abandon_user_request(&mut self) -> bool {
         let has_pending = !self.client.in_flight.is_empty();
         if has_pending {
@@ -261,7 +277,9 @@ impl ClientDriver<'_> {
         let wake_at = operation
             .abandon_at
             .map_or(timeout_at, |at| at.min(timeout_at));
-        operation.wakes_at = Some(wake_at);
+        if !operation.is_single_attempt {
+            operation.wakes_at = Some(wake_at);
+        }
         let attempt = operation.attempts;
         let request = Request {
             client: client.id,
@@ -311,6 +329,8 @@ impl ClientDriver<'_> {
             ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
                 self.complete_operation(operation_index, by, &response.body);
             }
+            // A duplicate of the request may still succeed, so the outcome is unknown.
+            _ if operation.is_single_attempt => self.abandon_operation(operation_index),
             &ResponseBody::NotLeader {
                 leader: Some(leader),
             } if operation.redirects < MAX_REDIRECTS => {

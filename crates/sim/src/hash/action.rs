@@ -11,6 +11,7 @@ use crate::action::{
 };
 use crate::digest::Digest;
 use crate::hash::add_message;
+use crate::kv::ClientId;
 use crate::rng::DelayDistribution;
 use crate::settings::{LinkChange, MemberSettings, Rule, ServerOverride, Setting};
 
@@ -71,7 +72,15 @@ pub(super) fn add_action(digest: &mut Digest, action: &Action) {
             digest.add_text(value);
         }
         Action::SendAgain { .. } => digest.add(20),
-        Action::Abandon => digest.add(21),
+        Action::Abandon(ClientId::USER) => digest.add(21),
+        Action::Abandon(client) => digest.add_all(&[61, client.0.into()]),
+        Action::WriteOnce {
+            client, key, value, ..
+        } => {
+            digest.add_all(&[60, client.0.into()]);
+            digest.add_text(key);
+            digest.add_text(value);
+        }
         Action::Transfer { .. } => digest.add(22),
         Action::Change { change, .. } => add_change(tagged(digest, 23), change),
         Action::ForceMembers { members, .. } => add_members(tagged(digest, 24), members),

@@ -94,7 +94,8 @@ impl Network {
     pub(crate) fn add_server(&mut self, cx: &Context, leader: Option<ServerId>) {
         let reachable = self.largest_side(leader);
         let others = self.server_ids();
-        self.insert_links(cx);
+        self.insert_links(cx, self.servers);
+        self.servers += 1;
         let new = Address::Server(ServerId(self.servers as u64));
         for other in others {
             let is_cut = !reachable.contains(&other);
@@ -103,9 +104,14 @@ impl Network {
         }
     }
 
-    /// Inserts a row and a column for the next server into the matrix of links.
-    fn insert_links(&mut self, cx: &Context) {
-        let new = self.servers;
+    /// Connects one more client.
+    pub(crate) fn add_client(&mut self, cx: &Context) {
+        self.insert_links(cx, self.servers + self.clients);
+        self.clients += 1;
+    }
+
+    /// Inserts a row and a column at position `new` of the matrix of links.
+    fn insert_links(&mut self, cx: &Context, new: usize) {
         let count = self.servers + self.clients + 1;
         let to_server = Link::new(self.common_link_settings().unwrap_or(cx.settings.link));
         let to_client = Link::new(cx.settings.link.for_clients());
@@ -114,14 +120,13 @@ impl Network {
         let links = cells.filter_map(|(from, to)| {
             if from != new && to != new {
                 existing.next()
-            } else if from.max(to) > new {
+            } else if from.max(to) > self.servers {
                 Some(to_client.clone())
             } else {
                 Some(to_server.clone())
             }
         });
         self.links = links.collect();
-        self.servers += 1;
     }
 
     /// Returns the settings of the links between servers, if they are all equal.
@@ -136,6 +141,14 @@ impl Network {
     /// Returns the largest side of the network partition, preferring the leader's, or all servers
     /// if there is no partition.
     fn largest_side(&self, leader: Option<ServerId>) -> Vec<ServerId> {
+        let has_leader = |side: &[ServerId]| leader.is_some_and(|id| side.contains(&id));
+        let sides = self.sides().into_iter();
+        let largest = sides.min_by_key(|side| Reverse((side.len(), has_leader(side))));
+        largest.unwrap_or_default()
+    }
+
+    /// Returns the groups of servers between which all links are cut.
+    pub(crate) fn sides(&self) -> Vec<Vec<ServerId>> {
         let is_open = |from, to| self.link(from, to).is_some_and(|link| !link.cut);
         let mut rest: Vec<ServerId> = self.server_ids().collect();
         let mut sides = Vec::new();
@@ -149,10 +162,7 @@ impl Network {
             }
             sides.push(side);
         }
-        let has_leader = |side: &[ServerId]| leader.is_some_and(|id| side.contains(&id));
-        let sides = sides.into_iter();
-        let largest = sides.min_by_key(|side| Reverse((side.len(), has_leader(side))));
-        largest.unwrap_or_default()
+        sides
     }
 
     fn server_ids(&self) -> impl Iterator<Item = ServerId> + use<> {

@@ -5,6 +5,7 @@ use std::fmt::{self, Display, Formatter};
 use crate::action::{
     Action, FailedPrecondition, InFlightPolicy, MemberChange, Selector, SkipReason,
 };
+use crate::kv::ClientId;
 use crate::message::{Address, MessageId};
 use crate::notation::{
     DROP_IN_FLIGHT, MESSAGE_KEYWORDS, MaybeQuoted, NOTHING, Quoted, READ_MODES, SELECTORS, VERBS,
@@ -81,7 +82,17 @@ impl Display for Action {
                 f.write_str("duplicate request")?;
                 write_target(f, " to ", to.as_ref())
             }
-            Action::Abandon => f.write_str("abandon"),
+            Action::Abandon(ClientId::USER) => f.write_str("abandon"),
+            Action::Abandon(client) => write!(f, "abandon from client {}", client.0),
+            Action::WriteOnce {
+                client,
+                key,
+                value,
+                to,
+            } => {
+                let (key, value) = (MaybeQuoted(key), MaybeQuoted(value));
+                write!(f, "write {key}={value} to {to} from client {}", client.0)
+            }
             Action::Transfer { to, by } => {
                 write!(f, "transfer {to}")?;
                 write_target(f, " by ", by.as_ref())
@@ -255,6 +266,9 @@ impl Display for FailedPrecondition {
                 write!(f, "there is no backup of server {id}'s disk")
             }
             FailedPrecondition::NoRequest => f.write_str("your client has no pending request"),
+            FailedPrecondition::ClientUnavailable(client) => {
+                write!(f, "client {} is not free to send a write", client.0)
+            }
             FailedPrecondition::NoSuchMessage => f.write_str("there is no matching message"),
             FailedPrecondition::NotSigned => {
                 f.write_str("the change is not signed by an administrator")

@@ -11,6 +11,7 @@ use crate::action::{
     Action, Attack, Author, FailedPrecondition, Fault, InFlightPolicy, MemberChange, MessageFilter,
     Selector, SkipReason, Topology, require_change,
 };
+use crate::client::manual_client;
 use crate::driver::Driver;
 use crate::event::EventKind;
 use crate::host::{Host, NodeInput, host_index};
@@ -103,6 +104,21 @@ impl World {
                 selectors
                     .map(|target| self.resolve_nonempty(target))
                     .collect()
+            }
+        }
+    }
+
+    /// Checks that client `id` can send a write, and creates it if it is the next one.
+    fn prepare_manual_client(&mut self, id: ClientId) -> Result<(), SkipReason> {
+        if id.0 as usize == self.clients.len() {
+            self.clients.push(manual_client(id));
+            self.network.add_client(&self.cx);
+        }
+        match self.clients.get(id.0 as usize) {
+            Some(client) if self.is_manual_client(id) && client.current().is_none() => Ok(()),
+            _ => {
+                let reason = FailedPrecondition::ClientUnavailable(id);
+                Err(SkipReason::NotPossible(reason))
             }
         }
     }
@@ -273,9 +289,19 @@ impl World {
             Action::SendAgain { .. } => self
                 .client_driver(ClientId::USER, observer)
                 .resend_user_request(first.first().copied()),
-            Action::Abandon => self
-                .client_driver(ClientId::USER, observer)
-                .abandon_user_request(),
+            Action::WriteOnce {
+                client, key, value, ..
+            } => {
+                self.prepare_manual_client(*client)?;
+                self.client_driver(*client, observer)
+                    .write_once(key, value, first[0]);
+                true
+            }
+            &Action::Abandon(client) => {
+                self.is_manual_client(client)
+                    && (client.0 as usize) < self.clients.len()
+                    && self.client_driver(client, observer).abandon_user_request()
+            }
 
             Action::Transfer { .. } => return self.transfer(groups, observer),
             Action::Change { change, .. } => return self.change_members(change, groups, observer),
@@ -392,7 +418,7 @@ impl World {
         let servers = groups.first().into_iter().flatten();
         let mut hosts = servers.filter_map(|&id| self.host(id));
         let precondition = match action {
-            Action::Abandon | Action::SendAgain { .. } => Some(FailedPrecondition::NoRequest),
+            Action::Abandon(_) | Action::SendAgain { .. } => Some(FailedPrecondition::NoRequest),
             Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(election_blocker),
             Action::Pause(_) | Action::Resume(_) => hosts.find_map(check_up),
             Action::Snapshot(_) => hosts.next().map(|host| {

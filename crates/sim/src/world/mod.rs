@@ -290,6 +290,23 @@ impl World {
         &self.clients
     }
 
+    /// Returns whether client `id` sends only the requests that actions submit. These are the user's
+    /// client and those that [`Action::WriteOnce`] creates.
+    pub fn is_manual_client(&self, id: ClientId) -> bool {
+        id == ClientId::USER || id.0 as usize > self.cx.settings.clients.len()
+    }
+
+    /// Returns the sides of the network partition, each sorted by ID, or a single side if there is
+    /// none. A link that works in one direction keeps its ends on the same side.
+    pub fn sides(&self) -> Vec<Vec<ServerId>> {
+        let mut sides = self.network.sides();
+        for side in &mut sides {
+            side.sort_unstable();
+        }
+        sides.sort_unstable();
+        sides
+    }
+
     /// Returns the reason why the run was aborted, if it was.
     #[inline]
     pub fn abort_reason(&self) -> Option<&AbortReason> {

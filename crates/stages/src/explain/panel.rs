@@ -139,7 +139,7 @@ pub fn event_caption(event: &Event) -> String {
             Action::TimeOut(_) => Some(t!("panel-timeout-skipped")),
             Action::Write { .. } => Some(t!("panel-client-writes")),
             Action::Read { .. } => Some(t!("panel-client-reads")),
-            Action::Abandon => Some(t!("panel-client-gives-up")),
+            Action::Abandon(_) => Some(t!("panel-client-gives-up")),
             _ => None,
         },
         EventKind::ClientActed { .. } => Some(t!("panel-client-timer")),

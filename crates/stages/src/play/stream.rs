@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, RunAction, Scenario, ScenarioWorld};
 use raftworks_sim::external::NodeErrorKind;
-use raftworks_sim::{AbortReason, Action, ServerId, Time};
+use raftworks_sim::{AbortReason, Action, ClientId, ServerId, Time};
 
 use super::{Batch, CallKeys, MAX_EVENTS, ReadyStates, Request, StreamError, scenario};
 use crate::api::{Call, CallError, Cluster};
@@ -205,7 +205,7 @@ impl Stream {
             [Action::Write { .. } | Action::CompareAndSet { .. }]
         );
         if self.stage == Stage::Replication && is_waiting && is_write {
-            actions.insert(0, Action::Abandon);
+            actions.insert(0, Action::Abandon(ClientId::USER));
         }
         if actions.iter().any(calls_handler) {
             let earlier = run

@@ -13,7 +13,7 @@ mod scenarios;
 use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
-    Action, ClusterSettings, LinkChange, LinkSettings, ReadMode, Selector, ServerId, Time,
+    Action, ClientId, ClusterSettings, LinkChange, LinkSettings, ReadMode, Selector, ServerId, Time,
 };
 pub use scenarios::{SCENARIOS, StageScenario};
 use serde::{Deserialize, Serialize};
@@ -193,7 +193,7 @@ impl Plan {
         scenario.steps.insert(position + 1, set_latency);
         // The client has one request at a time.
         if self.goal >= Stage::Replication && self.has_requests() {
-            scenario.steps.push(step(Action::Abandon));
+            scenario.steps.push(step(Action::Abandon(ClientId::USER)));
         }
         // The read comes first, because a write would commit an entry of the leader's term for it.
         if self.goal >= Stage::Reads {
@@ -290,7 +290,7 @@ impl Plan {
             Action::Partition(..) | Action::Cut { .. } | Action::Heal => true,
             Action::TimeOut(_) => !self.stage.has_one_leader(),
             Action::Write { key, .. } => self.stage >= Stage::Replication && key == "x",
-            Action::Abandon => self.stage >= Stage::Replication,
+            Action::Abandon(_) => self.stage >= Stage::Replication,
             Action::Crash(_) | Action::Restart(_) => self.stage >= Stage::Persistence,
             Action::Read { key, mode, .. } => {
                 self.stage >= Stage::Reads && key == "x" && *mode == ReadMode::Index
