@@ -5,9 +5,10 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::{env, fs, io};
 
-const FOLDERS: [(&str, &str); 5] = [
+const FOLDERS: [(&str, &str); 6] = [
     ("EXAMPLES", ""),
     ("CHAPTERS", "chapters"),
+    ("CHALLENGES", "challenges"),
     ("RULES", "rules"),
     ("ATTACKS", "attacks"),
     ("CRDT", "crdt"),

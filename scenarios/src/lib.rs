@@ -19,6 +19,8 @@ pub struct Folder(&'static [(&'static str, &'static str)]);
 pub const EXAMPLES: Folder = Folder(tables::EXAMPLES);
 /// The chapters of the course.
 pub const CHAPTERS: Folder = Folder(tables::CHAPTERS);
+/// Puzzles with a goal and a par.
+pub const CHALLENGES: Folder = Folder(tables::CHALLENGES);
 /// For each Raft rule, a scenario that fails when the rule is disabled.
 pub const RULES: Folder = Folder(tables::RULES);
 /// Network and Byzantine attacks.

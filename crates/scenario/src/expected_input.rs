@@ -119,6 +119,9 @@ syntax_elements! {
     RightChoice: "a correct choice",
     Explanation: "\u{201c}because\u{201d} and the reason, or another wrong choice",
     Topic: "a topic, such as logs",
+    Layout: "a layout: ring or rows",
+    Detail: "a part of the picture, such as commands, terms or timers",
+    Move: "a move: election, cut, partition, heal, crash, restart, write or read",
 }
 
 /// Defines [`InputLimit`] from its variants and the text before and after the bound.
@@ -143,6 +146,7 @@ limits! {
     TextBytes: "at most ", " bytes",
     Steps: "at most ", " steps",
     Expectations: "at most ", " expectations",
+    Goals: "at most ", " goals",
     Clients: "at most ", " clients",
     LogEntries: "at most ", " entries",
     TextChars: "quoted text of at most ", " characters",

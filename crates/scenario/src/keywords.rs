@@ -4,7 +4,7 @@ use raftworks_core::Index;
 use raftworks_sim::ReplyKind;
 use raftworks_sim::notation::DROP_IN_FLIGHT;
 
-use super::{CaptionTopic, CountBound, TriggerKind};
+use super::{Arrangement, CaptionTopic, CountBound, Details, MoveKind, TriggerKind};
 
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
 pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
@@ -146,11 +146,58 @@ pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
     ("progress", CaptionTopic::Progress),
 ];
 
+/// The values of `layout`.
+pub(super) const ARRANGEMENTS: [(&str, Arrangement); 2] =
+    [("ring", Arrangement::Ring), ("rows", Arrangement::Rows)];
+
+/// The parts of the picture that `show` and `hide` name.
+pub(super) const DETAILS: [(&str, Details); 9] = [
+    ("commands", Details::COMMANDS),
+    ("values", Details::VALUES),
+    ("logs", Details::LOGS),
+    ("indexes", Details::INDEXES),
+    ("terms", Details::TERMS),
+    ("timers", Details::TIMERS),
+    ("roles", Details::ROLES),
+    ("heartbeats", Details::HEARTBEATS),
+    ("network", Details::NETWORK),
+];
+
+/// The moves that a challenge can permit.
+pub(super) const MOVES: [(&str, MoveKind); 8] = [
+    ("election", MoveKind::Election),
+    ("cut", MoveKind::Cut),
+    ("partition", MoveKind::Partition),
+    ("heal", MoveKind::Heal),
+    ("crash", MoveKind::Crash),
+    ("restart", MoveKind::Restart),
+    ("write", MoveKind::Write),
+    ("read", MoveKind::Read),
+];
+
+/// Keywords that start a condition that only a goal can have.
+pub(super) const GOAL_CONDITIONS: [&str; 8] = [
+    "leaders",
+    "split-vote",
+    "no-leader",
+    "write-appended",
+    "write-removed",
+    "stored",
+    "replaced",
+    "violates",
+];
+
 /// Keywords that start a line.
-pub(super) const STATEMENTS: [&str; 24] = [
+pub(super) const STATEMENTS: [&str; 31] = [
     "title",
     "about",
+    "layout",
     "show",
+    "hide",
+    "moves",
+    "par",
+    "hint",
+    "solved",
     "servers",
     "server",
     "seed",
@@ -172,13 +219,20 @@ pub(super) const STATEMENTS: [&str; 24] = [
     "when",
     "then",
     "expect",
+    "goal",
 ];
 
 /// Statements that may appear at most once.
-pub(super) const UNIQUE_STATEMENTS: [&str; 14] = [
+pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
     "title",
     "about",
+    "layout",
     "show",
+    "hide",
+    "moves",
+    "par",
+    "hint",
+    "solved",
     "servers",
     "seed",
     "until",

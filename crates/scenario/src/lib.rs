@@ -7,6 +7,7 @@
 //! seek to any event.
 //!
 //! - `syntax_tree`: the types that represent a parsed scenario.
+//! - `picture` and `challenge`: how the cluster is drawn, and the goals of a puzzle.
 //! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
 //! - `validate`, `error` and `expected_input`: checks across lines, and parse errors.
 //! - `format` and `completion`: the formatter and autocompletion.
@@ -42,6 +43,7 @@ mod expected_input;
 mod format;
 mod keywords;
 mod lexer;
+mod picture;
 pub mod recording;
 pub mod replay;
 mod scenario_world;
@@ -60,17 +62,19 @@ pub use expectation_failure::{
 };
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use format::format;
+pub use picture::{Arrangement, Details};
 pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
 };
 pub use replay::run::{MarkKind, Run, RunCursor, RunMark};
-pub use scenario_world::ScenarioWorld;
+pub use scenario_world::{ChallengeProgress, ScenarioWorld};
 pub(crate) use scheduler::StepScheduler;
 pub use scheduler::UpcomingStep;
 pub use script::{Caption, Invitation, Script};
 pub use significant::{DataLoss, JoinStage, SignificantEvent};
 pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
 pub use syntax_tree::{
-    Bet, CaptionTopic, Condition, CountBound, Directive, Expectation, QuizQuestion, RunAction,
-    Scenario, ScenarioStep, Schedule, ServerScope, TimeConstraint, Trigger, TriggerKind,
+    Bet, CaptionTopic, Challenge, Condition, CountBound, Directive, Expectation, Goal,
+    GoalCondition, MoveKind, QuizQuestion, RunAction, Scenario, ScenarioStep, Schedule,
+    ServerScope, TimeConstraint, Trigger, TriggerKind,
 };

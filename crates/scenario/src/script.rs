@@ -9,7 +9,7 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 use raftworks_sim::{Action, Author, EventKind, Host, Observer, Selector, World};
 
-use crate::{Bet, CaptionTopic, Directive, QuizQuestion, Scenario, StepScheduler};
+use crate::{Bet, CaptionTopic, Details, Directive, QuizQuestion, Scenario, StepScheduler};
 
 /// The narration that a scenario is currently displaying.
 #[derive(Clone, Debug)]
@@ -57,6 +57,8 @@ pub struct Script {
     pub(crate) scheduler: StepScheduler,
     caption: Option<Caption>,
     caption_count: u32,
+    /// The parts of the cluster view that are drawn now.
+    pub(crate) details: Details,
 }
 
 impl Script {
@@ -70,6 +72,7 @@ impl Script {
         let implementation = scenario.implementation.clone();
         let mut world = World::new(settings, &scenario.links, implementation, seed, observer);
         let mut script = Script {
+            details: scenario.details,
             scheduler: StepScheduler::new(scenario),
             caption: None,
             caption_count: 0,
@@ -126,6 +129,8 @@ impl Script {
             self.scheduler.take_next(world.now());
         } else if action == Action::TakeOver {
             self.scheduler.cancel_all();
+            // No caption is left to reveal the rest of the picture.
+            self.details = self.details | Details::default();
         }
         self.perform(world, action, Author::User, observer);
         self.observe(world);
@@ -194,9 +199,11 @@ impl Script {
             Some(Directive::Say {
                 text,
                 about,
+                reveals,
                 outlines,
                 bet,
             }) => {
+                self.details = self.details | reveals;
                 let caption = self.show_caption(world, text);
                 caption.about = about;
                 caption.outlines = outlines.iter().map(|group| world.resolve(group)).collect();

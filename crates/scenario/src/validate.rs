@@ -138,7 +138,14 @@ fn max_servers(scenario: &Scenario) -> u64 {
 }
 
 fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
-    let clients = scenario.cluster.clients.len() as u64;
+    let senders = scenario
+        .steps
+        .iter()
+        .map(|step| match step.directive.action() {
+            Some(Action::WriteOnce { client, .. }) => u64::from(client.0),
+            _ => 0,
+        });
+    let clients = senders.fold(scenario.cluster.clients.len() as u64, u64::max);
     (u64::from(id.0) > clients).then(|| ((InputLimit::Client, clients).into(), None))
 }
 

@@ -118,7 +118,10 @@ fn completion_offers_valid_next_words() {
         ]
     );
     assert_eq!(words("expect leader b"), ["by"]);
-    assert_eq!(words("then say \"a\" "), ["about", "outline", "bet"]);
+    assert_eq!(
+        words("then say \"a\" "),
+        ["about", "show", "outline", "bet"]
+    );
     assert_eq!(words("then ask \"a\" about l"), ["logs", "links"]);
     assert_eq!(words("then ask \"a\" right \"b\" "), ["wrong"]);
     let answered = "then ask \"a\" right \"b\" wrong \"c\" ";

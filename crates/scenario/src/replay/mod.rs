@@ -4,9 +4,11 @@
 //! - [`run`]: a seekable run, with its checkpoints and the user's actions.
 //! - [`event_index`]: a compact summary of every event.
 //! - [`fingerprint`]: the digest that tells apart builds whose runs differ.
+//! - `next_change`: finds the next moment at which the cluster visibly changes.
 //! - [`export`]: saves a run as a scenario file or a Rust test.
 
 pub mod event_index;
 pub mod export;
 pub mod fingerprint;
+mod next_change;
 pub mod run;

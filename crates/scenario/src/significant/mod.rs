@@ -16,6 +16,8 @@
 //! assert!(matches!(latest, Some(SignificantEvent::Elected { .. })));
 //! ```
 
+mod overwritten;
+mod side_clients;
 mod user_requests;
 
 use raftworks_check::History;
@@ -29,6 +31,9 @@ use raftworks_sim::{
     Invocation, MemberChange, MessageId, MessageKind, Packet, ResponseBody, SkipReason, World,
 };
 
+use self::overwritten::OverwrittenEntries;
+pub use self::overwritten::OverwrittenEntry;
+pub use self::side_clients::{SideClients, SingleWrite, WriteFate};
 use self::user_requests::{UserRequests, stale_read};
 
 /// Something that has happened in a run and is worth reporting.
@@ -233,6 +238,8 @@ pub(crate) struct SignificantEvents {
     /// The pre-candidates that were refused in their current round because there is a leader.
     refused: Vec<ServerId>,
     requests: UserRequests,
+    pub(crate) overwritten: OverwrittenEntries,
+    pub(crate) side_clients: SideClients,
     /// The last entry of each server's log before the latest event.
     log_ends: Vec<Position>,
     /// The index and the members of the latest configuration to be committed or forced.
@@ -244,6 +251,7 @@ impl SignificantEvents {
     pub(crate) fn new(world: &World) -> SignificantEvents {
         let mut tracker = SignificantEvents::default();
         tracker.remember_log_ends(world);
+        tracker.overwritten.remember_tails(world);
         let nodes = world.hosts().iter().map(Host::node);
         if let Some(node) = nodes.max_by_key(|node| node.configuration().all().len()) {
             tracker.members = (node.configuration_index(), node.configuration().all());
@@ -309,6 +317,8 @@ impl SignificantEvents {
     /// Records the latest event of `world`.
     pub(crate) fn observe(&mut self, world: &World, history: &History) {
         let event = world.event();
+        self.overwritten.observe(world);
+        self.side_clients.observe(world);
         self.observe_drop(event);
         self.observe_redirect(event);
         self.observe_action(event);
@@ -593,6 +603,15 @@ impl SignificantEvents {
             self.push(SignificantEvent::Joining(server, stage));
         }
     }
+}
+
+/// Returns the number of logs that contain `entry`, including those of crashed servers.
+pub(crate) fn logs_with(world: &World, entry: Position) -> usize {
+    let has_entry = |host: &&Host| {
+        let stored = host.node().log().get(entry.index);
+        stored.is_some_and(|stored| stored.term == entry.term)
+    };
+    world.hosts().iter().filter(has_entry).count()
 }
 
 /// Returns whether `successor` leads a later term than that of `predecessor`.

@@ -6,7 +6,7 @@ use raftworks_check::{History, OperationRecord};
 use raftworks_core::{Index, Note, Position, ServerId};
 use raftworks_sim::{ClientId, CommandKind, CommandResult, Invocation, World};
 
-use super::SignificantEvent;
+use super::{SignificantEvent, logs_with};
 
 /// Maximum number of unacknowledged writes to follow.
 const MAX_WRITES: usize = 8;
@@ -112,7 +112,7 @@ impl AppendedWrite {
             return Some(SignificantEvent::AbandonedWriteApplied { write });
         }
         let entry = *self.entries.last()?;
-        self.entries.retain(|&entry| is_in_a_log(world, entry));
+        self.entries.retain(|&entry| logs_with(world, entry) > 0);
         // A crash or a snapshot also removes entries, but does not overwrite them.
         let mut notes = world.event().notes.iter();
         let is_overwrite = notes.any(|(_, note)| matches!(note, Note::EntriesRemoved { .. }));
@@ -122,13 +122,6 @@ impl AppendedWrite {
         let write = record.invocation.clone();
         Some(SignificantEvent::AbandonedWriteOverwritten { write, entry })
     }
-}
-
-fn is_in_a_log(world: &World, position: Position) -> bool {
-    world.hosts().iter().any(|host| {
-        let entry = host.node().log().get(position.index);
-        entry.is_some_and(|entry| entry.term == position.term)
-    })
 }
 
 /// Returns an event if the user's request `sequence` is a completed read that missed a write which

@@ -73,7 +73,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "release" => Action::Release(message(line)?),
         "read" => read(line)?,
         "cas" => compare_and_set(line)?,
-        "abandon" => Action::Abandon,
+        "abandon" => Action::Abandon(sender(line)?.unwrap_or(ClientId::USER)),
         "transfer" => Action::Transfer {
             to: single_selector(line)?,
             by: optional_target(line, "by")?,
@@ -134,7 +134,29 @@ fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     line.require_symbol("=")?;
     let value = value_text(line, InputLimit::Value)?;
     let to = optional_target(line, "to")?;
+    if let Some(to) = to.clone()
+        && let Some(client) = sender(line)?
+    {
+        return Ok(Action::WriteOnce {
+            client,
+            key,
+            value,
+            to,
+        });
+    }
     Ok(Action::Write { key, value, to })
+}
+
+/// Parses an optional clause such as `from client 1`.
+fn sender(line: &mut TokenCursor<'_>) -> Parsed<Option<ClientId>> {
+    if !line.take_word("from") {
+        return Ok(None);
+    }
+    line.require_word("client")?;
+    let expected = (InputLimit::Client, super::MAX_CLIENTS as u64);
+    let is_valid = |id: &u32| *id as usize <= super::MAX_CLIENTS;
+    let id = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
+    Ok(Some(ClientId(id)))
 }
 
 fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {

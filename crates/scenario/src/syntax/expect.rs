@@ -85,7 +85,7 @@ fn violated(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
 }
 
 /// Parses a property given by its key, its number or its quoted name.
-fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
+pub(super) fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
     let words = PROPERTIES.map(Property::key);
     line.suggest(words);
     let found = match line.peek() {
@@ -133,7 +133,7 @@ fn window(line: &mut TokenCursor<'_>) -> Parsed<(Time, Time)> {
     Ok((from, to))
 }
 
-fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
+pub(super) fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
     if matches!(line.peek_second(), Some(Token::Symbol("="))) {
         let key = value_text(line, InputLimit::Key)?;
         line.require_symbol("=")?;

@@ -10,10 +10,12 @@
 
 mod action;
 mod attack;
+mod challenge;
 mod client;
 mod expect;
 mod fault;
 mod option;
+mod picture;
 mod step;
 mod value;
 
@@ -37,7 +39,7 @@ pub use self::value::parse_time;
 use super::Scenario;
 use super::error::ParseError;
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
-use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
+use super::keywords::{ARRANGEMENTS, STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
 use super::validate::{Reference, ReferenceKind, validate};
 use crate::syntax_tree::RunAction;
@@ -231,6 +233,10 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
             line.skip();
             scenario.expectations.push(expectation(line)?);
         }
+        "goal" | "moves" | "par" | "hint" | "solved" => {
+            line.skip();
+            challenge::challenge_line(word, &mut scenario.challenge, line)?;
+        }
         setting => {
             line.skip();
             self::setting(setting, scenario, line)?;
@@ -251,10 +257,11 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
     match word {
         "title" => scenario.title = quoted_text(line)?,
         "about" => scenario.description = quoted_text(line)?,
-        "show" => {
-            line.require_word("commands")?;
-            scenario.show_commands = true;
+        "layout" => {
+            scenario.arrangement = line.require_one_of(SyntaxElement::Layout, &ARRANGEMENTS)?;
         }
+        "show" => scenario.details = scenario.details | picture::details(line)?,
+        "hide" => scenario.details = scenario.details - picture::details(line)?,
         "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,
         "until" => scenario.until = time(line)?,
         "servers" => {
@@ -374,9 +381,8 @@ impl Display for Scenario {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(f, "title {}", Quoted(&self.title))?;
         writeln!(f, "about {}", Quoted(&self.description))?;
-        if self.show_commands {
-            writeln!(f, "show commands")?;
-        }
+        write!(f, "{}", self.challenge)?;
+        picture::write_picture(f, self)?;
         writeln!(f, "seed {}", self.seed)?;
         writeln!(f, "until {}", DisplayMicros(self.until.0))?;
         write_cluster(f, &self.cluster)?;

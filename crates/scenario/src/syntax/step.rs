@@ -9,13 +9,15 @@ use raftworks_sim::notation::{DisplayMicros, Quoted, VERBS, keyword_for};
 
 use super::Parsed;
 use super::action::{action, selector};
+use super::picture::{details, write_details};
 use super::value::{is_name, number, positive_time_us, quoted_text, time};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{DIRECTIVES, REPLIES, TOPICS, TRIGGERS};
 use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
 use crate::{
-    Bet, CaptionTopic, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger, TriggerKind,
+    Bet, CaptionTopic, Details, Directive, QuizQuestion, ScenarioStep, Schedule, Trigger,
+    TriggerKind,
 };
 
 const MIN_CHOICES: usize = 2;
@@ -138,6 +140,10 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
 fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     let text = Arc::from(quoted_text(line)?);
     let about = about(line)?;
+    let mut reveals = Details::NONE;
+    if line.take_word("show") {
+        reveals = details(line)?;
+    }
     let mut outlines = Vec::new();
     while outlines.len() < MAX_OUTLINES && line.take_word("outline") {
         outlines.push(selector(line)?);
@@ -146,6 +152,7 @@ fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     Ok(Directive::Say {
         text,
         about,
+        reveals,
         outlines,
         bet: bet.map(Arc::new),
     })
@@ -265,11 +272,13 @@ impl Display for ScenarioStep {
             Directive::Say {
                 text,
                 about,
+                reveals,
                 outlines,
                 bet,
             } => {
                 write!(f, "say {}", Quoted(text))?;
                 write_topic(f, *about)?;
+                write_details(f, (" show", ""), *reveals)?;
                 for group in outlines {
                     write!(f, " outline {group}")?;
                 }

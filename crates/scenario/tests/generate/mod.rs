@@ -2,6 +2,7 @@
 
 mod attacks;
 mod expect;
+mod presentation;
 mod rare_faults;
 mod settings;
 
@@ -10,8 +11,8 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term, Time};
 use raftworks_scenario::{
-    Bet, CaptionTopic, Directive, QuizQuestion, Scenario, ScenarioStep, Schedule, Trigger,
-    TriggerKind,
+    Arrangement, Bet, CaptionTopic, Directive, QuizQuestion, Scenario, ScenarioStep, Schedule,
+    Trigger, TriggerKind,
 };
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
@@ -238,7 +239,13 @@ fn maintenance_action() -> impl Strategy<Value = Action> {
             to
         }),
         by().prop_map(|to| Action::SendAgain { to }),
-        Just(Action::Abandon),
+        (0..3_u32).prop_map(|id| Action::Abandon(ClientId(id))),
+        (0..3_u32, "[a-z]{1,3}", "[a-z0-9 ]{1,3}").prop_map(|(id, key, value)| Action::WriteOnce {
+            client: ClientId(id),
+            key,
+            value,
+            to: Selector::Leader,
+        }),
         (selector(), by()).prop_map(|(to, by)| Action::Transfer { to, by }),
         (member_change(), by()).prop_map(|(change, by)| Action::Change { change, by }),
         servers().prop_map(Action::Snapshot),
@@ -395,14 +402,21 @@ fn caption() -> impl Strategy<Value = Directive> {
         })
     });
     let outlines = prop::collection::vec(selector(), 0..=2);
-    ("(?s).{0,40}", topic(), outlines, prop::option::of(bet)).prop_map(
-        |(text, about, outlines, bet)| Directive::Say {
+    let bet = prop::option::of(bet);
+    (
+        "(?s).{0,40}",
+        topic(),
+        presentation::details(),
+        outlines,
+        bet,
+    )
+        .prop_map(|(text, about, reveals, outlines, bet)| Directive::Say {
             text: text.into(),
             about,
+            reveals,
             outlines,
             bet,
-        },
-    )
+        })
 }
 
 fn topic() -> impl Strategy<Value = Option<CaptionTopic>> {
@@ -502,14 +516,24 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
         prop::collection::vec(links, 0..4),
         prop::collection::vec(step(), 0..8),
         prop::collection::vec(expect::expectation(), 0..5),
+        (presentation::details(), presentation::challenge()),
     )
         .prop_map(
-            |((title, about, seed, end), cluster, links, steps, expectations)| {
+            |(
+                (title, about, seed, end),
+                cluster,
+                links,
+                steps,
+                expectations,
+                (details, challenge),
+            )| {
                 let ends = expectations.iter().map(|e| e.timing.end());
                 Scenario {
                     title,
                     description: about,
-                    show_commands: seed % 2 == 0,
+                    arrangement: [Arrangement::Ring, Arrangement::Rows][seed as usize % 2],
+                    details,
+                    challenge,
                     seed,
                     until: ends.fold(end, Time::max),
                     cluster,

@@ -1,5 +1,8 @@
 //! A cluster that follows a scenario, while its properties are checked.
 
+mod challenge_progress;
+pub(crate) mod conditions;
+
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -8,8 +11,9 @@ use raftworks_check::{Checks, Coverage, History, Linearizability, Property, Susp
 use raftworks_core::Time;
 use raftworks_sim::{Action, Event, World};
 
-use crate::significant::{SignificantEvent, SignificantEvents};
-use crate::{Caption, Invitation, Scenario, Schedule, Script, UpcomingStep};
+pub use self::challenge_progress::ChallengeProgress;
+use crate::significant::{OverwrittenEntry, SideClients, SignificantEvent, SignificantEvents};
+use crate::{Caption, Details, Invitation, Scenario, Schedule, Script, UpcomingStep};
 
 /// A [`World`] together with the [`Script`] that drives it and the [`Checks`] that watch it.
 ///
@@ -38,6 +42,8 @@ pub struct ScenarioWorld {
     downtime: Option<Box<Downtime>>,
     /// The latest events that are worth reporting, if they are recorded.
     significant: Option<Box<SignificantEvents>>,
+    /// The user's progress, if the scenario is a challenge.
+    progress: Option<Box<ChallengeProgress>>,
 }
 
 impl Deref for ScenarioWorld {
@@ -55,6 +61,7 @@ impl ScenarioWorld {
         let mut checks = Checks::new(&scenario.cluster);
         let (script, world) = Script::start(Arc::clone(&scenario), seed, &mut checks);
         ScenarioWorld {
+            progress: scenario.is_challenge().then(Box::default),
             scenario,
             world,
             script,
@@ -138,6 +145,18 @@ impl ScenarioWorld {
         if let Some(significant) = &mut self.significant {
             significant.observe(&self.world, self.checks.history());
         }
+        if self.progress.is_some() {
+            self.check_goals();
+        }
+    }
+
+    #[cold]
+    fn check_goals(&mut self) {
+        let mut progress = self.progress.take();
+        if let Some(progress) = &mut progress {
+            progress.observe(self);
+        }
+        self.progress = progress;
     }
 }
 
@@ -196,6 +215,16 @@ impl ScenarioWorld {
     /// Returns the current caption, if any.
     pub fn caption(&self) -> Option<&Caption> {
         self.script.caption()
+    }
+
+    /// Returns the parts of the cluster view that the scenario and its captions so far have chosen.
+    pub fn details(&self) -> Details {
+        self.script.details
+    }
+
+    /// Returns the user's progress, if the scenario is a challenge.
+    pub fn challenge_progress(&self) -> Option<&ChallengeProgress> {
+        self.progress.as_deref()
     }
 
     /// Returns the pending invitation if it is due next and can be performed.
@@ -289,5 +318,20 @@ impl ScenarioWorld {
     /// first. Only a run [with an event index](crate::Run::with_event_index) records them.
     pub fn significant_events(&self) -> impl Iterator<Item = &SignificantEvent> {
         self.significant.iter().flat_map(|tracker| tracker.recent())
+    }
+
+    /// Returns the entries that have been overwritten since the last action. Only a run
+    /// [with an event index](crate::Run::with_event_index) records them.
+    pub fn overwritten_entries(&self) -> &[OverwrittenEntry] {
+        let tracker = self.significant.as_ref();
+        tracker.map_or(&[], |tracker| tracker.overwritten.entries())
+    }
+
+    /// Returns the clients on the two sides of a partition, and their writes. Only a run
+    /// [with an event index](crate::Run::with_event_index) records them.
+    pub fn side_clients(&self) -> Option<&SideClients> {
+        self.significant
+            .as_ref()
+            .map(|tracker| &tracker.side_clients)
     }
 }

@@ -2,6 +2,8 @@
 //! cluster, lists steps such as crashing the leader at a given time, and states what to check
 //! during the run.
 
+mod challenge;
+
 use std::sync::Arc;
 
 use raftworks_check::{Property, Violation};
@@ -10,6 +12,9 @@ use raftworks_sim::external::External;
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{Action, ClientId, ClusterSettings, ReplyKind, Selector};
 
+pub use self::challenge::{Challenge, Goal, GoalCondition, MoveKind};
+use crate::{Arrangement, Details};
+
 /// A parsed scenario: cluster settings, steps and expectations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Scenario {
@@ -17,8 +22,12 @@ pub struct Scenario {
     pub title: String,
     /// A summary of what the scenario demonstrates, in a sentence or two.
     pub description: String,
-    /// Whether the cluster view shows the command of each log entry.
-    pub show_commands: bool,
+    /// The positions of the servers in the cluster view.
+    pub arrangement: Arrangement,
+    /// The parts of the cluster view that are drawn at first. Captions can add more.
+    pub details: Details,
+    /// The goals that the user is asked to meet, if any, and the rules for doing so.
+    pub challenge: Challenge,
     /// The default seed.
     pub seed: u64,
     /// End time of a non-interactive run.
@@ -82,6 +91,8 @@ pub enum Directive {
         text: Arc<str>,
         /// The aspect of the cluster view to highlight while the caption is shown.
         about: Option<CaptionTopic>,
+        /// The parts of the cluster view that are drawn from this caption on.
+        reveals: Details,
         /// Up to two groups of servers to draw an outline around, such as two majorities.
         outlines: Vec<Selector>,
         /// An optional prediction that the user is asked to make.
@@ -386,6 +397,11 @@ impl Directive {
 }
 
 impl Scenario {
+    /// Returns whether the scenario asks the user to meet a goal.
+    pub fn is_challenge(&self) -> bool {
+        !self.challenge.goals.is_empty()
+    }
+
     /// Returns whether an expectation requires or permits a violation of `property`.
     ///
     /// Expecting any one violation also permits violations of the supporting invariants, which tend
@@ -447,7 +463,9 @@ impl Default for Scenario {
         Scenario {
             title: String::new(),
             description: String::new(),
-            show_commands: false,
+            arrangement: Arrangement::default(),
+            details: Details::default(),
+            challenge: Challenge::default(),
             seed: 1,
             until: Time(10_000_000),
             cluster: ClusterSettings::default(),

@@ -1,0 +1,82 @@
+//! Finds the next moment at which a run visibly changes, for "Run to next change".
+
+use raftworks_core::{Index, Position, Role, Time};
+use raftworks_sim::Host;
+
+use crate::{GoalCondition, Run, ScenarioWorld};
+
+/// The longest time to wait for a change, in microseconds.
+const MAX_WAIT_US: u64 = 200_000;
+/// The most events to simulate in one search.
+const MAX_EVENTS: u64 = 50_000;
+
+/// The state whose changes are worth stopping at.
+#[derive(PartialEq)]
+struct VisibleState {
+    /// The role, last entry and commit index of each server, or `None` if it is down.
+    servers: Vec<Option<(Role, Position, Index)>>,
+    responses: u64,
+    goals_met: usize,
+}
+
+impl VisibleState {
+    /// Captures the state of `world`. With `only_leaders`, the other servers are ignored.
+    fn of(world: &ScenarioWorld, only_leaders: bool) -> VisibleState {
+        let server = |host: &Host| {
+            let node = host.node();
+            let is_watched = host.is_up() && (host.is_leader() || !only_leaders);
+            is_watched.then(|| (node.role(), node.log().last(), host.committed()))
+        };
+        let clients = world.clients().iter();
+        let progress = world.challenge_progress();
+        VisibleState {
+            servers: world.hosts().iter().map(server).collect(),
+            responses: clients
+                .map(|client| client.completed() + client.abandoned())
+                .sum(),
+            goals_met: progress.map_or(0, |progress| progress.goals_met),
+        }
+    }
+}
+
+impl Run {
+    /// Returns the time of the next change after the playhead, which is at `now`: of a role, a log or
+    /// a commit index, a response to a client, or a goal that is met. If nothing changes, returns
+    /// the time 200 ms later.
+    ///
+    /// If the next goal of a challenge is a period without a leader, the search covers that period
+    /// and ignores failed elections.
+    pub fn next_change(&self, now: Time) -> Time {
+        let period_us = leaderless_period_us(self.world());
+        // A goal is checked at events, and the first one after the period can be a while.
+        let deadline = now.after_us(period_us.map_or(MAX_WAIT_US, |us| us.saturating_mul(2)));
+        let state = |run: &Run| VisibleState::of(run.world(), period_us.is_some());
+        let before = state(self);
+        let mut ahead = self.fork();
+        while ahead.next_event_by(deadline).is_some() {
+            if state(&ahead) != before || ahead.moment() >= self.moment() + MAX_EVENTS {
+                return ahead.world().now();
+            }
+        }
+        deadline
+    }
+
+    /// Moves the playhead forward to where the user takes over a challenge: after the scenario's last
+    /// step. Does nothing in any other scenario.
+    pub fn seek_challenge_start(&mut self) {
+        while self.scenario().is_challenge()
+            && self.world().has_script()
+            && self.moment() < MAX_EVENTS
+            && self.next_event_by(self.scenario().until).is_some()
+        {}
+    }
+}
+
+fn leaderless_period_us(world: &ScenarioWorld) -> Option<u64> {
+    let goals = &world.scenario().challenge.goals;
+    let goal = goals.get(world.challenge_progress()?.goals_met)?;
+    match goal.condition {
+        GoalCondition::NoLeaderFor(us) if world.leader().is_none() => Some(us),
+        _ => None,
+    }
+}

@@ -1,0 +1,166 @@
+//! Counts the user's moves in a challenge, and checks its goals.
+//!
+//! The challenge begins once the scenario's last step has run. From then on, the next goal is checked
+//! after every event, so any sequence of permitted moves that meets the goals in order is a solution.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_scenario::{Run, Scenario, parse_action};
+//! use raftworks_sim::Time;
+//!
+//! let text = "election-timeout 10min..11min\ngoal \"Elect S2.\" leader 2\npar 1";
+//! let mut run = Run::new(Arc::new(Scenario::parse(text).unwrap()), 1);
+//! run.act(Time(0), parse_action("timeout 2").unwrap());
+//! run.seek_time(Time(100_000));
+//! let progress = run.world().challenge_progress().unwrap();
+//! assert_eq!((progress.goals_met, progress.moves), (1, 1));
+//! ```
+
+use raftworks_core::{Position, Role, Time};
+use raftworks_sim::{Action, Author, EventKind, Host};
+
+use super::ScenarioWorld;
+use super::conditions::evaluate;
+use crate::significant::logs_with;
+use crate::{Challenge, GoalCondition};
+
+/// The user's progress in a challenge. It no longer changes once all goals are met.
+#[derive(Clone, Debug, Default)]
+pub struct ChallengeProgress {
+    /// The number of goals that have been met.
+    pub goals_met: usize,
+    /// The number of moves. Cutting or restoring both directions of a link is one move.
+    pub moves: u32,
+    /// Whether the user has acted before the start, or in a way that is not permitted. No further
+    /// goal can then be met.
+    pub is_void: bool,
+    /// The time of the last move, or the last time at which there was a leader.
+    undisturbed_since: Time,
+    /// The action of the previous event, if it was a move.
+    previous_move: Option<Action>,
+    /// The entries in which leaders have appended commands.
+    writes: Vec<Position>,
+    /// The last entry of each log before the latest event.
+    log_ends: Vec<Position>,
+}
+
+impl ChallengeProgress {
+    /// Records the latest event of `world`, and checks the next goals.
+    pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
+        let challenge = &world.scenario().challenge;
+        if self.is_void || self.goals_met == challenge.goals.len() {
+            return;
+        }
+        self.count_move(challenge, world);
+        self.record_writes(world);
+        if world.has_script() || world.hosts().iter().any(Host::is_leader) {
+            self.undisturbed_since = world.now();
+        }
+        while !world.has_script()
+            && !self.is_void
+            && let Some(goal) = challenge.goals.get(self.goals_met)
+            && self.is_met(&goal.condition, world)
+        {
+            self.goals_met += 1;
+        }
+    }
+
+    fn count_move(&mut self, challenge: &Challenge, world: &ScenarioWorld) {
+        let previous = self.previous_move.take();
+        let EventKind::Acted {
+            action,
+            author: Author::User,
+            skipped: None,
+            ..
+        } = &world.event().kind
+        else {
+            return;
+        };
+        let is_early = world.has_script() || *action == Action::TakeOver;
+        self.is_void = is_early || !challenge.permits(action);
+        self.undisturbed_since = world.now();
+        let is_way_back = previous.is_some_and(|previous| is_other_direction(&previous, action));
+        if !is_way_back && !matches!(action, Action::Abandon(_)) {
+            self.moves += 1;
+            self.previous_move = Some(action.clone());
+        }
+    }
+
+    fn record_writes(&mut self, world: &ScenarioWorld) {
+        let log_end = |host: &Host| host.node().log().last();
+        for (host, before) in world.hosts().iter().zip(&self.log_ends) {
+            let last = log_end(host);
+            if world.has_script() || !host.is_leader() || last.index <= before.index {
+                continue;
+            }
+            let entry = host.node().log().get(last.index);
+            if entry.is_some_and(|entry| entry.command().is_some()) {
+                self.writes.push(last);
+            }
+        }
+        self.log_ends = world.hosts().iter().map(log_end).collect();
+    }
+
+    fn is_met(&self, condition: &GoalCondition, world: &ScenarioWorld) -> bool {
+        let hosts = || world.hosts().iter();
+        match *condition {
+            GoalCondition::Holds(ref condition) => evaluate(condition, world),
+            GoalCondition::Leaders(count) => {
+                hosts().filter(|host| host.is_leader()).count() >= count as usize
+            }
+            GoalCondition::SplitVote => has_split_vote(world.hosts()),
+            GoalCondition::NoLeaderFor(duration_us) => {
+                world.now() >= self.undisturbed_since.after_us(duration_us)
+            }
+            GoalCondition::WriteAppended => !self.writes.is_empty(),
+            GoalCondition::WriteRemoved => self.writes.iter().any(|&entry| {
+                // An entry in a snapshot has not been removed.
+                let is_compacted = |host: &Host| host.node().log().base().index >= entry.index;
+                logs_with(world, entry) == 0 && !hosts().any(is_compacted)
+            }),
+            GoalCondition::Stored(entry, count) => logs_with(world, entry) >= count as usize,
+            GoalCondition::Replaced(entry) => hosts().any(|host| {
+                let stored = host.node().log().get(entry.index);
+                host.committed() >= entry.index
+                    && stored.is_some_and(|stored| stored.term != entry.term)
+            }),
+        }
+    }
+}
+
+/// Returns whether `second` does to the way back of some links what `first` did to them.
+fn is_other_direction(first: &Action, second: &Action) -> bool {
+    match (first, second) {
+        (Action::Cut { .. }, Action::Cut { .. })
+        | (Action::Restore { .. }, Action::Restore { .. }) => {
+            let ([from, to], back) = (first.selectors(), second.selectors());
+            back == [to, from]
+        }
+        _ => false,
+    }
+}
+
+fn has_split_vote(hosts: &[Host]) -> bool {
+    let running = || hosts.iter().filter(|host| host.is_up());
+    let is_candidate = |host: &&Host| host.node().role() == Role::Candidate;
+    let candidates: Vec<&Host> = running().filter(is_candidate).collect();
+    let [first, _, ..] = candidates[..] else {
+        return false;
+    };
+    let vote_of = |host: &Host| {
+        let node = host.node();
+        node.voted_for()
+            .filter(|_| node.term() == first.node().term())
+    };
+    // A crashed server's vote counts, because it may have been sent before the crash.
+    let has_quorum = |candidate: &Host| {
+        let has_voted = |id| {
+            let mut voters = hosts.iter().filter(|host| host.id() == id);
+            voters.any(|voter| vote_of(voter) == Some(candidate.id()))
+        };
+        let voters = candidate.node().configuration().voters();
+        2 * voters.iter().filter(|id| has_voted(**id)).count() > voters.len()
+    };
+    running().all(|host| vote_of(host).is_some()) && !hosts.iter().any(has_quorum)
+}

@@ -1,0 +1,104 @@
+//! Challenges: scenarios that prepare a cluster, and then ask the user to reach a goal in few moves.
+
+use raftworks_core::Position;
+use raftworks_sim::{Action, Selector};
+
+use super::Condition;
+
+/// The lines of a scenario that make it a challenge.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Challenge {
+    /// The goals, which must be met in this order. A scenario without goals is not a challenge.
+    pub goals: Vec<Goal>,
+    /// The permitted moves, or none if all actions are permitted.
+    pub moves: Vec<MoveKind>,
+    /// The number of moves in the best known solution.
+    pub par: Option<u32>,
+    /// A hint, which the user can ask for.
+    pub hint: String,
+    /// The text to show once the challenge is solved.
+    pub explanation: String,
+}
+
+/// One goal of a challenge.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Goal {
+    /// The instruction for the user.
+    pub text: String,
+    /// The condition that meets the goal.
+    pub condition: GoalCondition,
+}
+
+/// A condition that meets a goal.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum GoalCondition {
+    /// A condition that an expectation could check, other than an event count.
+    Holds(Condition),
+    /// At least this many running servers are leaders.
+    Leaders(u32),
+    /// Every running server has voted in the same term, and none of its candidates has a majority.
+    SplitVote,
+    /// There has been neither a leader nor a move for this many microseconds.
+    NoLeaderFor(u64),
+    /// A leader has appended a client's command since the challenge began.
+    WriteAppended,
+    /// Such a command is now in no log.
+    WriteRemoved,
+    /// At least this many logs contain the entry, including those of crashed servers.
+    Stored(Position, u32),
+    /// A server has committed an entry with this index and a different term.
+    Replaced(Position),
+}
+
+/// A kind of action that a challenge can permit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MoveKind {
+    /// Starts an election.
+    Election,
+    /// Cuts the link between two servers.
+    Cut,
+    /// Isolates a server, or partitions the network.
+    Partition,
+    /// Restores one or more links.
+    Heal,
+    /// Crashes a server.
+    Crash,
+    /// Restarts a server.
+    Restart,
+    /// Sends a write.
+    Write,
+    /// Sends a read.
+    Read,
+}
+
+impl MoveKind {
+    /// Returns the kind of `action`. An action on several servers at once has none, because it would
+    /// be several moves.
+    fn of(action: &Action) -> Option<MoveKind> {
+        use Selector::{All, Server};
+        Some(match action {
+            Action::TimeOut(Server(_)) | Action::Campaign(Server(_)) => MoveKind::Election,
+            Action::Cut { from, to, .. } => match (from, to) {
+                (Server(_), Server(_)) => MoveKind::Cut,
+                (Server(_), All) | (All, Server(_)) => MoveKind::Partition,
+                _ => return None,
+            },
+            Action::Partition(..) => MoveKind::Partition,
+            Action::Heal | Action::Restore { .. } => MoveKind::Heal,
+            Action::Crash(Server(_)) => MoveKind::Crash,
+            Action::Restart(Server(_)) => MoveKind::Restart,
+            Action::Write { .. } | Action::WriteOnce { .. } => MoveKind::Write,
+            Action::Read { .. } => MoveKind::Read,
+            _ => return None,
+        })
+    }
+}
+
+impl Challenge {
+    /// Returns whether the user may perform `action`.
+    pub fn permits(&self, action: &Action) -> bool {
+        self.moves.is_empty()
+            || matches!(action, Action::Abandon(_))
+            || MoveKind::of(action).is_some_and(|kind| self.moves.contains(&kind))
+    }
+}
