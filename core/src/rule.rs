@@ -50,7 +50,7 @@ macro_rules! rules {
 rules! {
     /// Leader election.
     Elections {
-        /// A voter rejects any candidate whose log is less up to date than its own (§5.4.1).
+        /// A voter refuses any candidate whose log is less up to date than its own (§5.4.1).
         /// Without this rule, a new leader can be missing committed entries.
         VoteUpToDate = "vote-up-to-date",
         /// Voters compare logs by last term first, and by length only if the terms are equal
@@ -122,7 +122,7 @@ rules! {
         /// A follower deletes a conflicting entry and every entry after it (Figure 2). Without
         /// this rule, stale entries remain after the new leader's entries.
         RemoveTail = "remove-tail",
-        /// A server rejects requests from an earlier term (§5.1). Without this rule, a deposed
+        /// A server refuses requests from an earlier term (§5.1). Without this rule, a deposed
         /// leader can still modify its former followers' logs.
         RefuseOldTerms = "refuse-old-terms",
         /// A follower acknowledges only the entries that the request verified, not its whole
@@ -139,11 +139,11 @@ rules! {
         /// A new leader resets matchIndex to 0 for every follower (Figure 2). Without this
         /// rule, a re-elected leader relies on acknowledgements from its earlier term.
         ForgetMatch = "forget-match",
-        /// The leader ignores stale rejections, and always keeps nextIndex above matchIndex
+        /// The leader ignores stale refusals, and always keeps nextIndex above matchIndex
         /// (§5.3). Without this rule, a delayed rejection makes the leader resend acknowledged
         /// entries.
         IgnoreOldRefusals = "ignore-old-refusals",
-        /// After a rejection, the leader lowers nextIndex until the consistency check passes
+        /// After a refusal, the leader lowers nextIndex until the consistency check passes
         /// (§5.3). Without this rule, a follower with a divergent log never catches up.
         NextMovesBack = "next-moves-back",
         /// Only the leader creates log entries (§5.3). Without this rule, two different entries
@@ -167,7 +167,7 @@ rules! {
         /// verified (Figure 2). Without this rule, the follower can commit entries that
         /// conflict with the leader's.
         CommitVerified = "commit-verified",
-        /// The leader never advances matchIndex in response to a rejection (§5.3). Without this
+        /// The leader never advances matchIndex in response to a refusal (§5.3). Without this
         /// rule, the leader counts entries that the follower does not have.
         RefusalIsNoMatch = "refusal-is-no-match",
         /// A server applies an entry only after it is committed (§5.3). Without this rule, the

@@ -70,7 +70,7 @@ fn the_poster_shows_the_first_view() {
         "```raft play views=logs start=2s\n{SCENARIO}```\n"
     ));
     assert!(content.contains("views=\"logs\""), "{content}");
-    assert!(content.contains("log-head") && !content.contains("class=%22election-timer"));
+    assert!(content.contains("class=%22log%22") && !content.contains("class=%22election-timer"));
 }
 
 #[test]

@@ -37,7 +37,7 @@ fn times_default_to_the_start_and_end_of_the_run() {
 fn every_view_can_be_animated_between_captions() {
     for (view, part) in [
         ("cluster", "election-timer"),
-        ("logs", "log-head"),
+        ("logs", "class=\"log\""),
         ("sequence", "needle"),
     ] {
         let svg = render(&[

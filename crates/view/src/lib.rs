@@ -34,6 +34,7 @@ pub mod editor;
 pub mod explain;
 pub mod i18n;
 pub mod markup;
+mod mentions;
 pub mod panels;
 pub mod recording;
 pub mod scenarios;

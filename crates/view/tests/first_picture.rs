@@ -1,40 +1,71 @@
-//! Golden test for two generated animations.
+//! Golden tests for the generated pictures.
 //!
-//! One is the placeholder that shows the first screen while the WebAssembly module loads, after
-//! which the app resumes from the same point. The other is the election shown in the README.
+//! They are the placeholder that shows the first screen while the WebAssembly module loads, after
+//! which the app resumes from the same point; the README's animation; and the article's figures, for
+//! readers without scripts.
 //!
 //! Regenerate them with `UPDATE_EXPECT=1 cargo test -p raftworks-view --test first_picture`.
 
 #![cfg(not(target_arch = "wasm32"))]
 
 use std::fmt::Write as _;
+use std::path::Path;
 use std::sync::Arc;
 
 use expect_test::expect_file;
-use raftworks_scenario::{Run, Scenario};
+use raftworks_scenario::{ExpectationChecker, Run, Scenario};
 use raftworks_sim::Time;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions, record};
 use raftworks_view::markup::{emphasis, escape};
-use raftworks_view::scenarios::{chapter_file, introduction};
+use raftworks_view::scenarios::introduction;
 use raftworks_view::t;
-use raftworks_view::timeline::caption_pacing::until_next_caption;
 
 const PLACEHOLDER_HTML: &str = "../../../static/first.html";
 const PLACEHOLDER_CSS: &str = "../../../static/first.css";
-
 const README_SVG: &str = "../../../docs/pictures/election.svg";
+const ARTICLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/article");
 
 /// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
-const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 317.0)];
+const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 720.0), ("narrow", 358.0, 456.0)];
 
 /// Simulated time that the placeholder covers, in microseconds. It plays for three seconds.
 const PLACEHOLDER_US: u64 = 150_000;
 
-/// Returns the first screen's text, with the markup of `web/src/tabs/learn.rs`.
+/// The steps that tell the first screen's story without a user.
+const README_STEPS: &str = "
+at 224ms say \"A leader copies each write to the other servers.\"
+then at 320ms crash 1
+then say \"The leader crashes.\"
+then when leader say \"The other two elect a new one.\"
+then when reply say \"Writes resume, and none was lost.\"
+";
+
+fn run_of(text: &str) -> Run {
+    let scenario = Scenario::parse(text).unwrap();
+    let seed = scenario.seed;
+    Run::new(Arc::new(scenario), seed).with_event_index()
+}
+
+fn options((width, height): (f64, f64), from: Time, until: Time) -> RecordOptions {
+    RecordOptions {
+        subject: ImageSubject::default(),
+        viewport: Viewport {
+            width,
+            height,
+            ..Viewport::default()
+        },
+        from,
+        until,
+        has_captions: false,
+        css_prefix: "f",
+    }
+}
+
+/// Returns the first screen's text, with the markup of `web/src/tabs/introduction.rs`.
 fn introduction_text() -> String {
-    let headline = t!("player-introduction-headline");
-    let details = t!("player-introduction");
+    let headline = t!("introduction-headline");
+    let details = t!("introduction-details");
     let mut html = format!(
         "<div class=\"sentence\"><h1 class=\"headline\">{}</h1><p class=\"more\">",
         escape::xml(headline)
@@ -50,37 +81,15 @@ fn introduction_text() -> String {
     html + "</p></div>"
 }
 
-/// Returns a run of the first chapter, positioned at the bet on its election.
-fn first_chapter() -> Run {
-    let scenario = Scenario::parse(chapter_file(1).unwrap().text()).unwrap();
-    let seed = scenario.seed;
-    let mut run = Run::new(Arc::new(scenario), seed);
-    while run
-        .world()
-        .caption()
-        .is_none_or(|caption| caption.bet.is_none())
-    {
-        let (next, _) = until_next_caption(&run).unwrap();
-        run.seek(next + 1);
-    }
-    run
-}
-
-/// Renders the chapter's first election as an animated SVG.
-fn election_svg() -> String {
-    let run = first_chapter();
-    let from = run.world().now();
+fn readme_svg() -> String {
+    let (mut run, from) = (
+        run_of(&[introduction::TEXT, README_STEPS].concat()),
+        Time(224_000),
+    );
+    run.seek_time(from);
     let options = RecordOptions {
-        subject: ImageSubject::default(),
-        viewport: Viewport {
-            width: 440.0,
-            height: 480.0,
-            ..Viewport::default()
-        },
-        from,
-        until: Time(from.0 + 200_000),
         has_captions: true,
-        css_prefix: "f",
+        ..options((800.0, 440.0), from, Time(640_000))
     };
     record(run, &options).to_svg(None)
 }
@@ -88,27 +97,21 @@ fn election_svg() -> String {
 fn placeholder() -> (String, String) {
     let run = introduction::run();
     let from = run.world().now();
-    let mut html = "<section class=\"narration introduction\">".to_owned();
-    html += &introduction_text();
-    html += "</section>\n<section class=\"stage\" aria-hidden=\"true\">\n";
+    let mut html = format!(
+        "<section class=\"narration introduction\">{}</section>\n\
+         <div class=\"first-steps\"><button type=\"button\" class=\"pill\" data-command=\"crash-leader\">{}</button>\
+         <div class=\"button-row\"><a class=\"plain\" href=\"raft-in-ten-minutes/\">{}</a></div></div>\n\
+         <section class=\"stage\" aria-hidden=\"true\">\n",
+        introduction_text(),
+        t!("introduction-crash"),
+        t!("introduction-article"),
+    );
     let mut style = "@layer drawing {\n".to_owned();
     for (name, width, height) in SIZES {
-        let viewport = Viewport {
-            width,
-            height,
-            ..Viewport::default()
-        };
-        let animation = record(
-            run.fork(),
-            &RecordOptions {
-                subject: ImageSubject::default(),
-                viewport,
-                from,
-                until: Time(from.0 + PLACEHOLDER_US),
-                has_captions: false,
-                css_prefix: name,
-            },
-        );
+        let mut options = options((width, height), from, from.after_us(PLACEHOLDER_US));
+        options.css_prefix = name;
+        options.viewport.has_corner_buttons = true;
+        let animation = record(run.fork(), &options);
         let markup = &animation.markup;
         writeln!(
             html,
@@ -125,5 +128,52 @@ fn generated_animations_are_up_to_date() {
     let (html, style) = placeholder();
     expect_file![PLACEHOLDER_HTML].assert_eq(&html);
     expect_file![PLACEHOLDER_CSS].assert_eq(&style);
-    expect_file![README_SVG].assert_eq(&election_svg());
+    expect_file![README_SVG].assert_eq(&readme_svg());
+}
+
+/// Each figure of the article meets its expectations, which back the text, and its image shows the
+/// outcome.
+#[test]
+fn article_figures_are_true_and_up_to_date() {
+    let article = std::fs::read_to_string(Path::new(ARTICLE).join("index.html")).unwrap();
+    let elements: Vec<&str> = article.split("<raft-playground src=\"").skip(1).collect();
+    assert_eq!(elements.len(), 8);
+    for element in elements {
+        let (file, attributes) = element.lines().next().unwrap().split_once('"').unwrap();
+        let path = Path::new(ARTICLE).join(file);
+        let mut run = run_of(&std::fs::read_to_string(&path).unwrap());
+        let scenario = Arc::clone(run.scenario());
+        let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+        let mut outcome = None;
+        checker.observe(run.world());
+        while run.next_event_by(scenario.until).is_some() {
+            checker.observe(run.world());
+            if run
+                .world()
+                .caption()
+                .is_some_and(|caption| caption.number == 2)
+            {
+                outcome.get_or_insert_with(|| run.fork());
+            }
+        }
+        let results = checker.finish(run.world());
+        assert!(!results.is_empty(), "{file} expects nothing");
+        for result in results {
+            assert!(
+                result.holds,
+                "{file}: {} ({})",
+                result.text,
+                result.detail()
+            );
+        }
+        assert_eq!(run.world().violations(), [], "{file}");
+
+        let outcome = outcome.unwrap_or_else(|| panic!("{file} has no outcome"));
+        let now = outcome.world().now();
+        let mut options = options((560.0, 330.0), now, now);
+        if attributes.contains("logs\"") {
+            options.subject = ImageSubject::Logs;
+        }
+        expect_file![path.with_extension("svg")].assert_eq(&record(outcome, &options).to_svg(None));
+    }
 }

@@ -278,16 +278,13 @@ impl Cluster {
             ScenarioStep::at(Time(0), Action::Fault(Fault::Disk { target, fault }))
         });
         Scenario {
-            title: String::new(),
-            description: String::new(),
-            show_commands: false,
-            seed: 1,
             until: Time(until_us.min(MAX_TIME_US)),
             cluster: self.settings.clone(),
             links: self.initial_links(),
             steps: steps.collect(),
             expectations: Vec::new(),
             implementation: None,
+            ..Scenario::default()
         }
     }
 

@@ -115,6 +115,7 @@ pub fn captioned_scenario(case: AttackCase, result: &AttackResult) -> Option<Sce
         directive: Directive::Say {
             text: format!("{summary} {reason}").into(),
             about: None,
+            reveals: raftworks_scenario::Details::NONE,
             outlines: Vec::new(),
             bet: None,
         },

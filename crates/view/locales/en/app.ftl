@@ -16,7 +16,7 @@ page-operation = Operation
 page-key = Key
 page-expected-value = if currently{ " " }
 page-value = Value
-page-to-server = to server { $server }
+page-to-server = Send to server { $server }
 page-send = Send
 page-cancel = Cancel
 page-share-moment = Share this run
@@ -64,13 +64,13 @@ player-slower = { $times }× slower
 player-faster = { $speed }× faster
 player-timeline = Timeline
 player-cluster = Cluster
+player-explore-on-your-own = Explore on your own
 player-actions = Actions
-player-checks-pass = No safety violations
 player-unchecked-read = Last read may be stale
 player-is-violated = { $property } is violated
+player-new-cluster = New cluster, by number of servers
 player-toolbar = Cluster actions
 player-selection = Selection
-player-select-hint = Select a server, link or message to see its details and actions. To see a snapshot being sent, crash a follower, write, take a snapshot on the leader, then restart the follower.
 player-servers =
     { $count ->
         [one] 1 server
@@ -82,9 +82,8 @@ player-view = View
 player-ring = Ring
 player-sequence = Sequence
 player-choose-sides = Select the servers for one side of the partition.
-player-pre-vote = PreVote
-player-option-on = on
-player-option-off = off
+player-pre-vote-on = PreVote on
+player-pre-vote-off = PreVote off
 player-one-side = { $servers } on one side, the rest on the other.
 player-cut = Partition
 player-cancel = Cancel
@@ -100,12 +99,8 @@ player-properties = Properties
 player-nothing-ahead = No notable events in the next 5 s. Try crashing a server or cutting a link.
 player-labs = Labs
 player-build = Build
-player-introduction-headline = Raft keeps servers in agreement, even when some fail.
-player-introduction = It is a **consensus** algorithm: databases such as etcd and CockroachDB use it to store the same writes, in the same order, on several machines.
 player-start-course = Start the course
 player-continue-course = Continue with chapter { $chapter }
-player-all-chapters = All chapters
-player-explore-on-your-own = Explore on your own
 player-open-in-explore = Open in Explore
 player-steps = Steps
 player-step = step { $step }
@@ -115,11 +110,25 @@ player-play-on = Keep playing
 player-start-over = Start over
 player-replay-title = Replay the events that led here
 player-watch = Watch the cluster.
+player-watch-writes = Watch the request.
+player-watch-messages = Watch the messages.
+player-watch-timers = Watch the election timers.
+player-watch-votes = Watch the votes.
+player-watch-terms = Watch the terms.
+player-watch-logs = Watch the logs.
+player-watch-links = Watch the links.
+player-skip-to-cluster = Skip to the cluster
+player-past-events = Past
+player-undo-step = Undo: { $step }
+player-redo-step = Redo: { $step }
+player-try-challenge = Challenge: { $title }
+player-unavailable = unavailable
+player-dropped-scenario = { $name } is not a valid scenario: { $error }
 player-between-steps = Paused between two steps.
 player-earlier-caption = This describes the cluster at { $time }.
 player-action-on-server = S{ $server }: { $action }
-player-your-turn = Your turn. Paused until you choose.
-player-place-your-bet = Place your bet. Paused until you choose.
+player-your-turn = Your turn.
+player-place-your-bet = Place your bet.
 player-bet-on = Bet on S{ $server }
 player-bet-won = Correct. { $answer }
 player-bet-lost = You bet on S{ $bet }. { $answer }
@@ -139,6 +148,7 @@ player-network-healed = healed
 player-violation = violation
 player-category-action = Action
 player-category-view = View
+player-category-setting = Setting
 player-scenarios = Scenarios
 player-elections = Elections
 player-membership = Membership
@@ -147,6 +157,67 @@ player-faults = Faults
 # Comma-separated words that are shown with their icon from the cluster view.
 player-leader-words = leader, leads
 player-ring-words = ring, rings
+
+## First screen
+
+introduction-headline = Raft keeps servers in agreement, even when some fail.
+introduction-details = It is a **consensus** algorithm. Databases such as etcd and CockroachDB use it to store the same writes, in the same order, on several machines.
+introduction-crash = Crash the leader
+introduction-article = Raft in ten minutes
+introduction-read-article = Read Raft in ten minutes
+introduction-crash-again = Crash S3 too
+introduction-speed = { $speed } than real time
+introduction-crashed = You crashed the leader.
+introduction-took-over = Another took over.
+introduction-nothing-lost = No write was lost.
+introduction-waiting = The other two no longer hear from it. The first whose timer runs out asks for the other’s vote.
+introduction-elected = S2 and S3 are two of three servers: a **majority**. They elected S3, which has every earlier write.
+introduction-resumed = Writes resumed after { $duration }.
+introduction-two-down = Two of three are down.
+introduction-writes-wait = Now writes must wait.
+introduction-no-majority = S2 alone is not a **majority**, so it cannot become the leader. It still has all six writes. Raft stops rather than risk a disagreement.
+
+## Challenges
+
+challenge-list = Challenges
+challenge-own = Challenge
+challenge-position = { $number } of { $total }
+challenge-instructions = Select a server or a link to make a move.
+challenge-moves =
+    { $count ->
+        [one] 1 move
+       *[other] { $count } moves
+    }
+challenge-par = par { $par }
+challenge-solved =
+    { $count ->
+        [one] Solved in 1 move.
+       *[other] Solved in { $count } moves.
+    }
+challenge-solved-at-par =
+    { $count ->
+        [one] Solved in 1 move. That is par.
+       *[other] Solved in { $count } moves. That is par.
+    }
+challenge-solved-below-par =
+    { $count ->
+        [one] Solved in 1 move. That beats par.
+       *[other] Solved in { $count } moves. That beats par.
+    }
+challenge-solved-above-par =
+    { $count ->
+        [one] Solved in 1 move. Par is { $par }.
+       *[other] Solved in { $count } moves. Par is { $par }.
+    }
+challenge-void = This run contains an action that the challenge does not permit. Undo it, or start over.
+challenge-not-permitted = This challenge does not permit that action.
+challenge-goal-met = Done:
+challenge-hint = Hint
+challenge-next = Next challenge
+challenge-chapter = Read chapter { $chapter }
+challenge-copy-link = Copy challenge link
+challenge-link-copied = Link copied
+challenge-link-not-copied = The browser refused to copy the link: { $link }
 
 ## Commands; .also lists extra search terms
 
@@ -181,6 +252,10 @@ command-back = Step back
     .also = previous event rewind
 command-next = Jump to next notable event
     .also = skip
+command-next-change = Run to next change
+    .also = advance until role log commit
+command-read-here = Read here
+    .also = get client request
 command-previous = Jump to previous notable event
     .also = rewind
 command-first = Jump to start

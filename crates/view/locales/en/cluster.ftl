@@ -61,6 +61,13 @@ label-violated = { " " }is violated
 ## Labels in the cluster view; keep them to a word or two
 
 drawing-term = term { $term }
+drawing-index = index { $index }
+drawing-overwritten = overwritten
+drawing-writes-in-order = the writes on each server, in order
+drawing-writes-short = each server’s writes
+drawing-before-crash = before the crash
+drawing-before = before
+drawing-after = after
 drawing-leader = leader
 drawing-follower = follower
 drawing-candidate = candidate
@@ -78,6 +85,14 @@ drawing-in-flight = write in flight
 drawing-you = you
 drawing-a-client = a client
 drawing-client = client { $client }
+drawing-the-client = client
+drawing-write-waiting = { $key } = { $value } is waiting
+drawing-write-succeeded = { $key } = { $value } succeeded
+drawing-write-lost = { $key } = { $value } was lost
+drawing-write-refused = { $key } = { $value } was refused
+drawing-write-committed = { $key } = { $value } committed
+drawing-write-uncommitted = { $key } = { $value } uncommitted
+drawing-write-abandoned = { $key } = { $value } abandoned
 drawing-writes = write { $key } = { $value }
 drawing-reads = read { $key }
 drawing-read-result = got { $key } = { $value }
@@ -109,7 +124,7 @@ cluster-earlier-entries = Earlier entries
 cluster-later-entries = Later entries
 cluster-latest-entries = Follow the latest entries
 cluster-range = { $first } to { $last } of { $total }
-cluster-server-head = Server
+log-index = index
 cluster-short-candidate = cand.
 cluster-short-pre-candidate = pre-c.
 cluster-committed = committed
@@ -148,10 +163,12 @@ legend-unsynced = Entry that is not yet persisted
 legend-command = Entry labelled with its term, with the command below
 legend-noop = No-op entry (rounded)
 legend-configuration = Configuration entry: a membership change
+legend-overwritten = Entry that has been overwritten since the last action
+legend-named = Index that the caption names
 legend-gap = No entry at this index
 legend-snapshot = Snapshot that replaces the entries up to index 6
 legend-heartbeat = Heartbeat: AppendEntries without entries
-legend-entries = AppendEntries with three entries
+legend-entries = AppendEntries whose last entry is from term 2. An ellipsis stands for earlier entries.
 legend-entries-with-command = AppendEntries showing the command in its last entry
 legend-request-vote = RequestVote
 legend-request-pre-vote = RequestPreVote

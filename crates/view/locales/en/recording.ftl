@@ -22,7 +22,7 @@ external-with-entries = An AppendEntries with { $entries }
 external-heartbeat = A heartbeat
 external-vote = A vote
 external-pre-vote = A pre-vote
-external-refusal = A rejection of { $request }
+external-refusal = A refusal of { $request }
 external-leads = Server { $server } is the leader of term { $term }.
 # Optional: $count
 external-leaders = { $servers } consider themselves leaders.

@@ -18,7 +18,7 @@ sequence-heartbeat = heartbeat
 sequence-vote-granted = vote granted
 sequence-vote-refused = vote refused
 sequence-acknowledged = ack { $index }
-sequence-rejected = rejected
+sequence-rejected = refused
 sequence-folded = { $count ->
     [one] 1 heartbeat
    *[other] { $count } heartbeats

@@ -45,14 +45,18 @@ pub enum EmbedControls {
     Full,
     /// Playback controls only.
     Basic,
+    /// One button, for a figure in an article. The scenario's first caption labels it, a click
+    /// performs the invitation that follows, and the second caption states the outcome.
+    Button,
     /// No controls. The host page drives the player.
     None,
 }
 
 /// The values of the `controls` attribute.
-pub const CONTROLS: [(&str, EmbedControls); 3] = [
+pub const CONTROLS: [(&str, EmbedControls); 4] = [
     ("full", EmbedControls::Full),
     ("basic", EmbedControls::Basic),
+    ("button", EmbedControls::Button),
     ("none", EmbedControls::None),
 ];
 

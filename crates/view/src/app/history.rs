@@ -36,7 +36,7 @@ impl HistoryStep {
 
 fn actions_label(mut actions: &[Action]) -> String {
     // These only prepare the action that the user asked for.
-    while let [Action::TakeOver | Action::Abandon, _, ..] = actions {
+    while let [Action::TakeOver | Action::Abandon(_), _, ..] = actions {
         actions = &actions[1..];
     }
     let Some(action) = actions.first() else {
@@ -78,7 +78,7 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
         Action::Release(_) => t!("command-release"),
         Action::Duplicate(_) => t!("command-duplicate"),
         Action::SendAgain { .. } => t!("command-send-again"),
-        Action::Abandon => t!("command-stop-waiting"),
+        Action::Abandon(_) => t!("command-stop-waiting"),
         Action::Crash(_)
         | Action::Restart(_)
         | Action::Pause(_)
@@ -86,6 +86,7 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
         | Action::Campaign(_)
         | Action::Snapshot(_)
         | Action::Write { .. }
+        | Action::WriteOnce { .. }
         | Action::Transfer { by: None, .. } => return Some(action_label(action)),
         _ => return None,
     };

@@ -50,6 +50,7 @@ pub fn heading(category: CommandCategory) -> &'static str {
         CommandCategory::Chapter => t!("player-learn"),
         CommandCategory::Rule => t!("player-break-it"),
         CommandCategory::Scenario => t!("player-scenarios"),
+        CommandCategory::Setting => t!("player-category-setting"),
     }
 }
 

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Directive, Run, Scenario, ScenarioWorld, parse_action};
+use raftworks_scenario::{
+    Arrangement, Challenge, Details, Directive, Run, Scenario, ScenarioWorld, parse_action,
+};
 use raftworks_sim::{Action, Author, EventKind, Selector, Time};
 
 use crate::app::branches::SavedRun;
@@ -43,6 +45,9 @@ pub fn without_script(run: &Run) -> SavedRun {
         seed: run.seed(),
         steps: Vec::new(),
         expectations: Vec::new(),
+        arrangement: Arrangement::Ring,
+        details: run.scenario().details | Details::default(),
+        challenge: Challenge::default(),
         ..Scenario::clone(run.scenario())
     };
     let source = ScenarioSource::Text(scenario.to_string());

@@ -106,13 +106,10 @@ pub enum Panel {
 }
 
 /// The panels listed in the panel's tab bar. The others open from the elements they relate to.
-pub const TABBED_PANELS: [Panel; 5] = [
-    Panel::Logs,
-    Panel::Events,
-    Panel::Values,
-    Panel::Requests,
-    Panel::Next,
-];
+pub const TABBED_PANELS: [Panel; 3] = [Panel::Logs, Panel::Events, Panel::Values];
+
+/// The panels under the *Events* tab: what has happened, what is pending, and the clients' requests.
+pub const EVENT_PANELS: [Panel; 3] = [Panel::Events, Panel::Next, Panel::Requests];
 
 /// The panels that a recording can have, in the order of their tabs.
 pub const RECORDING_PANELS: [Panel; 5] = [
@@ -124,6 +121,14 @@ pub const RECORDING_PANELS: [Panel; 5] = [
 ];
 
 impl Panel {
+    /// Returns the tab under which the panel is shown, if it is under one.
+    pub fn tab(self) -> Option<Panel> {
+        if EVENT_PANELS.contains(&self) {
+            return Some(Panel::Events);
+        }
+        TABBED_PANELS.contains(&self).then_some(self)
+    }
+
     /// Returns the identifier used in tests and in the style sheet.
     pub fn key(self) -> &'static str {
         match self {
@@ -200,8 +205,6 @@ pub struct AppState {
     pub panel: Panel,
     /// The main visualization.
     pub main_view: MainView,
-    /// Whether log cells show their commands in *Explore*, once the user has chosen.
-    pub commands_choice: Option<bool>,
     /// The selection, shared by all views.
     pub selection: Selection,
     /// Whether an action was just applied to the selection. This hides the context menu so that it
@@ -242,8 +245,6 @@ pub enum UiChange {
     ShowPanel(Panel),
     /// Switches the main visualization.
     SetMainView(MainView),
-    /// Shows or hides the commands in log cells.
-    ShowCommands(bool),
     /// Selects an element. While a partition is being defined, moves a server to the other side
     /// instead.
     Select(Selection),
@@ -283,6 +284,12 @@ impl AppState {
         self.embedding.is_some()
     }
 
+    /// Returns whether the player is a figure in an article, whose only control is one button.
+    pub fn is_figure(&self) -> bool {
+        let embedding = self.embedding.as_ref();
+        embedding.is_some_and(|embedding| embedding.controls == EmbedControls::Button)
+    }
+
     /// Returns whether the user moves through the captions with Back and Next. In presentation mode
     /// and in embeds that play by themselves, captions are timed instead.
     pub fn is_self_paced(&self) -> bool {
@@ -296,12 +303,6 @@ impl AppState {
         let embedding = self.embedding.as_ref();
         let may_act = embedding.is_none_or(|embedding| embedding.controls == EmbedControls::Full);
         may_act && !self.is_presenting && !self.is_menu_dismissed
-    }
-
-    /// Returns whether the user wants log cells to show their commands, or `None` if the scenario
-    /// decides.
-    pub fn shows_commands(&self) -> Option<bool> {
-        self.commands_choice.filter(|_| self.tab == Tab::Explore)
     }
 
     /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
@@ -368,12 +369,15 @@ impl AppState {
                 next.is_sheet_open = true;
             }
             UiChange::SetMainView(main_view) => next.main_view = main_view,
-            UiChange::ShowCommands(is_shown) => next.commands_choice = Some(is_shown),
             UiChange::Select(selection) => next.select(selection),
-            UiChange::ActionApplied => next.is_menu_dismissed = true,
+            UiChange::ActionApplied => {
+                next.is_menu_dismissed = true;
+                next.explained_event = None;
+            }
             UiChange::ShowControls(selection) => {
                 next.selection = selection;
                 next.panel = Panel::Controls;
+                next.is_menu_dismissed = true;
                 next.is_sheet_open = true;
             }
             UiChange::OpenDialog(dialog) => next.dialog = Some(dialog),
@@ -446,8 +450,9 @@ impl AppState {
             self.is_presenting = false;
         } else if self.explained_event.is_some() {
             self.explained_event = None;
-        } else if !TABBED_PANELS.contains(&self.panel) && !self.is_recording {
+        } else if self.panel.tab().is_none() && !self.is_recording {
             self.panel = Panel::default();
+            self.is_menu_dismissed = false;
         } else {
             self.selection = Selection::Nothing;
         }
@@ -520,12 +525,12 @@ mod tests {
             UiChange::AskWhy(Some(7)),
             UiChange::OpenDialog(Dialog::Help),
         ]);
-        let mut steps = 0;
-        while state != after([UiChange::SwitchTab(Tab::Explore)]) {
+        let plain = after([UiChange::SwitchTab(Tab::Explore)]);
+        for _ in 0..4 {
+            assert_ne!(state, plain);
             state = state.with_change(&UiChange::Back);
-            steps += 1;
         }
-        assert_eq!(steps, 4);
+        assert_eq!(state, plain);
     }
 
     #[test]

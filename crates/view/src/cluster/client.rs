@@ -1,12 +1,13 @@
 //! Draws the clients in the cluster view, each with its pending request or last result.
 
+use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Directive, ScenarioWorld};
-use raftworks_sim::{Action, Client, CommandKind, Invocation, ResponseBody};
+use raftworks_sim::{Action, Client, ClientId, CommandKind, Invocation, ResponseBody};
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, Motion, SvgPart};
 use crate::markup::shorten;
-use crate::markup::svg::{Anchor, Drawing, Point};
+use crate::markup::svg::{Anchor, Drawing};
 use crate::selection::Selection;
 use crate::selection::hover::HoverTarget;
 use crate::t;
@@ -20,33 +21,33 @@ pub(super) fn clients(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<SvgPart> {
-    let drawn = layout.clients();
-    let clients = world.clients().iter();
-    let shown = clients.filter(|client| drawn.contains(&client.id().0));
-    shown
-        .map(|client| draw_client(world, client, layout, options))
-        .collect()
+    let draw = |id| draw_client(world, id, layout, options);
+    layout.clients().map(draw).collect()
 }
 
+/// Draws client `id`. A client on one side of a partition is drawn before its first write creates it.
 fn draw_client(
     world: &ScenarioWorld,
-    client: &Client,
+    id: u32,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> SvgPart {
-    let (id, k) = (client.id().0, layout.scale);
+    let (client, k) = (world.clients().get(id as usize), layout.scale);
     let (at, half) = (layout.client(id), layout.client_half_size());
     let is_user = id == 0;
-    let only_one = world.clients().len() <= 2;
-    let title = match (is_user, only_one) {
+    let title = match (is_user, world.settings().clients.len()) {
+        _ if layout.rows.is_some() => t!("drawing-the-client").to_owned(),
         (true, _) => t!("drawing-you").to_owned(),
-        (false, true) => t!("drawing-a-client").to_owned(),
-        (false, false) => t!("drawing-client", client = id),
+        (false, 1) if id == 1 => t!("drawing-a-client").to_owned(),
+        (false, _) => t!("drawing-client", client = id),
     };
-    let status = if is_user && has_only_set_up(world, client) {
-        String::new()
-    } else {
-        status_text(client)
+    let write = world
+        .side_clients()
+        .and_then(|clients| clients.write_of(ClientId(id)));
+    let status = match (client, write) {
+        (_, Some(write)) => write_status(write),
+        (Some(client), None) if !(is_user && has_only_set_up(world, client)) => status_text(client),
+        _ => String::new(),
     };
     let mut drawing = Drawing::default();
     drawing.circle("mark", at, half * 1.5, None);
@@ -63,22 +64,26 @@ fn draw_client(
         number(16.0 * k)
     );
     drawing.path("face", &shoulders, None);
-    let size = (14.5 * k).max(13.0);
-    let text_at = Point {
-        x: at.x + half + 12.0 * k,
-        y: at.y - 3.0 * k,
-    };
-    drawing.text("asks", text_at, size, Anchor::Start, &title);
-    drawing.text(
-        "note",
-        text_at.offset(0.0, (18.0 * k).max(size * 1.15)),
-        size,
-        Anchor::Start,
-        &status,
+    let size = (14.5 * k).clamp(
+        13.0,
+        if layout.rows.is_some() {
+            15.0
+        } else {
+            f64::MAX
+        },
     );
+    let (text_at, anchor) = if layout.rows.is_some() {
+        (at.offset(0.0, half + 6.0 + size), Anchor::Middle)
+    } else {
+        (at.offset(half + 12.0 * k, -3.0 * k), Anchor::Start)
+    };
+    drawing.text("asks", text_at, size, anchor, &title);
+    let class = if write.is_some() { "value" } else { "note" };
+    let below = text_at.offset(0.0, 1.22 * size);
+    drawing.text(class, below, size, anchor, &status);
     let is_selected = options.selection == Selection::Client(id);
     let mut class = "client".to_owned();
-    if client.current().is_some() {
+    if client.and_then(Client::current).is_some() {
         class.push_str(" waiting");
     }
     if is_selected {
@@ -111,10 +116,30 @@ fn has_only_set_up(world: &ScenarioWorld, client: &Client) -> bool {
         && directives.all(|directive| matches!(directive, Directive::Act(Action::Write { .. })))
 }
 
-/// Describes the client's pending request, or otherwise its last result.
+/// Describes the fate of a write that was sent only once.
+fn write_status(write: &SingleWrite) -> String {
+    let (key, value) = (
+        shorten(&write.key, MAX_CHARS),
+        shorten(&write.value, MAX_CHARS),
+    );
+    match write.fate {
+        _ if write.is_acknowledged => t!("drawing-write-succeeded", key, value),
+        WriteFate::Lost(_) => t!("drawing-write-lost", key, value),
+        WriteFate::Refused => t!("drawing-write-refused", key, value),
+        _ if write.is_pending => t!("drawing-write-waiting", key, value),
+        WriteFate::Committed(_) => t!("drawing-write-committed", key, value),
+        WriteFate::Uncommitted(..) => t!("drawing-write-uncommitted", key, value),
+        WriteFate::Sent => t!("drawing-write-abandoned", key, value),
+    }
+}
+
+/// Describes the client's pending request, or otherwise the result of its last one.
 fn status_text(client: &Client) -> String {
     let short = |text: &str| shorten(text, MAX_CHARS);
-    match (client.current(), client.last_completed()) {
+    // The result of an earlier request would read as that of the last one.
+    let result = client.last_completed();
+    let result = result.filter(|(invocation, _)| invocation.sequence() == client.sequence);
+    match (client.current(), result) {
         (Some(operation), _) => match &operation.invocation {
             Invocation::Command(command) => match command.kind() {
                 CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {

@@ -4,14 +4,20 @@
 //! with its role and the tail of its log, placed beside it or, in a narrow viewport, above or below
 //! it.
 //!
+//! Alternatively, each server has a row of its own; see `rows`.
+//!
 //! The layout is computed in CSS pixels for the actual viewport, rather than scaled from a fixed
 //! size, so that text never shrinks below a legible size.
 
 use std::f64::consts::{PI, TAU};
 use std::ops::Range;
 
-use raftworks_sim::{Address, ServerId};
+use raftworks_scenario::{Arrangement, Details, ScenarioWorld};
+use raftworks_sim::{Address, Index, Payload, ServerId};
 
+use super::cells::{CellLabel, CellStyle};
+use super::rows::Rows;
+use super::visible_clients;
 use crate::markup::svg::{Anchor, Point};
 
 /// Viewport width below which labels go above and below the servers.
@@ -21,7 +27,7 @@ const SHORT_HEIGHT: f64 = 380.0;
 /// Viewport height below which clients are omitted.
 const MIN_HEIGHT_FOR_CLIENTS: f64 = 280.0;
 /// Height of the row above the servers that holds the client in a narrow viewport.
-const CLIENT_ROW_HEIGHT: f64 = 48.0;
+const CLIENT_ROW_HEIGHT: f64 = 52.0;
 /// Distance from the bottom edge to the top of the corner buttons, at their size for touch input.
 const CORNER_BUTTONS_HEIGHT: f64 = 62.0;
 /// Maximum cluster size in which every server is labelled.
@@ -41,7 +47,13 @@ const MIN_COLUMNS: u64 = 3;
 /// Height of a cell that shows its command in a compact layout: just enough for two lines.
 const COMPACT_CELL_HEIGHT: f64 = 26.0;
 /// Gap between two log cells.
-pub(super) const CELL_GAP: f64 = 2.0;
+const CELL_GAP: f64 = 2.0;
+/// Height of the button below a client that the user operates.
+const CLIENT_BUTTON_HEIGHT: f64 = 44.0;
+/// Viewport height below which the clients have no buttons.
+const MIN_HEIGHT_FOR_BUTTONS: f64 = 440.0;
+/// The most entries of a log that are counted to choose the number of aligned columns.
+const MAX_COUNTED_ENTRIES: u64 = 64;
 
 /// The area available for a drawing.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -54,6 +66,47 @@ pub struct Viewport {
     pub is_presentation: bool,
     /// Whether to leave space for buttons in the bottom corners.
     pub has_corner_buttons: bool,
+}
+
+/// The choice of what a cluster view shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Picture {
+    /// The positions of the servers.
+    pub arrangement: Arrangement,
+    /// The optional parts that are drawn.
+    pub details: Details,
+    /// Whether to draw the user's client, even if the scenario does not use it.
+    pub has_user: bool,
+}
+
+impl Picture {
+    /// Returns the picture that the scenario and its captions so far have chosen.
+    pub fn of(world: &ScenarioWorld) -> Picture {
+        Picture {
+            arrangement: world.scenario().arrangement,
+            details: world.details(),
+            has_user: false,
+        }
+    }
+
+    /// Returns the picture of the aligned logs alone.
+    pub fn logs_of(world: &ScenarioWorld) -> Picture {
+        Picture {
+            arrangement: Arrangement::Rows,
+            details: (world.details() | Details::LOGS) - Details::NETWORK - Details::TIMERS,
+            has_user: false,
+        }
+    }
+
+    /// Returns this picture for use beside aligned logs. A ring then shows the values instead.
+    #[must_use]
+    pub fn beside_logs(self) -> Picture {
+        Picture {
+            arrangement: Arrangement::Ring,
+            details: (self.details | Details::VALUES) - Details::LOGS,
+            ..self
+        }
+    }
 }
 
 /// Position of a label relative to its server.
@@ -82,7 +135,7 @@ pub(super) struct LabelPosition {
 /// One way to arrange the labels. A layout tries several and keeps the first that fits.
 #[derive(Clone, Copy)]
 struct LabelStyle {
-    shows_commands: bool,
+    details: Details,
     narrow: bool,
     is_compact: bool,
     /// Number of log cells per server, or 0 for no labels at all.
@@ -91,7 +144,6 @@ struct LabelStyle {
 
 /// Positions and sizes of the elements of the cluster view, in CSS pixels.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct ClusterLayout {
     /// The area that the layout fills.
     pub viewport: Viewport,
@@ -103,8 +155,8 @@ pub struct ClusterLayout {
     pub cell_width: f64,
     /// Number of log cells shown per server.
     pub columns: u64,
-    /// Whether log cells show their command as well as their term.
-    pub shows_commands: bool,
+    /// The optional parts that are drawn. Commands are omitted if they do not fit.
+    pub details: Details,
     /// Whether the viewport is so narrow that labels go above and below the servers.
     pub narrow: bool,
     /// Whether labels are drawn at all.
@@ -115,12 +167,73 @@ pub struct ClusterLayout {
     is_compact: bool,
     servers: Vec<(Point, LabelSide)>,
     clients: Range<u32>,
+    /// The centres of clients 0 and 1, if each is on its side of a partition.
+    side_clients: Option<[Point; 2]>,
+    /// The geometry of the rows, unless the servers form a ring.
+    pub(super) rows: Option<Rows>,
 }
 
 impl ClusterLayout {
-    /// Lays out `servers` servers and the clients with the given IDs, dropping the labels if they
-    /// do not fit.
+    /// Lays out `picture` for the cluster of `world`.
+    pub fn of(world: &ScenarioWorld, viewport: Viewport, picture: Picture) -> ClusterLayout {
+        let (servers, details) = (world.hosts().len(), picture.details);
+        let mut clients = visible_clients(world, picture.has_user);
+        if !details.contains(Details::NETWORK) {
+            clients = 0..0;
+        }
+        if picture.arrangement == Arrangement::Rows {
+            let rows = Rows::new(viewport, servers, longest_log(world, details), details);
+            return ClusterLayout::in_rows(viewport, rows, clients, details);
+        }
+        let mut layout =
+            ClusterLayout::ring(viewport, servers, clients, details - Details::COMMANDS);
+        if !details.contains(Details::LOGS) {
+            // Only messages show commands then, and they need no extra room.
+            layout.details = details;
+        } else if details.contains(Details::COMMANDS) {
+            layout = layout.with_commands();
+        }
+        if let Some(clients) = world.side_clients()
+            && let Some(sides) = &clients.sides
+            && (picture.has_user || !clients.writes.is_empty())
+            && layout.clients().contains(&0)
+        {
+            layout.side_clients = Some(layout.place_side_clients(sides));
+        }
+        layout
+    }
+
+    /// Lays out a ring of `servers` servers and the clients with the given IDs, dropping the labels
+    /// if they do not fit.
     pub fn new(viewport: Viewport, servers: usize, clients: Range<u32>) -> ClusterLayout {
+        ClusterLayout::ring(viewport, servers, clients, Details::default())
+    }
+
+    fn in_rows(viewport: Viewport, rows: Rows, clients: Range<u32>, details: Details) -> Self {
+        let has_client = rows.client.is_some() && !clients.is_empty();
+        let servers = rows.servers.iter().map(|at| (*at, LabelSide::Right));
+        ClusterLayout {
+            viewport,
+            scale: rows.radius / 37.0,
+            radius: rows.radius,
+            cell_width: rows.cell.width,
+            columns: rows.columns,
+            details,
+            narrow: rows.is_narrow,
+            has_labels: true,
+            centre: Point {
+                x: viewport.width / 2.0,
+                y: viewport.height / 2.0,
+            },
+            is_compact: false,
+            servers: servers.collect(),
+            clients: clients.start..clients.start + u32::from(has_client),
+            side_clients: None,
+            rows: Some(rows),
+        }
+    }
+
+    fn ring(viewport: Viewport, servers: usize, clients: Range<u32>, details: Details) -> Self {
         let narrow = viewport.width < NARROW_WIDTH;
         let max_columns = match viewport {
             _ if narrow && servers > MAX_LABELLED_SERVERS => 0,
@@ -130,7 +243,7 @@ impl ClusterLayout {
         };
         let fit = |columns| {
             let style = LabelStyle {
-                shows_commands: false,
+                details,
                 narrow,
                 is_compact: false,
                 columns,
@@ -159,7 +272,7 @@ impl ClusterLayout {
             }
         };
         let style = |narrow, is_compact, columns| LabelStyle {
-            shows_commands: true,
+            details: self.details | Details::COMMANDS,
             narrow,
             is_compact,
             columns,
@@ -190,14 +303,19 @@ impl ClusterLayout {
     ) -> ClusterLayout {
         let (width, height) = (viewport.width.max(1.0), viewport.height.max(1.0));
         let LabelStyle {
-            shows_commands,
+            details,
             narrow,
             is_compact,
             columns,
         } = style;
+        let shows_commands = details.contains(Details::COMMANDS);
         let mut scale = match (narrow, viewport.is_presentation) {
             (true, _) => (width / 440.0).clamp(0.72, 0.9),
             (_, true) => (width / 610.0).min(height / 430.0).clamp(0.66, 3.0),
+            // A few servers without logs leave room to grow in a low viewport.
+            _ if servers <= 3 && !details.contains(Details::LOGS) => {
+                (width / 800.0).max(1.0).min(height / 340.0).max(0.66)
+            }
             _ => (width / 800.0).min(height / 600.0).clamp(0.66, 3.0),
         };
         let cell_width = match (shows_commands, narrow) {
@@ -211,13 +329,15 @@ impl ClusterLayout {
             radius: 37.0 * scale,
             cell_width,
             columns,
-            shows_commands,
+            details,
             narrow,
             has_labels: columns > 0,
             centre: Point::default(),
             is_compact,
             servers: Vec::new(),
             clients,
+            side_clients: None,
+            rows: None,
         };
         layout.place_servers(servers);
         // Shrink the servers until they are far enough apart.
@@ -263,7 +383,7 @@ impl ClusterLayout {
         let width_in_radii = 2.0 * furthest.fold(0.5, f64::max);
         let lowest = (0..count).map(|index| angle(index).cos());
         let height_in_radii = 1.0 - lowest.fold(0.0, f64::min);
-        let label = self.cell_height() + self.index_height() + 19.0;
+        let label = self.log_height() + 19.0;
         let (above, below) = (
             if self.has_labels && sides.contains(&LabelSide::Above) {
                 label
@@ -279,7 +399,7 @@ impl ClusterLayout {
         let above = above + self.client_row_height();
         let padding = if self.narrow { 28.0 } else { 84.0 * k };
         let bottom_margin = if self.viewport.has_corner_buttons && !self.narrow && height < 600.0 {
-            let minimum: f64 = if self.shows_commands { 54.0 } else { 34.0 };
+            let minimum: f64 = if self.has_wide_cells() { 54.0 } else { 34.0 };
             if height < SHORT_HEIGHT {
                 minimum
             } else {
@@ -301,7 +421,7 @@ impl ClusterLayout {
             (false, true) => 2.0,
             (false, false) => 1.3,
         };
-        let max_stretch = if self.shows_commands { 1.35 } else { 1.16 };
+        let max_stretch = if self.has_wide_cells() { 1.35 } else { 1.16 };
         let rx = max_rx.min(max_aspect * max_ry);
         let ry = max_ry.min(max_stretch * max_rx);
         let spare = height - bottom_margin - above - below - height_in_radii * ry;
@@ -325,7 +445,7 @@ impl ClusterLayout {
         if self.narrow {
             return self.log_tail_width().max(2.0 * r + 28.0 * k) + 16.0;
         }
-        let padding = if self.shows_commands { 32.0 } else { 48.0 };
+        let padding = if self.has_wide_cells() { 32.0 } else { 48.0 };
         let labels = 2.0 * (self.log_tail_width() + self.label_offset()) + padding * k;
         // If only a few servers are labelled, the ring can take more of the width.
         let max_fraction = if count > MAX_LABELLED_SERVERS {
@@ -362,17 +482,14 @@ impl ClusterLayout {
 
     /// Returns whether the servers are large enough, and the labels clear of each other.
     fn is_legible(&self) -> bool {
-        let may_overlap = self.shows_commands || self.servers.len() > 5;
+        let may_overlap = self.has_wide_cells() || self.servers.len() > 5;
         let is_tight = self.radius < MIN_RADIUS_FOR_LABELS || (may_overlap && self.has_overlap());
         self.viewport.height >= MIN_HEIGHT_FOR_LABELS && !(is_tight && self.labels_all())
     }
 
     /// Returns whether a log overlaps another log, or a server other than its own.
     fn has_overlap(&self) -> bool {
-        let (width, height) = (
-            self.log_tail_width(),
-            self.cell_height() + self.index_height(),
-        );
+        let (width, height) = (self.log_tail_width(), self.log_height());
         let ids = || (1..=self.servers.len() as u64).map(ServerId);
         let overlaps = |id: ServerId, other: ServerId| {
             let (log, other_log) = (self.label(id).log, self.label(other).log);
@@ -386,6 +503,122 @@ impl ClusterLayout {
             is_on_log || nearest.distance(server) < self.radius + 8.0 * self.scale
         };
         ids().any(|id| ids().any(|other| id != other && overlaps(id, other)))
+    }
+
+    /// Returns whether each server has a row, rather than a place in a ring.
+    pub fn is_in_rows(&self) -> bool {
+        self.rows.is_some()
+    }
+
+    /// Returns whether commands are drawn.
+    pub fn shows_commands(&self) -> bool {
+        self.details.contains(Details::COMMANDS)
+    }
+
+    fn has_wide_cells(&self) -> bool {
+        self.details.contains(Details::COMMANDS | Details::LOGS)
+    }
+
+    /// Returns the style of the log cells.
+    pub(super) fn cell_style(&self) -> CellStyle {
+        if let Some(rows) = &self.rows {
+            return rows.cell;
+        }
+        CellStyle {
+            width: self.cell_width,
+            height: self.cell_height(),
+            pitch: self.cell_width + CELL_GAP,
+            font_size: 11.0 * self.scale.max(1.0),
+            label: CellLabel::new(self.details, 0.0),
+        }
+    }
+
+    /// Returns the height of the second row of a label: the log and its indexes, or else the value.
+    fn log_height(&self) -> f64 {
+        if self.details.contains(Details::LOGS) {
+            self.cell_height() + self.index_height()
+        } else if self.details.contains(Details::VALUES) {
+            (18.0 * self.scale).max(15.0)
+        } else {
+            0.0
+        }
+    }
+
+    /// Returns the centres of the clients on these two sides. Each takes the free corner that is most
+    /// clearly on its side.
+    fn place_side_clients(&self, sides: &[Vec<ServerId>; 2]) -> [Point; 2] {
+        let top_left = self.client(0);
+        let (_, size) = self.client_box(top_left);
+        let right = self.viewport.width - size.0 - if self.narrow { 2.0 } else { 12.0 };
+        let top_right = Point {
+            x: right + self.client_half_size(),
+            ..top_left
+        };
+        let lower = |at: Point| Point {
+            y: 0.64 * self.viewport.height,
+            ..at
+        };
+        let mut corners = vec![top_left, top_right];
+        if !self.narrow {
+            let lower_corners = [lower(top_left), lower(top_right)].into_iter();
+            corners.extend(lower_corners.filter(|at| self.has_room_for_client(*at)));
+        }
+        // A corner is on a side if that side's nearest server is closer than the other's.
+        let advantage = |at: Point, side: usize| {
+            let middle = at.offset(size.0 / 2.0 - self.client_half_size(), 0.0);
+            let distance = |side: &[ServerId]| {
+                let distances = side.iter().map(|id| middle.distance(self.server(*id).0));
+                distances.fold(f64::MAX, f64::min)
+            };
+            distance(&sides[1 - side]) - distance(&sides[side])
+        };
+        let pairs = corners
+            .iter()
+            .flat_map(|&a| corners.iter().map(move |&b| [a, b]));
+        let score = |[a, b]: &[Point; 2]| advantage(*a, 0) + advantage(*b, 1);
+        let distinct = pairs.filter(|[a, b]| a != b);
+        let best = distinct.max_by(|a, b| score(a).total_cmp(&score(b)));
+        best.unwrap_or([top_left, top_right])
+    }
+
+    fn has_room_for_client(&self, at: Point) -> bool {
+        let (corner, (width, height)) = self.client_box(at);
+        let middle = corner.offset(width / 2.0, height / 2.0);
+        let is_in_the_way = |(server, _): &(Point, LabelSide)| {
+            (server.x - middle.x).abs() < width / 2.0 + self.radius
+                && (server.y - middle.y).abs() < height / 2.0 + self.radius
+        };
+        !self.servers.iter().any(is_in_the_way)
+            && !self.is_near_label(middle, (width / 2.0, height / 2.0))
+    }
+
+    /// Returns the top left corner and the size of the client at `at`, with its text and its button.
+    fn client_box(&self, at: Point) -> (Point, (f64, f64)) {
+        let half = self.client_half_size();
+        let text_width = (140.0 * self.scale).max(124.0);
+        let button = if self.has_client_buttons() {
+            CLIENT_BUTTON_HEIGHT
+        } else {
+            0.0
+        };
+        (
+            at.offset(-half, -half),
+            (2.0 * half + text_width, 2.0 * half + button),
+        )
+    }
+
+    /// Returns whether there is a button below each client that the user operates.
+    pub fn has_client_buttons(&self) -> bool {
+        self.viewport.has_corner_buttons
+            && !self.narrow
+            && self.viewport.height >= MIN_HEIGHT_FOR_BUTTONS
+    }
+
+    /// Returns the start, the control point and the end of the link between two servers, if it is an
+    /// arc.
+    pub(super) fn arc(&self, from: ServerId, to: ServerId) -> Option<[Point; 3]> {
+        let rows = self.rows.as_ref().filter(|rows| !rows.is_triangle)?;
+        Some(rows.arc(self.server(from).0, self.server(to).0))
     }
 
     /// Returns whether a point is inside the viewport.
@@ -402,7 +635,7 @@ impl ClusterLayout {
         };
         let is_on_label = |id: u64| {
             let LabelPosition { text, log, .. } = self.label(ServerId(id));
-            let log_bottom = log.y + self.cell_height() + self.index_height();
+            let log_bottom = log.y + self.log_height();
             let text_top = text.y - self.index_height();
             overlaps(
                 log.x,
@@ -412,13 +645,8 @@ impl ClusterLayout {
             )
         };
         let is_on_client = |id: u32| {
-            let (centre, half_size) = (self.client(id), self.client_half_size());
-            overlaps(
-                0.0,
-                centre.y - half_size,
-                self.clients_width(),
-                centre.y + half_size,
-            )
+            let (corner, (width, height)) = self.client_box(self.client(id));
+            overlaps(corner.x, corner.y, corner.x + width, corner.y + height)
         };
         (self.has_labels && self.labels_all() && (1..=self.servers.len() as u64).any(is_on_label))
             || self.clients().any(is_on_client)
@@ -432,10 +660,10 @@ impl ClusterLayout {
     /// Returns the position of a server's label.
     pub(super) fn label(&self, id: ServerId) -> LabelPosition {
         let ((at, side), k) = (self.server(id), self.scale);
-        let (width, height) = (
-            self.log_tail_width(),
-            self.cell_height() + self.index_height(),
-        );
+        if let Some(rows) = &self.rows {
+            return rows.label(at);
+        }
+        let (width, height) = (self.log_tail_width(), self.log_height());
         let (clearance, beside) = (self.radius + 8.0 * k + 3.0, at.y + 11.0 * k - height / 2.0);
         // Lift the indexes clear of the selection ring.
         let lift = if self.narrow { 4.0 * k } else { 0.0 };
@@ -485,7 +713,7 @@ impl ClusterLayout {
     pub fn cell_height(&self) -> f64 {
         if self.is_compact {
             COMPACT_CELL_HEIGHT
-        } else if self.shows_commands {
+        } else if self.has_wide_cells() {
             self.cell_width
         } else {
             self.cell_width + 3.0
@@ -507,12 +735,12 @@ impl ClusterLayout {
 
     /// Returns whether the cluster is small enough to label every server.
     pub fn labels_all(&self) -> bool {
-        self.servers.len() <= MAX_LABELLED_SERVERS
+        self.servers.len() <= MAX_LABELLED_SERVERS || self.rows.is_some()
     }
 
-    /// Returns whether servers are large enough to show their term.
+    /// Returns whether servers show their term, which they must be large enough for.
     pub fn has_terms(&self) -> bool {
-        self.radius >= MIN_RADIUS_FOR_TERM
+        self.radius >= MIN_RADIUS_FOR_TERM && self.details.contains(Details::TERMS)
     }
 
     fn client_row_height(&self) -> f64 {
@@ -525,6 +753,12 @@ impl ClusterLayout {
 
     /// Returns the IDs of the clients that fit in the viewport.
     pub fn clients(&self) -> Range<u32> {
+        if self.rows.is_some() {
+            return self.clients.clone();
+        }
+        if self.side_clients.is_some() {
+            return 0..2;
+        }
         let first = self.clients.start;
         if self.viewport.height < MIN_HEIGHT_FOR_CLIENTS {
             return first..first;
@@ -539,6 +773,12 @@ impl ClusterLayout {
     /// Returns a client's centre. A client that is not drawn gets the position of the nearest one
     /// that is.
     pub fn client(&self, id: u32) -> Point {
+        if let Some(at) = self.rows.as_ref().and_then(|rows| rows.client) {
+            return at;
+        }
+        if let Some(centres) = self.side_clients {
+            return centres[id.min(1) as usize];
+        }
         let (k, drawn) = (self.scale, self.clients());
         let last = drawn.end.saturating_sub(1).max(drawn.start);
         let row = id.clamp(drawn.start, last) - drawn.start;
@@ -549,9 +789,19 @@ impl ClusterLayout {
         } else {
             inset
         };
+        let is_below_button = row > 0 && drawn.start == 0 && self.has_client_buttons();
+        let button = if is_below_button {
+            CLIENT_BUTTON_HEIGHT
+        } else {
+            0.0
+        };
         Point {
-            x: inset,
-            y: top + 62.0 * k * f64::from(row),
+            x: if self.narrow {
+                12.0 + self.client_half_size()
+            } else {
+                inset
+            },
+            y: top + button + 62.0 * k * f64::from(row),
         }
     }
 
@@ -565,6 +815,9 @@ impl ClusterLayout {
     pub fn endpoint(&self, address: Address) -> (Point, f64) {
         match address {
             Address::Server(id) => (self.server(id).0, self.radius + 20.0 * self.scale),
+            Address::Client(id) if self.rows.is_some() => {
+                (self.client(id.0), self.client_half_size() + 24.0)
+            }
             Address::Client(id) => (
                 self.client(id.0),
                 // Leave space for the request text beside the client.
@@ -580,6 +833,26 @@ impl ClusterLayout {
             at.offset(radius * angle.sin(), -radius * angle.cos())
         })
     }
+}
+
+/// Returns the number of cells that the longest log needs, including overwritten entries.
+fn longest_log(world: &ScenarioWorld, details: Details) -> u64 {
+    let lengths = world.hosts().iter().map(|host| {
+        let log = host.node().log();
+        let last = log.last().index.0;
+        if details.contains(Details::INDEXES) {
+            return last;
+        }
+        let tail = (1..=last).rev().take(MAX_COUNTED_ENTRIES as usize);
+        let entries = tail.filter_map(|index| log.get(Index(index)));
+        entries
+            .filter(|entry| !matches!(entry.payload, Payload::Noop))
+            .count() as u64
+    });
+    let overwritten = world.overwritten_entries().iter();
+    let overwritten = overwritten.filter(|_| details.contains(Details::INDEXES));
+    let indexes = overwritten.map(|overwritten| overwritten.entry.index.0);
+    lengths.chain(indexes).max().unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -636,7 +909,7 @@ mod tests {
     #[test]
     fn logs_with_commands_stay_inside_the_viewport_and_clear_of_each_other() {
         let layouts = layouts().map(ClusterLayout::with_commands);
-        for layout in layouts.filter(|layout| layout.shows_commands) {
+        for layout in layouts.filter(ClusterLayout::shows_commands) {
             assert!(!layout.has_overlap(), "{layout:?}");
             for id in 1..=layout.servers.len() as u64 {
                 let LabelPosition { text, log, .. } = layout.label(ServerId(id));
@@ -659,7 +932,7 @@ mod tests {
                 ..Viewport::default()
             };
             let layout = ClusterLayout::new(viewport, servers, 0..1).with_commands();
-            layout.shows_commands.then_some(layout.columns)
+            layout.shows_commands().then_some(layout.columns)
         };
         let sizes = [
             (816.0, 656.0),
@@ -685,7 +958,7 @@ mod tests {
             ..Viewport::default()
         };
         let layout = ClusterLayout::new(viewport, 5, 0..1).with_commands();
-        assert!(layout.shows_commands && layout.has_terms(), "{layout:?}");
+        assert!(layout.shows_commands() && layout.has_terms(), "{layout:?}");
         let indexes =
             layout.label(ServerId(1)).log.y + layout.cell_height() + layout.index_height();
         let selection_ring = layout.server(ServerId(1)).0.y - layout.radius - 12.0 * layout.scale;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{Address, MessageId, MessageKind, Role, ServerId, Term};
 
-use super::cells::CellStyle;
+use super::cells::{CellLabel, CellStyle};
 use super::links::{LinkView, link_endpoints, mark_position, violation_arrows};
 use super::message::{MessageMarker, Symbol};
 use super::message_groups::MessageGroup;
@@ -195,7 +195,6 @@ fn overlays(layout: &ClusterLayout) -> Vec<LegendEntry> {
     };
     let arrows = [false, true].map(|breaks_rule| (LEFT, RIGHT, String::new(), breaks_rule));
     let options = DrawOptions {
-        has_user: true,
         what_if: Some(&overlay),
         violation_arrows: &arrows,
         ..DrawOptions::default()
@@ -229,12 +228,12 @@ fn logs(layout: &ClusterLayout) -> Vec<LegendEntry> {
         width: 18.0,
         height: 21.0,
         pitch: 20.0,
-        ..CellStyle::of(layout)
+        ..layout.cell_style()
     };
     let commands = CellStyle {
         width: 32.0,
         height: 32.0,
-        shows_commands: true,
+        label: CellLabel::TermAndCommand,
         ..terms
     };
     let draw = |style: CellStyle, log: LogWindow, has_index: bool, description| {
@@ -295,9 +294,38 @@ fn logs(layout: &ClusterLayout) -> Vec<LegendEntry> {
             false,
             t!("legend-configuration"),
         ),
+        overwritten(commands),
+        named(terms),
         draw(terms, cell(None), false, t!("legend-gap")),
         draw(terms, snapshot, false, t!("legend-snapshot")),
     ]
+}
+
+fn overwritten(style: CellStyle) -> LegendEntry {
+    let entry = EntryView {
+        term: TERM,
+        kind: EntryKind::Command,
+        command: "x=8".to_owned(),
+        committed: false,
+        durable: true,
+    };
+    let (mut drawing, origin, height) = (Drawing::default(), Point::default(), 22.0);
+    style.draw_overwritten(&mut drawing, origin, height, &entry);
+    let crop = Crop::new(origin.offset(style.width / 2.0, height / 2.0), SMALL);
+    crop.entry("log", &drawing.into_markup(), t!("legend-overwritten"))
+}
+
+fn named(style: CellStyle) -> LegendEntry {
+    let (mut drawing, origin) = (Drawing::default(), Point::default());
+    drawing.rectangle(
+        "named",
+        origin.offset(-3.0, -16.0),
+        (style.width + 6.0, 32.0),
+        5.0,
+    );
+    style.draw_indexes(&mut drawing, origin.offset(0.0, 4.0), 7, 1);
+    let crop = Crop::new(origin.offset(style.width / 2.0, 0.0), SMALL);
+    crop.entry("log", &drawing.into_markup(), t!("legend-named"))
 }
 
 fn marker(kind: MessageKind, symbol: Symbol) -> MessageMarker {
@@ -318,10 +346,10 @@ fn message_crop() -> Crop {
 
 fn messages(layout: &ClusterLayout) -> Vec<LegendEntry> {
     use MessageKind::{AppendEntries, AppendEntriesReply, Request, Response};
-    let entries = |label: &str| Symbol::Entries(label.to_owned());
+    let entries = |label: &str| Symbol::Entries(label.to_owned(), TERM);
     let samples = [
         (AppendEntries, Symbol::Heartbeat, t!("legend-heartbeat")),
-        (AppendEntries, entries("3"), t!("legend-entries")),
+        (AppendEntries, entries("2"), t!("legend-entries")),
         (
             AppendEntries,
             entries("x=8"),
@@ -473,12 +501,13 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::cluster::{draw_cluster, visible_clients};
+    use crate::cluster::{Picture, draw_cluster};
     use crate::run_of;
     use crate::scenarios::{chapter_count, chapter_file};
 
     /// Classes that are not marks: wrappers, and labels that explain themselves.
-    const NOT_MARKS: [&str; 10] = [
+    const NOT_MARKS: [&str; 11] = [
+        "value",
         "sample",
         "log",
         "tail",
@@ -516,7 +545,7 @@ mod tests {
             if classes == "sign" {
                 let symbol = rest.split(['>', '<']).nth(1).unwrap();
                 marks.insert(match symbol {
-                    _ if symbol.parse::<u32>().is_ok() => "a count".to_owned(),
+                    _ if symbol.parse::<u32>().is_ok() => "a term".to_owned(),
                     _ if symbol.chars().count() > 1 || symbol == "±" => "a command".to_owned(),
                     _ => format!("the symbol {symbol}"),
                 });
@@ -538,13 +567,14 @@ mod tests {
         };
         while run.moment() < events && run.step_forward().is_some() {
             let world = run.world();
-            let layout =
-                ClusterLayout::new(viewport, world.hosts().len(), visible_clients(world, true));
-            let layout = if run.moment().is_multiple_of(2) {
-                layout.with_commands()
-            } else {
-                layout
+            let mut picture = Picture {
+                has_user: true,
+                ..Picture::of(world)
             };
+            if run.moment().is_multiple_of(2) {
+                picture.details = picture.details | raftworks_scenario::Details::COMMANDS;
+            }
+            let layout = ClusterLayout::of(world, viewport, picture);
             for part in draw_cluster(world, &layout, options) {
                 collect(
                     marks,
@@ -557,10 +587,7 @@ mod tests {
     #[test]
     fn legend_has_exactly_the_marks_that_are_drawn() {
         let mut drawn = BTreeSet::new();
-        let plain = DrawOptions {
-            has_user: true,
-            ..DrawOptions::default()
-        };
+        let plain = DrawOptions::default();
         let chapters = (1..=chapter_count()).map(|number| chapter_file(number).unwrap().text());
         for text in chapters.chain(SCENARIOS) {
             collect_from_run(&mut drawn, text, &plain, 500);

@@ -3,7 +3,7 @@
 
 use std::cmp::Ordering;
 
-use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::notation::Percent;
 use raftworks_sim::{DelayDistribution, DistributionShape, Host, Link, Role, ServerId};
 
@@ -41,12 +41,15 @@ pub(super) struct LinkView {
 }
 
 /// Returns the links to draw. Those that cross a partition are omitted, and in the largest clusters
-/// also those that are idle and healthy. A selected link is always drawn.
+/// and among arcs also those that are idle and healthy. A selected link is always drawn.
 pub(super) fn links(
     world: &ScenarioWorld,
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<LinkView> {
+    if !layout.details.contains(Details::NETWORK) {
+        return Vec::new();
+    }
     let hosts = world.hosts();
     let sides = sides(world, options);
     let mut links = Vec::new();
@@ -61,7 +64,8 @@ pub(super) fn links(
         }
     }
     let has_few_faults = links.iter().filter(|link| link.is_faulty()).count() <= MAX_LABELS;
-    if !layout.labels_all() {
+    let has_arcs = layout.rows.as_ref().is_some_and(|rows| !rows.is_triangle);
+    if !layout.labels_all() || has_arcs {
         links.retain(|link| {
             let is_notable = link.is_cut != (false, false) || (has_few_faults && link.is_faulty());
             link.is_selected || link.is_active || is_notable
@@ -186,6 +190,15 @@ impl LinkView {
             .or_else(|| self.latency_text())?;
         let size = (12.0 * layout.scale).max(11.0);
         let width = text_width(&text, size) + size;
+        if let Some(arc) = layout.arc(self.ends.0, self.ends.1) {
+            let centre = on_arc(arc, 0.5).offset(0.0, -1.6 * size);
+            return (centre.x >= width / 2.0 && !layout.narrow).then_some(LinkLabel {
+                text,
+                centre,
+                width,
+                size,
+            });
+        }
         let (from, to) = link_endpoints(layout, self.ends.0, self.ends.1);
         // The label would hide most of the link.
         if (to.x - from.x).abs() < width + 16.0 && (to.y - from.y).abs() < 4.0 * size {
@@ -265,6 +278,9 @@ impl LinkView {
 
     /// Draws the link without its label. A direction that is cut ends at a bar.
     fn draw_line(&self, drawing: &mut Drawing, layout: &ClusterLayout) {
+        if let Some(arc) = layout.arc(self.ends.0, self.ends.1) {
+            return self.draw_arc(drawing, arc);
+        }
         let k = layout.scale;
         let (from, to) = link_endpoints(layout, self.ends.0, self.ends.1);
         let mark = from.lerp(to, mark_position(layout, from, to));
@@ -294,6 +310,30 @@ impl LinkView {
             drawing.path("stop", &(polyline([start, stop], false) + &bar(stop)), None);
         }
     }
+
+    /// Draws the link as an arc. In a direction that is cut, the sender's half ends at a bar.
+    fn draw_arc(&self, drawing: &mut Drawing, arc: [Point; 3]) {
+        let [from, control, to] = arc;
+        if self.is_cut == (false, false) {
+            let path = polyline([from], false) + &curve_to(control, to);
+            return drawing.path("line", &path, None);
+        }
+        for (end, stop, is_cut) in [(from, 0.48, self.is_cut.0), (to, 0.52, self.is_cut.1)] {
+            let stop = on_arc(arc, stop);
+            let half = polyline([end], false) + &curve_to(end.lerp(control, 0.48), stop);
+            drawing.path("line", &half, None);
+            if is_cut {
+                let bar = polyline([stop.offset(-7.0, 0.0), stop.offset(7.0, 0.0)], false);
+                drawing.path("stop", &bar, None);
+            }
+        }
+    }
+}
+
+/// Returns the point at `fraction` of a quadratic curve, given its start, control point and end.
+pub(super) fn on_arc([from, control, to]: [Point; 3], fraction: f64) -> Point {
+    let (near, far) = (from.lerp(control, fraction), control.lerp(to, fraction));
+    near.lerp(far, fraction)
 }
 
 /// The text on a faulty link, and the plate behind it.

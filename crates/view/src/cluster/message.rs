@@ -1,13 +1,13 @@
 //! Draws the in-flight messages in the cluster view.
 
-use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{
     Address, Body, CommandKind, DeliveryOutcome, Host, InFlightMessage, Invocation, MessageId,
-    MessageKind, Packet, ResponseBody,
+    MessageKind, Packet, Payload, ResponseBody, Term,
 };
 
-use super::motion::message_path;
+use super::motion::{message_arc, message_path};
 use super::{CaptionTopic, ClusterLayout, DrawOptions, Motion, SvgPart};
 use crate::markup::svg::{Anchor, Drawing, Point, text_width};
 use crate::markup::term_colours::term_class;
@@ -22,14 +22,17 @@ pub(super) enum Symbol {
     RequestVote,
     RequestPreVote,
     Heartbeat,
-    /// `AppendEntries` with entries, labelled with their number or with a command.
-    Entries(String),
+    /// `AppendEntries` with entries. It looks like the cell of its last entry, whose label and term
+    /// these are.
+    Entries(String, Term),
     InstallSnapshot,
     TimeoutNow,
     Accepted,
     Refused,
     Read,
     Write,
+    /// A client's write, labelled with its command.
+    Command(String),
     CompareAndSet,
     Succeeded,
     Redirect,
@@ -44,7 +47,7 @@ impl Symbol {
             Symbol::RequestVote => "?",
             Symbol::RequestPreVote => "¿",
             Symbol::Heartbeat => "",
-            Symbol::Entries(label) => label,
+            Symbol::Entries(label, _) | Symbol::Command(label) => label,
             Symbol::InstallSnapshot => "S",
             Symbol::TimeoutNow => "!",
             Symbol::Accepted => "+",
@@ -112,12 +115,15 @@ impl MessageMarker {
         };
         let mut drawing = Drawing::default();
         let tail = (44.0 * k).min(length * 0.4);
-        for (class, near, far) in [
-            ("tail a", 0.0, 0.4),
-            ("tail b", 0.4, 0.75),
-            ("tail c", 0.75, 1.0),
-        ] {
-            drawing.line(class, back(size + tail * near), back(size + tail * far));
+        // A straight trail would leave an arc.
+        if message_arc(layout, (self.id.from, self.id.to)).is_none() {
+            for (class, near, far) in [
+                ("tail a", 0.0, 0.4),
+                ("tail b", 0.4, 0.75),
+                ("tail c", 0.75, 1.0),
+            ] {
+                drawing.line(class, back(size + tail * near), back(size + tail * far));
+            }
         }
         self.draw_body(&mut drawing, size, (13.0 * k).max(11.0));
         if self.has_note && !layout.narrow {
@@ -150,7 +156,7 @@ impl MessageMarker {
     fn draw_body(&self, drawing: &mut Drawing, radius: f64, font_size: f64) {
         let (origin, text) = (Point::default(), self.symbol.text());
         for (class, radius) in [("mark", radius + 4.0), ("body", radius)] {
-            if text.chars().count() > 2 {
+            if text.chars().count() > 2 || text.starts_with('…') {
                 let width = text_width(text, font_size) + 1.3 * radius;
                 drawing.rectangle(
                     class,
@@ -177,6 +183,8 @@ impl MessageMarker {
         let is_client = matches!(self.id.kind, MessageKind::Request | MessageKind::Response);
         let colour = if is_client {
             "of-client".to_owned()
+        } else if let Symbol::Entries(_, term) = self.symbol {
+            term_class(term)
         } else {
             term_class(self.id.term)
         };
@@ -186,7 +194,7 @@ impl MessageMarker {
             (self.will_be_lost, " doomed"),
             (self.held, " held"),
             (self.forged, " forged"),
-            (matches!(self.symbol, Symbol::Entries(_)), " carries"),
+            (matches!(self.symbol, Symbol::Entries(..)), " carries"),
             (self.is_selected, " chosen"),
         ];
         super::with_states(["message ", &colour].concat(), &states)
@@ -208,7 +216,7 @@ impl MessageMarker {
     }
 }
 
-/// Returns the in-flight messages, except those to or from clients that are not drawn.
+/// Returns the in-flight messages that are drawn.
 pub(super) fn messages(
     world: &ScenarioWorld,
     layout: &ClusterLayout,
@@ -224,15 +232,10 @@ pub(super) fn messages(
         .in_flight_messages()
         .find(is_write)
         .map(|in_flight| in_flight.id);
-    let annotated =
-        annotated.filter(|_| options.topic == Some(CaptionTopic::Writes) && !layout.shows_commands);
-    let is_drawn = |end: Address| match end {
-        Address::Server(_) => true,
-        Address::Client(id) => layout.clients().contains(&id.0),
-    };
+    let annotated = annotated
+        .filter(|_| options.topic == Some(CaptionTopic::Writes) && !layout.shows_commands());
     let messages = world.in_flight_messages();
-    let messages =
-        messages.filter(|in_flight| is_drawn(in_flight.id.from) && is_drawn(in_flight.id.to));
+    let messages = messages.filter(|in_flight| is_drawn(world, layout, in_flight));
     let view = |in_flight: &InFlightMessage| MessageMarker {
         has_note: annotated == Some(in_flight.id),
         is_selected: options.selection == Selection::Message(in_flight.id),
@@ -241,25 +244,65 @@ pub(super) fn messages(
         forged: in_flight.tampering.is_some(),
         ..MessageMarker::new(
             in_flight.id,
-            symbol(&in_flight.packet, layout.shows_commands),
+            symbol(in_flight, layout.details),
             HoverTarget::from_message(in_flight),
         )
     };
     messages.map(view).collect()
 }
 
-/// Returns the symbol for a packet.
-fn symbol(packet: &Packet, shows_commands: bool) -> Symbol {
-    match packet {
+/// Returns whether the picture includes a message. It may omit heartbeats, or the client at one end.
+pub(super) fn is_drawn(
+    world: &ScenarioWorld,
+    layout: &ClusterLayout,
+    message: &InFlightMessage,
+) -> bool {
+    let is_shown = |end: Address| match end {
+        Address::Server(_) => layout.details.contains(Details::NETWORK),
+        Address::Client(id) => layout.clients().contains(&id.0),
+    };
+    let is_hidden_heartbeat = || {
+        !layout.details.contains(Details::HEARTBEATS)
+            && (symbol(message, layout.details) == Symbol::Heartbeat
+                || acknowledges_nothing_new(world, message))
+    };
+    is_shown(message.id.from) && is_shown(message.id.to) && !is_hidden_heartbeat()
+}
+
+/// Returns whether `message` is an acknowledgment from a follower that the leader already knows to
+/// be up to date.
+fn acknowledges_nothing_new(world: &ScenarioWorld, message: &InFlightMessage) -> bool {
+    let Packet::Raft(reply) = &message.packet else {
+        return false;
+    };
+    let Body::AppendEntriesAccepted { match_index, .. } = reply.body else {
+        return false;
+    };
+    let progress = world
+        .host(reply.to)
+        .and_then(|leader| leader.node().follower(reply.from));
+    progress.is_none_or(|progress| progress.match_index >= match_index)
+}
+
+/// Returns the symbol for a message in a picture with these `details`.
+fn symbol(message: &InFlightMessage, details: Details) -> Symbol {
+    match &message.packet {
         Packet::Raft(message) => match &message.body {
             Body::RequestVote { .. } => Symbol::RequestVote,
-            Body::AppendEntries { entries, .. } => match (entries.last(), entries.len()) {
-                (None, _) => Symbol::Heartbeat,
-                (Some(last), 1) if shows_commands => Symbol::Entries(payload_label(&last.payload)),
-                (Some(last), _) if shows_commands => {
-                    Symbol::Entries(["…", &payload_label(&last.payload)].concat())
+            Body::AppendEntries { entries, .. } => match entries.last() {
+                Some(last)
+                    if details.contains(Details::INDEXES)
+                        || !matches!(last.payload, Payload::Noop) =>
+                {
+                    let label = if details.contains(Details::COMMANDS) {
+                        payload_label(&last.payload)
+                    } else {
+                        last.term.to_string()
+                    };
+                    let others = if entries.len() > 1 { "…" } else { "" };
+                    Symbol::Entries([others, &label].concat(), last.term)
                 }
-                (_, count) => Symbol::Entries(count.to_string()),
+                _ => Symbol::Heartbeat,
             },
             Body::RequestVoteReply { granted: true }
             | Body::AppendEntriesAccepted { .. }
@@ -276,6 +319,9 @@ fn symbol(packet: &Packet, shows_commands: bool) -> Symbol {
         },
         Packet::Request(request) => match request.invocation {
             Invocation::Command(ref command) => match command.kind() {
+                CommandKind::Set { .. } if details.contains(Details::COMMANDS) => {
+                    Symbol::Command(payload_label(&Payload::Command(command.clone())))
+                }
                 CommandKind::Set { .. } => Symbol::Write,
                 CommandKind::CompareAndSet { .. } => Symbol::CompareAndSet,
                 CommandKind::Get => Symbol::Read,
@@ -289,19 +335,20 @@ fn symbol(packet: &Packet, shows_commands: bool) -> Symbol {
                 Symbol::Refused
             }
         },
-        Packet::External(message) => external_symbol(message.info),
+        Packet::External(external) => external_symbol(external.info, message.id.term),
         Packet::Key { .. } => Symbol::Key,
     }
 }
 
-fn external_symbol(info: MessageInfo) -> Symbol {
+fn external_symbol(info: MessageInfo, term: Term) -> Symbol {
     match info {
         MessageInfo::RequestVote { .. } => Symbol::RequestVote,
         MessageInfo::RequestPreVote => Symbol::RequestPreVote,
         MessageInfo::AppendEntries { entries: 0, .. }
         | MessageInfo::Heartbeat { .. }
         | MessageInfo::HeartbeatReply => Symbol::Heartbeat,
-        MessageInfo::AppendEntries { entries, .. } => Symbol::Entries(entries.to_string()),
+        // The entries of an external message are not reported.
+        MessageInfo::AppendEntries { .. } => Symbol::Entries("≡".to_owned(), term),
         MessageInfo::RequestVoteReply { granted: true, .. }
         | MessageInfo::RequestPreVoteReply { granted: true }
         | MessageInfo::AppendEntriesReply { success: true, .. }

@@ -1,14 +1,15 @@
-//! The cluster view: an SVG drawing of the servers in a ring, their links, the in-flight messages
-//! and the clients.
+//! The cluster view: an SVG drawing of the servers, their logs and links, the in-flight messages
+//! and the clients. The servers form a ring, or rows in which the logs are aligned by index.
 //!
 //! The drawing is a list of [`SvgPart`]s, each an SVG group with a stable key, so that the front
 //! end can patch only the groups that changed. [`ClusterLayout`] positions the elements, and
 //! [`Painter`] draws them once per event. Between events, [`poses`] gives the positions of the
 //! messages and the state of the election timeout rings for each frame.
 //!
-//! - `server`, `client`, `message`, `message_groups`, `links`, `partitions`, `cells`, `logs`: the
-//!   drawn elements.
-//! - `layout`, `painter`, `motion`, `timers`: positioning, assembly and animation.
+//! - `server`, `client`, `message`, `message_groups`, `links`, `partitions`, `cells`: the drawn
+//!   elements.
+//! - `mentions`: the indexes and servers that a caption names, which are highlighted.
+//! - `layout`, `rows`, `painter`, `motion`, `timers`: positioning, assembly and animation.
 //! - `cluster.css`: the colour palette and the styles of all drawn elements.
 //! - `legend`, `what_if_overlay`: the key to the shapes, and the overlay that labs use.
 //! - `animated_svg`, `thumbnail`, `export_style`: self-contained SVG files.
@@ -20,13 +21,13 @@ pub mod export_style;
 pub mod layout;
 pub mod legend;
 mod links;
-mod logs;
 mod message;
 mod message_groups;
 pub mod motion;
 mod outlines;
 mod painter;
 mod partitions;
+mod rows;
 mod server;
 pub mod thumbnail;
 mod timers;
@@ -35,7 +36,7 @@ mod what_if_overlay;
 use std::ops::Range;
 use std::rc::Rc;
 
-pub use layout::{ClusterLayout, Viewport};
+pub use layout::{ClusterLayout, Picture, Viewport};
 use message_groups::Endpoints;
 pub use motion::{
     AnimationFrame, Pose, message_opacity, message_position, nearest, poses, position_of,
@@ -83,8 +84,8 @@ pub struct DrawOptions<'a> {
     /// Messages that led to the violation: sender, receiver, label, and whether a rule forbids the
     /// message.
     pub violation_arrows: &'a [(ServerId, ServerId, String, bool)],
-    /// Whether the user's own client is drawn as an interactive element.
-    pub has_user: bool,
+    /// The number of writes that came before a crash, after which aligned logs draw a line.
+    pub writes_before_crash: Option<u64>,
     /// Hypothetical state that a lab shows in place of the actual one.
     pub what_if: Option<&'a WhatIfOverlay>,
 }
@@ -161,12 +162,22 @@ pub fn visible_clients(world: &ScenarioWorld, has_user: bool) -> Range<u32> {
     let is_client_request = |step: &ScenarioStep| match &step.directive {
         Directive::Act(action) | Directive::Invite(action) => matches!(
             action,
-            Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. }
+            Action::Write { .. }
+                | Action::WriteOnce { .. }
+                | Action::Read { .. }
+                | Action::CompareAndSet { .. }
         ),
         _ => false,
     };
     let includes_user = has_user || world.scenario().steps.iter().any(is_client_request);
-    u32::from(!includes_user)..world.clients().len() as u32
+    // A client that an action has created is drawn only while its write is of interest.
+    let writes = world
+        .side_clients()
+        .into_iter()
+        .flat_map(|clients| &clients.writes);
+    let senders = writes.map(|write| write.client.0);
+    let last = senders.fold(world.settings().clients.len() as u32, u32::max);
+    u32::from(!includes_user)..last + 1
 }
 
 /// Formats `at` as the value of an SVG `transform` attribute.

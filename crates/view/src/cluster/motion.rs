@@ -5,10 +5,11 @@
 //! module computes their state at a given time, without redrawing anything.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{DeliveryOutcome, InFlightMessage, Time};
+use raftworks_sim::{Address, DeliveryOutcome, InFlightMessage, Time};
 
 use super::layout::ClusterLayout;
-use super::links::links;
+use super::links::{links, on_arc};
+use super::message::is_drawn;
 use super::message_groups::{Endpoints, by_direction, has_too_many_messages};
 use super::{DrawOptions, ElectionTimers, Motion, SvgPart};
 use crate::markup::svg::Point;
@@ -105,8 +106,25 @@ fn group_position(
         .iter()
         .map(|message| progress(message, frame))
         .sum();
+    along_path(layout, endpoints, sum / messages.len().max(1) as f64)
+}
+
+/// Returns the point at `fraction` of the way between two endpoints.
+fn along_path(layout: &ClusterLayout, endpoints: Endpoints, fraction: f64) -> Point {
+    if let Some(arc) = message_arc(layout, endpoints) {
+        // The ends of an arc are too close to the servers for a message.
+        return on_arc(arc, 0.08 + 0.84 * fraction);
+    }
     let [from, to] = message_path(layout, endpoints);
-    from.lerp(to, sum / messages.len().max(1) as f64)
+    from.lerp(to, fraction)
+}
+
+/// Returns the arc on which the messages between two endpoints travel, unless they go straight.
+pub(super) fn message_arc(layout: &ClusterLayout, endpoints: Endpoints) -> Option<[Point; 3]> {
+    let (Address::Server(from), Address::Server(to)) = endpoints else {
+        return None;
+    };
+    layout.arc(from, to)
 }
 
 /// Returns the position of a message in this frame.
@@ -135,7 +153,7 @@ pub fn message_position(
             behind += 1.0;
         }
     }
-    let width = if layout.shows_commands { 36.0 } else { 23.0 } * layout.scale.max(0.75);
+    let width = if layout.shows_commands() { 36.0 } else { 23.0 } * layout.scale.max(0.75);
     let spacing =
         (width / from.distance(to).max(1.0)).min(1.0 / (ahead.len() as f64 + behind).max(1.0));
     ahead.sort_by(f64::total_cmp);
@@ -144,7 +162,7 @@ pub fn message_position(
         .zip(1..)
         .map(|(fraction, rank)| fraction - f64::from(rank) * spacing);
     let fraction = limits.fold(own, f64::min);
-    from.lerp(to, fraction.max(behind * spacing))
+    along_path(layout, endpoints, fraction.max(behind * spacing))
 }
 
 /// Returns the fraction of its path that a message has covered, from 0 to 1. With reduced motion,
@@ -206,7 +224,7 @@ pub fn nearest(
     let is_ungrouped = !has_too_many_messages(world);
     let messages = world
         .in_flight_messages()
-        .filter(|_| is_ungrouped)
+        .filter(|message| is_ungrouped && is_drawn(world, layout, message))
         .map(|message| {
             let distance =
                 at.distance(message_position(world, layout, message, frame)) - 9.0 * layout.scale;
@@ -216,8 +234,11 @@ pub fn nearest(
     let links = links(world, layout, &DrawOptions::default()).into_iter();
     let links = links.map(|link| {
         let (a, b) = link.ends;
-        let (from, to) = (layout.server(a).0, layout.server(b).0);
-        (at.distance_to_segment(from, to), Selection::Link(a, b))
+        let distance = match layout.arc(a, b) {
+            Some(arc) => at.distance(on_arc(arc, 0.5)),
+            None => at.distance_to_segment(layout.server(a).0, layout.server(b).0),
+        };
+        (distance, Selection::Link(a, b))
     });
     closest_within(elements, reach).or_else(|| closest_within(links, reach))
 }

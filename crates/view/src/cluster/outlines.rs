@@ -31,10 +31,17 @@ pub(super) fn caption_outlines(
 /// Draws a solid outline around the first group, and a dashed one around the second.
 pub(super) fn outlines(groups: &[Vec<ServerId>], layout: &ClusterLayout) -> Vec<SvgPart> {
     let draw = |(group, (key, class, margin)): (&Vec<ServerId>, (&str, &str, f64))| {
-        let centres: Vec<Point> = group.iter().map(|id| layout.server(*id).0).collect();
-        let points = hull(&centres, layout.radius + margin * layout.scale);
+        let mut group = group.clone();
+        group.sort_unstable();
+        // In a column, one outline would also enclose the servers between its members.
+        let in_rows = layout.rows.is_some();
+        let margin = if in_rows { margin - 7.0 } else { margin };
         let mut drawing = Drawing::default();
-        drawing.path("edge", &polyline(points, true), None);
+        for members in group.chunk_by(|a, b| !in_rows || a.0 + 1 == b.0) {
+            let centres: Vec<Point> = members.iter().map(|id| layout.server(*id).0).collect();
+            let points = hull(&centres, layout.radius + margin * layout.scale);
+            drawing.path("edge", &polyline(points, true), None);
+        }
         SvgPart::decorative(key, class, drawing.into_markup())
     };
     let styled = groups

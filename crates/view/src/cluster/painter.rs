@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::{Details, ScenarioWorld};
 
 use super::links::{LinkView, links, violation_arrows};
 use super::message::{MessageMarker, messages};
@@ -14,7 +14,7 @@ use super::message_groups::{MessageGroup, has_too_many_messages, message_groups}
 use super::outlines::caption_outlines;
 use super::partitions::partition;
 use super::what_if_overlay::quorum_outlines;
-use super::{ClusterLayout, DrawOptions, SvgPart, client, server};
+use super::{ClusterLayout, DrawOptions, SvgPart, client, rows, server};
 
 /// Draws the cluster view and caches its links and messages between calls.
 #[derive(Default)]
@@ -55,6 +55,7 @@ impl Painter {
         let add = |parts: &mut Vec<Rc<SvgPart>>, more: Vec<SvgPart>| {
             parts.extend(more.into_iter().map(Rc::new));
         };
+        parts.extend(rows::backdrop(world, layout, options).map(Rc::new));
         parts.extend(partition(world, layout, options).map(Rc::new));
         add(&mut parts, quorum_outlines(world, layout, options));
         add(&mut parts, caption_outlines(world, layout, options));
@@ -74,7 +75,8 @@ fn in_flight_keys(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<PartKey> {
-    if !options.violation_arrows.is_empty() || options.what_if.is_some() {
+    let has_network = layout.details.contains(Details::NETWORK);
+    if !has_network || !options.violation_arrows.is_empty() || options.what_if.is_some() {
         Vec::new()
     } else if has_too_many_messages(world) {
         message_groups(world)

@@ -1,7 +1,7 @@
 //! Draws a network partition as a zigzag line.
 //!
 //! The line runs from the centre of the ring outward, between each two neighbours that are on
-//! different sides.
+//! different sides. Among aligned logs, it runs between their rows.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::ServerId;
@@ -67,13 +67,26 @@ pub(super) fn draw_boundaries(layout: &ClusterLayout, sides: &[usize]) -> Option
     let mut zigzags = String::new();
     for position in 0..sides.len() {
         let next = (position + 1) % sides.len();
-        if sides[position] != sides[next] {
-            let end = boundary_end(layout, server_at(position), server_at(next));
+        if sides[position] == sides[next] {
+            continue;
+        }
+        let (server, neighbour) = (server_at(position), server_at(next));
+        if layout.rows.is_none() {
+            let end = boundary_end(layout, server, neighbour);
             bands += &polyline([layout.centre, end], false);
             zigzags += &zigzag(layout.centre, end, layout.scale);
+        } else if next > 0 {
+            // Most of the space between two rows belongs to the upper one's overwritten entries.
+            let y = layout
+                .server(server)
+                .0
+                .lerp(layout.server(neighbour).0, 0.64)
+                .y;
+            let [from, to] = [layout.label(server).log.x, layout.viewport.width];
+            zigzags += &zigzag(Point { x: from, y }, Point { x: to, y }, 0.7);
         }
     }
-    if bands.is_empty() {
+    if zigzags.is_empty() {
         return None;
     }
     let mut drawing = Drawing::default();

@@ -4,16 +4,18 @@
 //! election timeout. A label beside the server shows its role, the end of its log and, during an
 //! election, its votes. While the caption is about values, they replace the role.
 
-use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::{Body, DeliveryOutcome, Host, Message, Packet, Role, ServerId, Term};
 
-use super::cells::CellStyle;
+use super::cells::VisibleColumns;
 use super::layout::{ClusterLayout, LabelPosition, LabelSide};
+use super::rows::Rows;
 use super::{CaptionTopic, DrawOptions, Motion};
 use crate::markup::svg::{Anchor, Drawing, Point, polyline, split_in_half, text_width};
 use crate::markup::term_colours::term_class;
-use crate::panels::logs::LogWindow;
+use crate::mentions::Mentions;
+use crate::panels::logs::EntryView;
 use crate::panels::members::{
     MemberRole, effective_configuration, is_regressed, member_role, role_in_cluster,
 };
@@ -54,7 +56,7 @@ pub(super) fn draw_votes(
     anchor: Anchor,
 ) {
     let count = votes.len().max(1) as f64;
-    let available_width = layout.log_tail_width() / count;
+    let available_width = layout.log_tail_width().min(120.0 * layout.scale.max(0.7)) / count;
     let radius = (6.0 * layout.scale).max(4.5).min(available_width * 0.4);
     let step = available_width.min(radius * 2.7);
     let left = anchor.left_edge(at.x, step * count);
@@ -122,7 +124,7 @@ impl ServerShape {
     fn draw_name(self, drawing: &mut Drawing, layout: &ClusterLayout, at: Point) {
         let (k, name) = (layout.scale, format!("S{}", self.id));
         let Some(term) = self.term.filter(|_| layout.has_terms()) else {
-            let size = (layout.radius * 0.8).clamp(11.0, 16.0);
+            let size = (layout.radius * 0.8).clamp(11.0, (22.0 * k).max(16.0));
             return drawing.text(
                 "name",
                 at.offset(0.0, size * 0.36),
@@ -152,15 +154,16 @@ pub(super) fn servers(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Vec<super::SvgPart> {
-    let hosts = world.hosts().iter();
-    let max_last_index = hosts.map(|host| host.node().log().last().index.0).max();
+    let columns = VisibleColumns::new(world, layout);
+    let mentions = &Mentions::of(world);
     let draw = |host| {
         let drawer = ServerDrawer {
             world,
             host,
             layout,
             options,
-            max_last_index: max_last_index.unwrap_or(0),
+            columns,
+            mentions,
         };
         let id = host.id();
         super::SvgPart {
@@ -182,8 +185,8 @@ struct ServerDrawer<'a> {
     host: &'a Host,
     layout: &'a ClusterLayout,
     options: &'a DrawOptions<'a>,
-    /// Highest last index among all logs, so that every log tail shows the same range of indexes.
-    max_last_index: u64,
+    columns: VisibleColumns,
+    mentions: &'a Mentions,
 }
 
 /// Returns the status of each voter's vote for `host`, in the order of the configuration. The
@@ -246,8 +249,8 @@ impl ServerDrawer<'_> {
     fn shape(&self) -> ServerShape {
         let (id, node) = (self.host.id(), self.host.node());
         let is_timer_known = !node.is_external() || node.timer().is_some();
-        let has_ring =
-            self.is_up() && !self.is_leader() && self.options.what_if.is_none() && is_timer_known;
+        let has_timers = self.shows(Details::TIMERS) && self.options.what_if.is_none();
+        let has_ring = self.is_up() && !self.is_leader() && has_timers && is_timer_known;
         let is_about_timers = self.options.topic == Some(CaptionTopic::ElectionTimer);
         ServerShape {
             id,
@@ -271,10 +274,15 @@ impl ServerDrawer<'_> {
                 self.options.selection == selection::Selection::Server(id),
                 " chosen",
             ),
+            (self.mentions.servers.contains(&id), " named"),
             (self.options.invited.contains(&id), " invited"),
             (self.options.partition_side.contains(&id), " on-side"),
         ];
         super::with_states(self.shape().class(), &states)
+    }
+
+    fn shows(&self, detail: Details) -> bool {
+        self.layout.details.contains(detail)
     }
 
     fn violation_label(&self) -> Option<&str> {
@@ -293,6 +301,9 @@ impl ServerDrawer<'_> {
 
     /// Returns the server's role, taking the what-if overlay into account.
     fn role(&self) -> Role {
+        if !self.shows(Details::ROLES) {
+            return Role::Follower;
+        }
         match self
             .options
             .what_if
@@ -335,7 +346,7 @@ impl ServerDrawer<'_> {
         if host.is_paused() {
             return Some(t!("drawing-paused").to_owned());
         }
-        if !node.reports_status() {
+        if !node.reports_status() || !self.shows(Details::ROLES) {
             return Some(String::new());
         }
         if is_regressed(self.world, host.id()) {
@@ -370,7 +381,9 @@ impl ServerDrawer<'_> {
             || self.is_leader()
             || self.options.selection == selection::Selection::Server(self.host.id())
             || self.violation_label().is_some();
-        if needs_label && self.layout.has_labels {
+        if let Some(rows) = &self.layout.rows {
+            self.draw_row(&mut drawing, rows);
+        } else if needs_label && self.layout.has_labels {
             self.draw_label(&mut drawing);
         }
         drawing.into_markup()
@@ -384,7 +397,16 @@ impl ServerDrawer<'_> {
         let size = (14.5 * layout.scale).max(13.0);
         let is_beside = matches!(side, LabelSide::Left | LabelSide::Right);
         let overlay = self.options.what_if;
-        if overlay.is_none_or(|overlay| overlay.shows_logs) && self.host.node().reports_log() {
+        if !self.shows(Details::LOGS) {
+            if self.shows(Details::VALUES) && self.is_up() {
+                let at = Point {
+                    x: label.text.x,
+                    y: label.log.y + 0.8 * size,
+                };
+                drawing.text("role", at, size, label.anchor, self.value_label());
+            }
+        } else if overlay.is_none_or(|overlay| overlay.shows_logs) && self.host.node().reports_log()
+        {
             self.draw_log(drawing, label.log);
         } else {
             label.text.y = match side {
@@ -394,7 +416,9 @@ impl ServerDrawer<'_> {
             };
         }
         let votes = match self.options.what_if {
-            None if self.violation_label().is_none() => votes(self.world, self.host),
+            None if self.violation_label().is_none() && self.is_candidate() => {
+                votes(self.world, self.host)
+            }
             _ => Vec::new(),
         };
         // Above and below a server there is room for only one line, which the votes take.
@@ -411,11 +435,81 @@ impl ServerDrawer<'_> {
         }
     }
 
+    /// Draws the rest of the server's row: its log or value, the entries that it has overwritten,
+    /// its role and its votes.
+    fn draw_row(&self, drawing: &mut Drawing, rows: &Rows) {
+        let (layout, cell) = (self.layout, rows.cell);
+        let mut label = layout.label(self.host.id());
+        let size = (14.5 * layout.scale).clamp(13.0, 17.0);
+        let overwritten = self.columns.overwritten(self.world, self.host);
+        if self.shows(Details::LOGS) && self.host.node().reports_log() {
+            drawing.group("tail", |drawing| {
+                cell.draw_log(drawing, label.log, &self.columns.log(self.host));
+            });
+        } else if self.shows(Details::VALUES) && self.is_up() {
+            let at = label.log.offset(0.0, cell.height / 2.0 + 0.5 * size);
+            drawing.text("value", at, 1.5 * size, Anchor::Start, self.value_label());
+        }
+        let is_about_progress = self.options.topic == Some(CaptionTopic::Progress);
+        let is_contested = rows.has_text_below_log() && !overwritten.is_empty();
+        if self.shows(Details::LOGS) && !(is_contested && is_about_progress) {
+            self.draw_overwritten(drawing, rows, label.log, &overwritten);
+        }
+        if is_contested && !is_about_progress {
+            return;
+        }
+        if self.is_candidate() {
+            // The votes go above the role if it is before the log, and otherwise after it.
+            let is_before_log = label.text.x < label.log.x;
+            let offset = if is_before_log {
+                (0.0, -1.55 * size)
+            } else {
+                (6.0 * size, -0.35 * size)
+            };
+            let at = label.text.offset(offset.0, offset.1);
+            draw_votes(
+                drawing,
+                layout,
+                &votes(self.world, self.host),
+                at,
+                Anchor::Start,
+            );
+        }
+        if is_about_progress && label.text.x < label.log.x {
+            label.text.y += 0.5 * size;
+        }
+        self.draw_text(drawing, label, size);
+    }
+
+    /// Draws overwritten entries below the log at `log`, and says what they are if there is room.
+    fn draw_overwritten(
+        &self,
+        drawing: &mut Drawing,
+        rows: &Rows,
+        log: Point,
+        entries: &[(u64, EntryView)],
+    ) {
+        let (cell, height) = (rows.cell, rows.overwritten_height());
+        let corner = |column: u64| log.offset(column as f64 * cell.pitch, cell.height + 3.0);
+        for (column, entry) in entries {
+            cell.draw_overwritten(drawing, corner(*column), height, entry);
+        }
+        let size = (14.5 * self.layout.scale).clamp(11.0, 15.0);
+        let word = t!("drawing-overwritten");
+        if let Some(&(first, _)) = entries.first()
+            && first as f64 * cell.pitch >= text_width(word, size) * 1.15 + 8.0
+        {
+            let at = corner(first).offset(-8.0, height / 2.0 + 0.35 * size);
+            drawing.text("role is-strong", at, size, Anchor::End, word);
+        }
+    }
+
     /// Draws the role, or the values or replication progress if the caption is about them.
     fn draw_text(&self, drawing: &mut Drawing, label: LabelPosition, size: f64) {
         let (mut at, anchor) = (label.text, label.anchor);
         let (is_up, in_lab) = (self.is_up(), self.options.what_if.is_some());
-        if self.options.topic == Some(CaptionTopic::Values) && is_up && !in_lab {
+        let has_value_line = self.shows(Details::VALUES) && !self.shows(Details::LOGS);
+        if self.options.topic == Some(CaptionTopic::Values) && is_up && !in_lab && !has_value_line {
             let fits = |all: &String| text_width(all, size) <= self.layout.log_tail_width();
             let values = self.all_values().filter(fits);
             let values = values.unwrap_or_else(|| self.value_label());
@@ -440,7 +534,7 @@ impl ServerDrawer<'_> {
         // Labels above and below are short of space, so they omit the most common role.
         let role = match self.notable_role_label() {
             Some(role) => role,
-            None if anchor == Anchor::Middle => return,
+            None if anchor == Anchor::Middle || self.has_text_below_log() => return,
             None => t!("drawing-follower").to_owned(),
         };
         if role.is_empty() {
@@ -471,6 +565,11 @@ impl ServerDrawer<'_> {
         );
     }
 
+    fn has_text_below_log(&self) -> bool {
+        let rows = self.layout.rows.as_ref();
+        rows.is_some_and(Rows::has_text_below_log)
+    }
+
     /// Draws the leader's `nextIndex` and `matchIndex` for this server. Above and below a server,
     /// they share one abbreviated line.
     fn draw_progress(
@@ -481,6 +580,10 @@ impl ServerDrawer<'_> {
         (next, matched): (u64, u64),
     ) {
         let (mut at, anchor) = (label.text, label.anchor);
+        if self.layout.rows.is_some() && at.x >= label.log.x {
+            let text = format!("nextIndex {next}, matchIndex {matched}");
+            return drawing.text("value", at, size - 1.0, anchor, text);
+        }
         if anchor == Anchor::Middle {
             let text = format!("next {next}, match {matched}");
             let margin = text_width(&text, size) / 2.0;
@@ -494,12 +597,19 @@ impl ServerDrawer<'_> {
 
     /// Draws the tail of the log and its indexes, which are the same for every server.
     fn draw_log(&self, drawing: &mut Drawing, from: Point) {
-        let (style, columns) = (CellStyle::of(self.layout), self.layout.columns);
-        let first = (self.max_last_index + 1).saturating_sub(columns).max(1);
-        let baseline = from.offset(0.0, style.height + self.layout.index_height() - 1.0);
+        let (style, columns) = (self.layout.cell_style(), self.columns);
+        let height = style.height + self.layout.index_height();
         drawing.group("tail", |drawing| {
-            style.draw_log(drawing, from, &LogWindow::new(self.host, first, columns));
-            style.draw_indexes(drawing, baseline, first, columns);
+            if columns.has_indexes {
+                let named = self.mentions.indexes.iter();
+                for column in named.filter_map(|&index| columns.column_of(self.host, index)) {
+                    let corner = from.offset(column as f64 * style.pitch - 2.0, -3.0);
+                    drawing.rectangle("named", corner, (style.width + 4.0, height + 6.0), 5.0);
+                }
+                let baseline = from.offset(0.0, height - 1.0);
+                style.draw_indexes(drawing, baseline, columns.first, columns.count);
+            }
+            style.draw_log(drawing, from, &columns.log(self.host));
         });
     }
 

@@ -6,7 +6,9 @@
 
 use raftworks_scenario::Run;
 use raftworks_sim::notation::{DisplayMicros, Percent};
-use raftworks_sim::{Action, ClientSettings, DelayDistribution, KeyDistribution, ReadMode};
+use raftworks_sim::{
+    Action, ClientId, ClientSettings, DelayDistribution, KeyDistribution, ReadMode,
+};
 
 use super::setup::SetupChange;
 use super::{
@@ -21,7 +23,7 @@ pub(super) fn groups(run: &Run, id: u32) -> Vec<ControlGroup> {
     if id == 0 {
         let controls = vec![
             Control::button(ControlId::Resend, Action::SendAgain { to: None }),
-            Control::button(ControlId::Abandon, Action::Abandon),
+            Control::button(ControlId::Abandon, Action::Abandon(ClientId::USER)),
         ];
         return vec![group(None, true, controls)];
     }

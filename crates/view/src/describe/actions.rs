@@ -104,7 +104,16 @@ pub(super) fn action_text(
             t!("action-compare-and-set", key, value, expected)
         }
         Action::SendAgain { .. } => t!("action-send-again").to_owned(),
-        Action::Abandon => t!("action-abandon").to_owned(),
+        Action::WriteOnce {
+            client, key, value, ..
+        } => match client.0 {
+            0 => t!("action-write-to", key, value, servers = first),
+            client => t!("action-client-writes", client, key, value, servers = first),
+        },
+        Action::Abandon(client) => match client.0 {
+            0 => t!("action-abandon").to_owned(),
+            client => t!("action-client-abandons", client),
+        },
         Action::Read { key, mode, .. } => match mode {
             ReadMode::Log => t!("action-read-log", key),
             ReadMode::Index => t!("action-read", key),

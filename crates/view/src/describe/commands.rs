@@ -47,7 +47,9 @@ pub fn action_label(action: &Action) -> String {
         Action::Snapshot(_) => command_name!("command-snapshot"),
         Action::AddServer => command_name!("command-add-server"),
         Action::Heal => command_name!("command-reconnect"),
-        Action::Write { key, value, .. } => return describe::write_label(key, value),
+        Action::Write { key, value, .. } | Action::WriteOnce { key, value, .. } => {
+            return describe::write_label(key, value);
+        }
         Action::Read { key, .. } => return describe::read_label(key),
         _ => return describe::action_title(std::slice::from_ref(action)),
     };

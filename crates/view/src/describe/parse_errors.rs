@@ -116,6 +116,9 @@ fn describe_element(element: SyntaxElement) -> &'static str {
         SyntaxElement::RightChoice => t!("parse-expected-right-choice"),
         SyntaxElement::Explanation => t!("parse-expected-because"),
         SyntaxElement::Topic => t!("parse-expected-topic"),
+        SyntaxElement::Layout => t!("parse-expected-layout"),
+        SyntaxElement::Detail => t!("parse-expected-detail"),
+        SyntaxElement::Move => t!("parse-expected-move"),
     }
 }
 
@@ -124,6 +127,7 @@ fn describe_limit(kind: InputLimit, limit: u64) -> String {
         InputLimit::TextBytes => t!("parse-limit-text-bytes", limit),
         InputLimit::Steps => t!("parse-limit-steps", limit),
         InputLimit::Expectations => t!("parse-limit-expectations", limit),
+        InputLimit::Goals => t!("parse-limit-goals", limit),
         InputLimit::Clients => t!("parse-limit-clients", limit),
         InputLimit::LogEntries => t!("parse-limit-log-entries", limit),
         InputLimit::TextChars => t!("parse-limit-words", limit),

@@ -28,6 +28,9 @@ pub fn skip_reason(skipped: &SkipReason) -> String {
             FailedPrecondition::NoViableQuorum => t!("refusal-too-few-may-lead").to_owned(),
             FailedPrecondition::NoBackup(id) => t!("refusal-no-copy", server = id),
             FailedPrecondition::NoRequest => t!("refusal-no-pending-request").to_owned(),
+            FailedPrecondition::ClientUnavailable(client) => {
+                t!("refusal-client-unavailable", client = client.0)
+            }
             FailedPrecondition::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
             FailedPrecondition::ServerLimit(max) => t!("refusal-server-limit", max),
             FailedPrecondition::Unsupported => t!("refusal-unsupported").to_owned(),

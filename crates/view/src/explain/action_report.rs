@@ -25,6 +25,33 @@ type LastAction = (u64, Vec<RunAction>, Option<(Event, ReportStart)>);
 ///
 /// Returns `None` while writes are unavailable, because the cluster's status explains that.
 pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
+    let (title, report) = measure(reporter, run)?;
+    Some(report_card(&title, &report))
+}
+
+/// Returns the main finding of [`action_report`] as one sentence, if there is any.
+pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
+    let (_, report) = measure(reporter, run)?;
+    let downtime_us = report.earlier_downtime_us + report.downtime_us;
+    // Downtime ends with a commit. A leader that commits but cannot apply keeps clients waiting longer.
+    let timeout_us = run.world().settings().election_timeout.max_us;
+    if report.max_latency_us > downtime_us + timeout_us {
+        let duration = duration(report.max_latency_us);
+        return Some(t!("report-line-slow-request", duration));
+    }
+    if downtime_us > 0 {
+        return Some(t!("report-line-downtime", duration = duration(downtime_us)));
+    }
+    match report.caught_up_us {
+        Some(us @ 1..) if report.replicas.all_agree() => {
+            Some(t!("report-line-caught-up", duration = duration(us)))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the name of the last action, and what was measured since.
+fn measure(reporter: &ActionReporter, run: &Run) -> Option<(String, ImpactReport)> {
     let (world, actions) = (run.world(), run.actions());
     let is_intervention = |action: &RunAction| {
         !action.action.is_request()
@@ -49,7 +76,7 @@ pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
     if event.time >= world.now() || report.is_unavailable {
         return None;
     }
-    Some(report_card(&title(event, prefix)?, &report))
+    Some((title(event, prefix)?, report))
 }
 
 /// Names the action of `event`, together with its reverse if `actions` has one at the same time.

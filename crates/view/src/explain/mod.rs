@@ -19,3 +19,4 @@ pub mod news;
 pub mod safety;
 pub mod status;
 pub mod why;
+mod write_fates;

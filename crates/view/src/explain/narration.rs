@@ -8,12 +8,13 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_scenario::{CaptionTopic, Directive, Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
 use crate::describe::Sentence;
 use crate::explain::news;
 use crate::explain::status::{Repair, cluster_status, observed_status};
+use crate::explain::write_fates::write_fates;
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
@@ -27,6 +28,71 @@ pub enum CaptionPiece {
     Text(String),
     /// An inline icon that shows how the preceding word is drawn in the cluster view.
     Icon(CaptionIcon),
+}
+
+/// Words that name a log entry, and are drawn like its cell.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InlineCell {
+    /// The words, such as `x = 4`.
+    pub text: String,
+    /// The CSS classes for the entry's term and state.
+    pub class: String,
+}
+
+/// Splits `text` into pieces, each with its CSS classes if it is drawn as a cell. These are the
+/// texts of `cells`, and words such as `term-2`.
+pub fn split_at_cells<'a>(text: &'a str, cells: &[InlineCell]) -> Vec<(&'a str, Option<String>)> {
+    let cell_at = |rest: &str| {
+        let ends_word = |length: usize| !rest[length..].starts_with(char::is_alphanumeric);
+        let is_next =
+            |cell: &&InlineCell| rest.starts_with(&cell.text) && ends_word(cell.text.len());
+        if let Some(cell) = cells.iter().find(is_next) {
+            return Some((cell.text.len(), cell.class.clone()));
+        }
+        let after = rest.strip_prefix("term-")?;
+        let digits = after
+            .split(|letter: char| !letter.is_ascii_digit())
+            .next()?;
+        Some((
+            "term-".len() + digits.len(),
+            term_class(Term(digits.parse().ok()?)),
+        ))
+    };
+    let (mut pieces, mut start) = (Vec::new(), 0);
+    for (offset, _) in text.char_indices() {
+        if offset >= start
+            && !text[..offset].ends_with(char::is_alphanumeric)
+            && let Some((length, class)) = cell_at(&text[offset..])
+        {
+            pieces.push((&text[start..offset], None));
+            start = offset + length;
+            pieces.push((&text[offset..start], Some(class)));
+        }
+    }
+    pieces.push((&text[start..], None));
+    pieces
+}
+
+/// Returns what to watch on the way to the next caption of a scenario, going by its topic.
+pub fn what_to_watch(world: &ScenarioWorld) -> &'static str {
+    let steps = world.scenario().steps.iter();
+    let mut topics = steps.filter_map(|step| match &step.directive {
+        Directive::Say { about, .. } => Some(*about),
+        Directive::Ask(question) => Some(question.topic),
+        Directive::Takeaway(_) => Some(None),
+        _ => None,
+    });
+    let shown = world.caption().map_or(0, |caption| caption.number as usize);
+    match topics.nth(shown).flatten() {
+        Some(CaptionTopic::Writes) => t!("player-watch-writes"),
+        Some(CaptionTopic::Messages | CaptionTopic::Progress) => t!("player-watch-messages"),
+        Some(CaptionTopic::ElectionTimer) => t!("player-watch-timers"),
+        Some(CaptionTopic::Votes) => t!("player-watch-votes"),
+        Some(CaptionTopic::Terms) => t!("player-watch-terms"),
+        Some(CaptionTopic::Logs | CaptionTopic::Values) => t!("player-watch-logs"),
+        Some(CaptionTopic::Links) => t!("player-watch-links"),
+        Some(CaptionTopic::Members) | None => t!("player-watch"),
+    }
 }
 
 /// The origin of a caption.
@@ -49,6 +115,8 @@ pub struct Narration {
     pub headline: String,
     /// The rest of the caption.
     pub details: Vec<CaptionPiece>,
+    /// The words in the headline that are drawn as cells.
+    pub cells: Vec<InlineCell>,
     /// Footnote with the paper's terms for the last event, the section number and the event number.
     pub paper: String,
     /// The number of the last event, if any.
@@ -85,6 +153,7 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         source: CaptionSource::Event,
         headline: event.text,
         details: Vec::new(),
+        cells: Vec::new(),
         paper: paper.join(" \u{b7} "),
         event: last.map(|event| event.number),
         repair: None,
@@ -132,7 +201,13 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         _ if world.capabilities().is_none() && (!is_stepping || is_user_action) => {
             let status = cluster_status(world);
             narration.source = CaptionSource::Status;
-            let (headline, details) = news::caption(world, &status);
+            let (headline, details) = match write_fates(world, &status) {
+                Some(fates) => {
+                    narration.cells = fates.cells;
+                    (fates.headline, fates.details)
+                }
+                None => news::caption(world, &status),
+            };
             narration.headline = headline;
             if !details.is_empty() {
                 narration.details = vec![CaptionPiece::Text(details)];

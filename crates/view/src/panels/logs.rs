@@ -3,11 +3,13 @@
 
 use std::ops::Range;
 
-use raftworks_scenario::ScenarioWorld;
+use raftworks_core::Entry;
+use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::{Command, CommandKind, Host, Index, Payload, Role, ServerId, Term};
 
 use crate::markup::shorten;
 use crate::markup::svg::text_width;
+use crate::mentions::Mentions;
 use crate::selection::Selection;
 use crate::{describe, t};
 
@@ -130,6 +132,10 @@ pub struct LogRow {
     pub numbers: [Option<u64>; 3],
     /// The visible indexes. Empty if the row is not visible.
     pub log: LogWindow,
+    /// The entries that the server has overwritten since the last action, each with its index.
+    pub overwritten: Vec<(u64, EntryView)>,
+    /// Whether the next row's server is on another side of a partition.
+    pub ends_side: bool,
 }
 
 /// The visible part of the log table.
@@ -145,6 +151,10 @@ pub struct LogsView {
     pub columns: u64,
     /// Sentence that says which leader `matchIndex` and `nextIndex` come from.
     pub note: String,
+    /// The indexes that the text on screen names.
+    pub named: Vec<u64>,
+    /// Whether the cells show their commands. Only a challenge can do without them.
+    pub shows_commands: bool,
 }
 
 /// Returns the number of columns needed for the longest log and the next entry.
@@ -172,9 +182,16 @@ pub fn logs(
     let latest = (longest + 2).saturating_sub(columns).max(1);
     let first = first.unwrap_or(latest).clamp(1, latest);
     let leader = shown_leader(world, selection);
+    let sides = world.sides();
     let rows = world.hosts().iter().enumerate().map(|(position, host)| {
         let is_visible = visible_rows.contains(&position);
-        row(host, leader, first, if is_visible { columns } else { 0 })
+        let (id, next) = (host.id(), ServerId(host.id().0 + 1));
+        let is_together = |side: &Vec<ServerId>| side.contains(&id) && side.contains(&next);
+        LogRow {
+            overwritten: overwritten(world, id),
+            ends_side: world.host(next).is_some() && !sides.iter().any(is_together),
+            ..row(host, leader, first, if is_visible { columns } else { 0 })
+        }
     });
     LogsView {
         rows: rows.collect(),
@@ -182,12 +199,15 @@ pub fn logs(
         longest,
         columns,
         note: note(world, leader),
+        named: Mentions::of(world).indexes,
+        shows_commands: !world.scenario().is_challenge()
+            || world.details().contains(Details::COMMANDS),
     }
 }
 
 /// Returns the leader whose `matchIndex` and `nextIndex` are shown: the selected one, or else the
 /// one with the highest term.
-pub(crate) fn shown_leader(world: &ScenarioWorld, selection: Selection) -> Option<&Host> {
+fn shown_leader(world: &ScenarioWorld, selection: Selection) -> Option<&Host> {
     let selected = match selection {
         Selection::Server(id) => world.host(id).filter(|host| host.is_leader()),
         _ => None,
@@ -220,7 +240,7 @@ fn note(world: &ScenarioWorld, leader: Option<&Host>) -> String {
 }
 
 /// Returns the row of `host`, with `columns` indexes starting at `first`.
-pub(crate) fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
+fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> LogRow {
     let node = host.node();
     let progress = leader.and_then(|leader| leader.node().follower(host.id()));
     let mut log = LogWindow::new(host, first, columns);
@@ -247,6 +267,8 @@ pub(crate) fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) 
             leader.and_then(|leader| Some(leader.node().next_index(host.id())?.0)),
         ],
         log,
+        overwritten: Vec::new(),
+        ends_side: false,
     }
 }
 
@@ -267,8 +289,15 @@ pub(crate) fn role_label(host: &Host) -> &'static str {
 }
 
 fn entry(host: &Host, index: Index) -> Option<EntryView> {
-    let entry = host.node().log().get(index)?;
     Some(EntryView {
+        committed: index <= host.committed(),
+        durable: index <= host.node().stable_index(),
+        ..uncommitted_entry(host.node().log().get(index)?)
+    })
+}
+
+fn uncommitted_entry(entry: &Entry<Command>) -> EntryView {
+    EntryView {
         term: entry.term,
         kind: match entry.payload {
             Payload::Command(_) => EntryKind::Command,
@@ -276,9 +305,22 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
             Payload::Configuration(_) => EntryKind::Configuration,
         },
         command: payload_label(&entry.payload),
-        committed: index <= host.committed(),
-        durable: index <= host.node().stable_index(),
+        committed: false,
+        durable: true,
+    }
+}
+
+/// Returns the entries that `server` has overwritten since the last action, each with its index.
+pub(crate) fn overwritten(world: &ScenarioWorld, server: ServerId) -> Vec<(u64, EntryView)> {
+    let all = world.overwritten_entries().iter();
+    let own = all.filter(|overwritten| overwritten.server == server);
+    own.map(|overwritten| {
+        (
+            overwritten.entry.index.0,
+            uncommitted_entry(&overwritten.entry),
+        )
     })
+    .collect()
 }
 
 /// Abbreviates a payload to fit in a cell: `x=8` for a write, and `x?` for a read.

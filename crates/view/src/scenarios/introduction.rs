@@ -1,25 +1,43 @@
-//! The cluster on the playground's first screen, which replicates writes for as long as it runs.
+//! The playground's first screen: three servers, and a button that crashes their leader.
+//!
+//! The text follows the cluster. Each line of the headline appears once it is true.
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, Scenario};
-use raftworks_sim::Time;
+use raftworks_scenario::{MarkKind, Run, Scenario, ScenarioWorld};
+use raftworks_sim::{Action, Host, Index, Selector, ServerId, Time};
 
-/// The scenario. Its network is slow and its heartbeats are rare, so that each write can be followed.
-pub const TEXT: &str = "title \"Replicating writes\"
+use crate::{i18n, t};
+
+/// The scenario. After four writes, it waits for a second leader and sends it two more. S3 has the
+/// shortest election timeout, so that the story is the same whenever the user clicks.
+pub const TEXT: &str = "title \"Crash the leader\"
+layout rows
 show commands
-servers 5
-seed 1
-latency 22ms..28ms
-heartbeat 200ms
-election-timeout 600ms..900ms
-client pause 10ms keys 1
+hide indexes terms
+servers 3
+latency 10ms
+disk 1ms
+server 2 election-timeout 280ms..300ms
+server 3 election-timeout 150ms..170ms
 
-at 0s timeout 2
+at 0s timeout 1
+when commit 1 write x=1 to 1
+then when reply write x=2
+then when reply write x=3
+then at 225ms write x=4
+then when leader write x=5 to leader
+then when reply write x=6
 ";
 
-/// Time at which the first screen starts. There is a leader by then, and a few entries.
-const START: Time = Time(600_000);
+/// Time at which the first screen starts, just before the fourth write.
+const START: Time = Time(224_000);
+/// Time by which every server has applied the fourth write.
+pub const READY: Time = Time(300_000);
+/// The number of writes before the crash.
+const WRITES_BEFORE: u64 = 4;
+const FIRST_LEADER: ServerId = ServerId(1);
+const SECOND_LEADER: ServerId = ServerId(3);
 
 /// Returns the run, at the position where the first screen starts.
 pub fn run() -> Run {
@@ -30,20 +48,194 @@ pub fn run() -> Run {
     run
 }
 
+/// Returns the actions of the button, which may be performed from [`READY`] on.
+pub fn first_crash() -> Vec<Action> {
+    vec![Action::Crash(FIRST_LEADER.into())]
+}
+
+/// Returns the actions that take away the majority, and show that a write then has to wait.
+pub fn second_crash() -> Vec<Action> {
+    let write = Action::Write {
+        key: "x".to_owned(),
+        value: "7".to_owned(),
+        to: Some(Selector::Server(ServerId(2))),
+    };
+    vec![Action::Crash(SECOND_LEADER.into()), write]
+}
+
+/// The progress of the story.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Stage {
+    /// The user has not crashed the leader.
+    Healthy,
+    /// The leader is down.
+    Crashed,
+    /// There is a new leader.
+    Elected,
+    /// The new leader has acknowledged a write.
+    Resumed,
+    /// Both running servers have applied the last write.
+    Finished,
+    /// The user has crashed the second leader too.
+    NoMajority,
+}
+
+/// The text of the first screen.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct IntroductionView {
+    /// The stage.
+    pub stage: Stage,
+    /// The lines of the headline.
+    pub headline: Vec<&'static str>,
+    /// The text below it, with [bold terms](crate::markup::emphasis).
+    pub details: String,
+    /// The number of writes before the crash, once it has happened.
+    pub writes_before_crash: Option<u64>,
+}
+
+/// Returns the text for the playhead of `run`.
+pub fn view(run: &Run) -> IntroductionView {
+    let stage = stage(run);
+    let recovery = [
+        t!("introduction-crashed"),
+        t!("introduction-took-over"),
+        t!("introduction-nothing-lost"),
+    ];
+    let (headline, details) = match stage {
+        Stage::Healthy => (
+            &[t!("introduction-headline")][..],
+            t!("introduction-details").to_owned(),
+        ),
+        Stage::Crashed => (&recovery[..1], t!("introduction-waiting").to_owned()),
+        Stage::Elected => (&recovery[..2], t!("introduction-elected").to_owned()),
+        Stage::Resumed | Stage::Finished => {
+            let duration = i18n::duration(downtime_us(run).unwrap_or_default());
+            let resumed = t!("introduction-resumed", duration);
+            (
+                &recovery[..],
+                [t!("introduction-elected"), " ", &resumed].concat(),
+            )
+        }
+        Stage::NoMajority => (
+            &[t!("introduction-two-down"), t!("introduction-writes-wait")][..],
+            t!("introduction-no-majority").to_owned(),
+        ),
+    };
+    IntroductionView {
+        stage,
+        headline: headline.to_vec(),
+        details,
+        writes_before_crash: (stage > Stage::Healthy).then_some(WRITES_BEFORE),
+    }
+}
+
+fn stage(run: &Run) -> Stage {
+    let world = run.world();
+    let performed = run
+        .actions()
+        .iter()
+        .take_while(|action| action.number < run.moment());
+    let performed: Vec<Action> = performed.map(|action| action.action.clone()).collect();
+    if performed == [first_crash(), second_crash()].concat() {
+        return Stage::NoMajority;
+    }
+    // The story says nothing about a cluster to which something else has been done.
+    if performed != first_crash() {
+        return Stage::Healthy;
+    }
+    if world.leader() != Some(SECOND_LEADER) {
+        Stage::Crashed
+    } else if downtime_us(run).is_none() {
+        Stage::Elected
+    } else if has_finished(world) {
+        Stage::Finished
+    } else {
+        Stage::Resumed
+    }
+}
+
+fn has_finished(world: &ScenarioWorld) -> bool {
+    // Six writes, and a no-op from each leader.
+    let has_applied_all = |host: &Host| host.node().last_applied() >= Index(8);
+    let mut running = world.hosts().iter().filter(|host| host.is_up());
+    running.all(has_applied_all)
+}
+
+/// Returns the time from the crash to the next response, if that is before the playhead.
+fn downtime_us(run: &Run) -> Option<u64> {
+    let crash = run.actions().first()?;
+    let response = run.marks().find(|mark| {
+        mark.kind == MarkKind::ClientDone && (crash.number..run.moment()).contains(&mark.number)
+    })?;
+    Some(response.time.0 - crash.time.0)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::timeline::playback_rate::DEFAULT_SPEED;
+
+    fn commands(host: &Host) -> Vec<String> {
+        let log = host.node().log();
+        let entries = log.range(Index(1), log.last().index);
+        let commands = entries.filter_map(|entry| entry.command());
+        commands.map(crate::describe::command).collect()
+    }
+
+    fn perform(run: &mut Run, at: Time, actions: Vec<Action>) {
+        run.seek_time(at);
+        for action in actions {
+            run.act(at, action);
+        }
+    }
 
     #[test]
-    fn one_leader_keeps_committing() {
+    fn nothing_crashes_unasked() {
         let mut run = run();
-        let leader = run.world().leader();
-        assert!(leader.is_some());
-        let committed = |run: &Run| run.world().hosts()[4].committed();
-        for quarter in 1..200 {
-            let before = committed(&run);
-            run.seek_time(Time(START.0 + quarter * 250_000));
-            assert!(committed(&run) > before && run.world().leader() == leader);
+        run.seek_time(Time(60_000_000));
+        assert_eq!(view(&run).stage, Stage::Healthy);
+        assert_eq!(run.world().leader(), Some(FIRST_LEADER));
+        assert!(
+            run.world()
+                .hosts()
+                .iter()
+                .all(|host| commands(host).len() == 4)
+        );
+    }
+
+    #[test]
+    fn the_story_is_true_and_takes_under_ten_seconds_whenever_the_user_clicks() {
+        let all_writes: Vec<String> = (1..=6).map(|value| format!("x = {value}")).collect();
+        for click_us in (READY.0..READY.0 + 1_000_000).step_by(3_700) {
+            let mut run = run();
+            run.seek_time(Time(click_us));
+            for host in run.world().hosts() {
+                assert_eq!(host.store().get("x"), Some("4"), "at {click_us}");
+            }
+            perform(&mut run, Time(click_us), first_crash());
+            let mut stages = vec![view(&run).stage];
+            while stages.last() != Some(&Stage::Finished) {
+                run.step_forward();
+                let (world, stage) = (run.world(), view(&run).stage);
+                let seconds = (world.now().0 - click_us) as f64 / 1e6 / DEFAULT_SPEED;
+                assert!(seconds < 10.0, "at {click_us}: {stages:?}");
+                let has_leader = world.hosts().iter().any(Host::is_leader);
+                assert_eq!(has_leader, stage >= Stage::Elected);
+                assert_eq!(world.clients()[0].completed() > 4, stage >= Stage::Resumed);
+                stages.push(stage);
+            }
+            assert!(stages.is_sorted(), "{stages:?}");
+            for host in &run.world().hosts()[1..] {
+                assert_eq!(commands(host), all_writes);
+            }
+
+            let now = run.world().now();
+            perform(&mut run, now, second_crash());
+            run.seek_time(now.after_us(5_000_000));
+            assert_eq!(view(&run).stage, Stage::NoMajority);
+            assert_eq!(run.world().leader(), None);
+            assert_eq!(commands(&run.world().hosts()[1]), all_writes);
+            assert!(run.world().clients()[0].current().is_some());
         }
     }
 }

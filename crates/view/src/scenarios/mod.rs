@@ -1,9 +1,11 @@
 //! The built-in scenarios that the playground offers, grouped by subject.
 //!
+//! - `challenges`: the puzzles, and the view model of any challenge.
 //! - `introduction`: the cluster on the first screen.
 //! - `recap`: the summary at the end of the course.
 //! - `rule_examples`: for each Raft rule, a scenario that fails without it.
 
+pub mod challenges;
 pub mod introduction;
 pub mod recap;
 pub mod rule_examples;
@@ -87,6 +89,8 @@ scenarios! {
 pub enum ScenarioCategory {
     /// The chapters of the course, in order.
     Course,
+    /// Puzzles. They are in [`challenges::LIST`], because nothing happens in them without a player.
+    Challenges,
     /// Leader election.
     Elections,
     /// Log replication and commitment.
@@ -100,8 +104,9 @@ pub enum ScenarioCategory {
 }
 
 /// All categories, in the order of the table of contents.
-pub const SCENARIO_CATEGORIES: [ScenarioCategory; 6] = [
+pub const SCENARIO_CATEGORIES: [ScenarioCategory; 7] = [
     ScenarioCategory::Course,
+    ScenarioCategory::Challenges,
     ScenarioCategory::Elections,
     ScenarioCategory::Logs,
     ScenarioCategory::Members,
@@ -111,7 +116,12 @@ pub const SCENARIO_CATEGORIES: [ScenarioCategory; 6] = [
 
 /// Iterates over the scenarios in a category.
 pub fn in_category(category: ScenarioCategory) -> impl Iterator<Item = &'static ScenarioFile> {
-    LIST.iter().filter(move |file| file.category == category)
+    all().filter(move |file| file.category == category)
+}
+
+/// Iterates over [`LIST`] and the challenges.
+pub fn all() -> impl Iterator<Item = &'static ScenarioFile> {
+    LIST.iter().chain(&challenges::LIST)
 }
 
 /// Returns the number of chapters in the course.
@@ -169,6 +179,7 @@ impl ScenarioFile {
     pub fn text(&self) -> &'static str {
         let folder = match self.category {
             ScenarioCategory::Course => CHAPTERS,
+            ScenarioCategory::Challenges => raftworks_builtin_scenarios::CHALLENGES,
             _ => EXAMPLES,
         };
         folder.get(self.file).unwrap_or_default()
@@ -184,13 +195,14 @@ impl ScenarioFile {
 
 /// Looks up a built-in scenario by its key.
 pub fn find(key: &str) -> Option<&'static ScenarioFile> {
-    LIST.iter().find(|file| file.key == key)
+    all().find(|file| file.key == key)
 }
 
 /// Returns the heading of a category.
 pub fn category_label(category: ScenarioCategory) -> &'static str {
     match category {
         ScenarioCategory::Course => t!("player-learn"),
+        ScenarioCategory::Challenges => t!("challenge-list"),
         ScenarioCategory::Elections => t!("player-elections"),
         ScenarioCategory::Logs => t!("player-logs"),
         ScenarioCategory::Members => t!("player-membership"),

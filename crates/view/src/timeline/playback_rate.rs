@@ -14,7 +14,7 @@ pub const MAX_SPEED: f64 = 100.0;
 /// Default playback speed, at which an election takes a few seconds.
 pub const DEFAULT_SPEED: f64 = 0.05;
 /// The playback time of a scenario that has an `application`, in wall-clock seconds.
-pub const APPLICATION_PLAYBACK_S: u64 = 32;
+pub const APPLICATION_PLAYBACK_S: u64 = 14;
 
 /// Returns the speed at which a scenario that has an `application` plays.
 pub fn application_speed(scenario: &raftworks_scenario::Scenario) -> f64 {

@@ -1,7 +1,7 @@
 //! Experiments on copies of a cluster in which the scenario has stopped.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, Host, Selector, ServerId};
+use raftworks_sim::{Action, ClientId, Host, Selector, ServerId};
 
 /// The outcome of a write by the user's client.
 pub(crate) struct Probe {
@@ -49,7 +49,7 @@ pub(crate) fn eventually(
 pub(crate) fn probe(world: &ScenarioWorld, timeouts: u64) -> Probe {
     let mut fork = after(world, &[]);
     while fork.clients()[0].current().is_some() {
-        fork.act(world.now(), Action::Abandon);
+        fork.act(world.now(), Action::Abandon(ClientId::USER));
     }
     let to = fork.leader().map(Selector::Server);
     let (key, value) = ("p".to_owned(), "1".to_owned());

@@ -2,10 +2,11 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Client, EventKind, Fault, Host, InFlightPolicy, LinkChange, MemberChange, Selector,
-    ServerId,
+    Action, ClientId, EventKind, Fault, Host, InFlightPolicy, LinkChange, MemberChange, ReadMode,
+    Selector, ServerId,
 };
 
+use super::clients::{after_abandoning, write_to};
 use super::{CommandCategory, CommandItem, UiCommand, next_write};
 use crate::command_name;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
@@ -83,7 +84,7 @@ fn selection_commands(world: &ScenarioWorld, selection: Selection) -> Vec<Comman
                 items.push(CommandItem::act(
                     &command_name!("command-stop-waiting"),
                     "",
-                    [Action::Abandon],
+                    [Action::Abandon(ClientId::USER)],
                 ));
             }
             items
@@ -95,6 +96,9 @@ fn selection_commands(world: &ScenarioWorld, selection: Selection) -> Vec<Comman
 /// Returns a server's commands, whether or not they are possible. Those that come and go during
 /// playback are last, so that the others do not move under the pointer.
 fn server_commands(world: &ScenarioWorld, host: &Host) -> Vec<CommandItem> {
+    if world.scenario().is_challenge() {
+        return challenge_moves(world, host);
+    }
     let id = host.id();
     let item = |label, key, action: fn(Selector) -> Action| {
         CommandItem::act(&label, key, [action(Selector::Server(id))])
@@ -150,14 +154,46 @@ fn is_possible(world: &ScenarioWorld, id: ServerId, item: &CommandItem) -> bool 
     })
 }
 
-/// Returns the command that sends a write to server `id`. The user's client has one request in
-/// flight at a time, so it first stops waiting for any other.
+/// Returns the moves that a challenge may permit on a server.
+fn challenge_moves(world: &ScenarioWorld, host: &Host) -> Vec<CommandItem> {
+    let (id, server) = (host.id(), || Selector::Server(host.id()));
+    if !host.is_up() {
+        let restart = [Action::Restart(server())];
+        return vec![CommandItem::act(
+            &command_name!("command-restart"),
+            "C",
+            restart,
+        )];
+    }
+    let read = Action::Read {
+        key: next_write(world).0,
+        mode: ReadMode::Index,
+        to: Some(server()),
+    };
+    let read = after_abandoning(world, ClientId::USER, read);
+    vec![
+        CommandItem::act(
+            &command_name!("command-start-election"),
+            "T",
+            [Action::Campaign(server())],
+        ),
+        isolate_or_reconnect(world, id),
+        write_here(world, id),
+        CommandItem::act(&command_name!("command-read-here"), "", read),
+        CommandItem::act(
+            &command_name!("command-crash"),
+            "C",
+            [Action::Crash(server())],
+        ),
+    ]
+}
+
 fn write_here(world: &ScenarioWorld, id: ServerId) -> CommandItem {
-    let ((key, value), to) = (next_write(world), Some(Selector::Server(id)));
-    let pending = world.clients().first().and_then(Client::current);
-    let actions = pending.map(|_| Action::Abandon).into_iter();
-    let actions = actions.chain([Action::Write { key, value, to }]);
-    CommandItem::act(&command_name!("command-write-here"), "W", actions)
+    CommandItem::act(
+        &command_name!("command-write-here"),
+        "W",
+        write_to(world, id),
+    )
 }
 
 /// Returns the command that cuts all of a server's links, or restores them if all are cut.
@@ -259,7 +295,9 @@ fn link_commands(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Vec<Command
         CommandItem::act(&command_name!("command-slow"), "", change(slow)),
         CommandItem::act(&command_name!("command-packet-loss"), "", change(lossy)),
     ];
-    if is_cut(world, a, b) {
+    if world.scenario().is_challenge() {
+        items.truncate(1);
+    } else if is_cut(world, a, b) {
         items.remove(1);
     }
     items

@@ -87,6 +87,11 @@ pub fn global_commands() -> Vec<CommandItem> {
         ),
         playback_item(&command_name!("command-back"), "←", PlaybackCommand::Back),
         playback_item(
+            &command_name!("command-next-change"),
+            ".",
+            PlaybackCommand::NextChange,
+        ),
+        playback_item(
             &command_name!("command-next"),
             "Shift+→",
             PlaybackCommand::Next,

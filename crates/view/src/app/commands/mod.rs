@@ -7,17 +7,20 @@
 //!
 //! - `global`: the commands that are always available.
 //! - `context_menu`: the commands for a selection.
+//! - `clients`: the commands that send writes.
 //! - `palette`: the search over both.
 
+mod clients;
 mod context_menu;
 mod global;
 mod palette;
 
+pub use clients::{ClientButton, client_buttons, next_write};
 pub use context_menu::{context_commands, has_cut_links};
 pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, CommandKind, Invocation, Rule};
+use raftworks_sim::{Action, InFlightPolicy, Rule};
 
 use crate::app::state::{Dialog, Panel, RECORDING_PANELS, Tab, UiChange};
 use crate::cluster::animated_svg::ImageSubject;
@@ -79,6 +82,7 @@ impl UiCommand {
             UiCommand::Build(BuildCommand::OpenStage(_)) => true,
             UiCommand::Build(_) => tab == Tab::Build,
             UiCommand::CloseRecording
+            | UiCommand::Playback(PlaybackCommand::NextChange)
             | UiCommand::Ui(
                 UiChange::ShowPanel(_) | UiChange::SetMainView(_) | UiChange::AskWhy(_),
             ) => tab != Tab::Build,
@@ -118,17 +122,35 @@ impl UiCommand {
             world.supports(&Action::Write { key, value, to })
         };
         match self {
+            _ if world.scenario().is_challenge() => self.is_permitted_in_challenge(world),
             _ if !world.is_live_external() => true,
             UiCommand::Act(actions) => actions.iter().all(|action| world.supports(action)),
             UiCommand::OpenWriteForm
             | UiCommand::Ui(UiChange::ShowPanel(Panel::Values | Panel::Requests)) => has_writes(),
             UiCommand::NewCluster(_)
+            | UiCommand::Playback(PlaybackCommand::NextChange)
             | UiCommand::OpenInExplore
             | UiCommand::DisableRule(_)
             | UiCommand::Ui(
                 UiChange::ShowPanel(Panel::Members | Panel::Options)
                 | UiChange::TogglePresentation
                 | UiChange::OpenDialog(Dialog::Edit),
+            ) => false,
+            _ => true,
+        }
+    }
+
+    /// Returns whether a challenge offers the command: its own moves, and no panel but the logs.
+    fn is_permitted_in_challenge(&self, world: &ScenarioWorld) -> bool {
+        let challenge = &world.scenario().challenge;
+        match self {
+            UiCommand::Act(actions) => actions.iter().all(|action| challenge.permits(action)),
+            UiCommand::Ui(UiChange::StartPartition) => {
+                challenge.permits(&Action::Partition(Vec::new(), InFlightPolicy::Drop))
+            }
+            UiCommand::OpenWriteForm
+            | UiCommand::Ui(
+                UiChange::ShowControls(_) | UiChange::ShowPanel(_) | UiChange::TogglePresentation,
             ) => false,
             _ => true,
         }
@@ -174,6 +196,8 @@ pub enum PlaybackCommand {
     PreviousStep,
     /// Replays the events that led to the current caption.
     ReplayStep,
+    /// Plays until a role, a log or a commit index changes.
+    NextChange,
     /// Jumps to the next notable event.
     Next,
     /// Jumps to the previous notable event.
@@ -207,6 +231,8 @@ pub enum CommandCategory {
     Rule,
     /// Opens an example scenario.
     Scenario,
+    /// Opens the controls that contain a setting of a server.
+    Setting,
 }
 
 /// A [`UiCommand`] with the metadata needed to list it in a menu or in the command palette.
@@ -249,29 +275,6 @@ impl CommandItem {
         let command = UiCommand::Act(actions.into_iter().collect());
         CommandItem::new(label, shortcut, CommandCategory::Action, command)
     }
-}
-
-/// Returns the key and value for a one-click write.
-///
-/// The key is that of the user's last completed operation, or `x`. The value is one more than the
-/// highest number that any server stores under that key, or that the user is still writing.
-pub fn next_write(world: &ScenarioWorld) -> (String, String) {
-    let user = world.clients().first();
-    let last = user.and_then(|client| client.last_completed());
-    let key = last
-        .map_or("x", |(invocation, _)| invocation.key())
-        .to_owned();
-    let numbers = world.hosts().iter();
-    let numbers = numbers.filter_map(|host| host.store().get(&key)?.parse::<u64>().ok());
-    let pending = user.and_then(|client| match &client.current()?.invocation {
-        Invocation::Command(command) => match command.kind() {
-            CommandKind::Set { value } => value.parse().ok(),
-            _ => None,
-        },
-        Invocation::Read { .. } => None,
-    });
-    let next = numbers.chain(pending).max().unwrap_or(0).saturating_add(1);
-    (key, next.to_string())
 }
 
 #[cfg(test)]

@@ -60,13 +60,21 @@ pub fn all_commands(
     // finds them.
     let rule_of =
         |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::chapter_rule);
-    items.extend(scenarios::LIST.iter().map(|file| CommandItem {
-        name: file.title().to_owned(),
+    items.extend(scenarios::all().map(|file| CommandItem {
+        name: match file.category {
+            scenarios::ScenarioCategory::Challenges => {
+                t!("player-try-challenge", title = file.title())
+            }
+            _ => file.title().to_owned(),
+        },
         keywords: rule_of(file.key).map_or("", |rule| describe::rule_text(rule).keywords),
         shortcut: "",
         category: file.command_category(),
         command: UiCommand::OpenScenario(file.key),
     }));
+    for host in world.hosts() {
+        items.extend(server_settings(run, host.id()));
+    }
     items.retain(|item| item.command.is_available(world.is_recording()));
     items.retain(|item| item.command.is_supported(world));
     items
@@ -89,6 +97,21 @@ fn cluster_commands(run: &Run) -> Vec<CommandItem> {
     // Healing is already a global command with a keyboard shortcut.
     let heal = UiCommand::Act(vec![Action::Heal]);
     buttons.filter(|item| item.command != heal).collect()
+}
+
+/// Returns a command for each setting of a server, which opens the controls that contain it.
+fn server_settings(run: &Run, id: ServerId) -> impl Iterator<Item = CommandItem> {
+    let groups = controls(run, Selection::Server(id), LinkScope::default()).into_iter();
+    groups
+        .flat_map(|group| group.controls)
+        .filter(|control| !matches!(control.input, ControlInput::Button(_)))
+        .map(move |control| CommandItem {
+            name: label_with_server(&control.label, id),
+            keywords: control.keywords,
+            shortcut: "",
+            category: CommandCategory::Setting,
+            command: UiCommand::Ui(UiChange::ShowControls(Selection::Server(id))),
+        })
 }
 
 /// Returns the command that toggles `rule`. Its keywords are the symptoms of disabling the rule.
@@ -119,7 +142,10 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     let needle = query.trim().to_ascii_lowercase();
     let is_match = |item: &CommandItem| {
         let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
-        let mut parts = needle.split_whitespace();
+        // In a query such as "loss 50%", the amount is entered afterwards.
+        let mut parts = needle
+            .split_whitespace()
+            .filter(|word| !word.ends_with('%'));
         parts.all(|word| haystacks.iter().any(|text| text.contains(word)))
     };
     // Rules are too numerous to list for an empty query.
@@ -131,8 +157,11 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     let is_named = |item: &CommandItem| {
         item.category == CommandCategory::Action && item.name.to_ascii_lowercase().contains(&needle)
     };
-    let is_scenario = |item: &CommandItem| matches!(item.command, UiCommand::OpenScenario(_));
-    let is_symptom = results.iter().any(is_scenario) && !results.iter().any(is_named);
+    let is_explanation = |item: &CommandItem| match item.command {
+        UiCommand::OpenScenario(key) => scenarios::challenges::position(key).is_none(),
+        _ => false,
+    };
+    let is_symptom = results.iter().any(is_explanation) && !results.iter().any(is_named);
     // Within each category, labels that start with the query come first.
     results.sort_by_key(|item| {
         let is_prefix = item.name.to_ascii_lowercase().starts_with(&needle);

@@ -43,9 +43,11 @@ fn search_matches_common_terms_and_symptoms() {
         ("RECONNECT ALL", command_name!("command-reconnect")),
         ("seed", command_name!("command-other-timing")),
         ("prevote", command_name!("command-options")),
+        ("packet loss 50%", command_name!("command-links")),
     ] {
         assert_eq!(first(query).as_deref(), Some(expected.name), "{query}");
     }
+    assert_eq!(first("slow disk 1").unwrap(), "Write latency: server 1");
     let restart = matching_commands(&all, "restart 2");
     let is_restart = |item: &CommandItem| matches!(&item.command, UiCommand::Act(actions) if actions[0].to_string() == "restart 2");
     assert!(restart.iter().any(is_restart), "{restart:?}");

@@ -302,6 +302,11 @@ pub fn recording(fragment: &str) -> Option<String> {
     value(&pairs(fragment).ok()?, RECORDING_PARAMETER).map(shorten)
 }
 
+/// Returns the rule that the fragment asks *Break it* to disable, if it names one that exists.
+pub fn rule(fragment: &str) -> Option<raftworks_sim::Rule> {
+    raftworks_sim::Rule::find(value(&pairs(fragment).ok()?, "rule")?)
+}
+
 /// Returns whether the fragment requests that playback start immediately.
 pub fn requests_autoplay(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())

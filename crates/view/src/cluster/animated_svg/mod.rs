@@ -36,6 +36,8 @@ const SMALL_FONT_SIZE: f64 = 15.0;
 const SMALL_LINE_HEIGHT: f64 = 21.0;
 /// Caption length, in characters, above which an animation shows only the first sentence.
 const MAX_CAPTION_CHARS: usize = 100;
+/// Number of straight segments that approximate the motion between two events.
+const KEYFRAMES_PER_INTERVAL: u32 = 4;
 /// Identifies the selection outline, which exported images omit.
 const SELECTION_CLASS: &str = "class=\"mark\"";
 /// Identifies the election timeout ring.
@@ -267,7 +269,11 @@ impl Recorder {
                 Sprite::find_or_insert(&mut self.sprites, &mut cursor, &key, &markup, is_free);
             sprite.owner.clone_from(&part.key);
             sprite.show(shown);
-            for (at_ms, time) in ends {
+            // A message on an arc needs keyframes along the way. Those on a line are dropped again.
+            for step in 0..=KEYFRAMES_PER_INTERVAL {
+                let fraction = f64::from(step) / f64::from(KEYFRAMES_PER_INTERVAL);
+                let at_ms = shown.0 * (1.0 - fraction) + shown.1 * fraction;
+                let time = Time(from.0 + ((until.0 - from.0) as f64 * fraction) as u64);
                 if let Some(at) = self.scene.position_of(world, &part, time) {
                     sprite.add_keyframe(at_ms, Keyframe::At(at, opacity(world, &part, time)));
                 }

@@ -6,10 +6,9 @@ use std::sync::Arc;
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Time;
 
-use crate::cluster::logs::LogTable;
 use crate::cluster::{
-    AnimationFrame, ClusterLayout, DrawOptions, SvgPart, Viewport, draw_cluster, position_of,
-    visible_clients,
+    AnimationFrame, ClusterLayout, DrawOptions, Picture, SvgPart, Viewport, draw_cluster,
+    position_of,
 };
 use crate::describe;
 use crate::markup::svg::Point;
@@ -29,7 +28,7 @@ const LOOKAHEAD_US: u64 = 200_000;
 /// The view to render as an image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ImageSubject {
-    /// The cluster view: servers in a ring, and the messages between them.
+    /// The cluster view: the servers and the messages between them.
     #[default]
     Cluster,
     /// The servers' logs, aligned by index.
@@ -40,8 +39,7 @@ pub enum ImageSubject {
 
 /// An [`ImageSubject`] together with its precomputed layout.
 pub(super) enum Scene {
-    Cluster(ClusterLayout),
-    Logs(LogTable),
+    Cluster(Box<ClusterLayout>),
     Sequence(Box<Sequence>),
 }
 
@@ -54,25 +52,17 @@ impl Scene {
         (from, until): (Time, Time),
     ) -> Scene {
         // The layout must have room for the servers and entries that appear along the way.
-        let at_end = || {
+        let at_end = |picture: fn(&ScenarioWorld) -> Picture| {
             let mut end = run.fork();
             if from < until {
                 end.seek_time(until);
             }
-            end
+            let world = end.world();
+            Scene::Cluster(Box::new(ClusterLayout::of(world, viewport, picture(world))))
         };
         match subject {
-            ImageSubject::Cluster => {
-                let (world, servers) = (run.world(), at_end().world().hosts().len());
-                let layout = ClusterLayout::new(viewport, servers, visible_clients(world, false));
-                let shows_commands = world.scenario().show_commands;
-                Scene::Cluster(if shows_commands {
-                    layout.with_commands()
-                } else {
-                    layout
-                })
-            }
-            ImageSubject::Logs => Scene::Logs(LogTable::new(viewport, at_end().world())),
+            ImageSubject::Cluster => at_end(Picture::of),
+            ImageSubject::Logs => at_end(Picture::logs_of),
             ImageSubject::Sequence => {
                 Scene::Sequence(Box::new(Sequence::new(viewport, run, (from, until))))
             }
@@ -82,7 +72,6 @@ impl Scene {
     pub(super) fn parts(&self, world: &ScenarioWorld, options: &DrawOptions<'_>) -> Vec<SvgPart> {
         match self {
             Scene::Cluster(layout) => draw_cluster(world, layout, options),
-            Scene::Logs(table) => table.parts(world),
             Scene::Sequence(sequence) => vec![sequence.drawing.clone(), sequence.overlay.clone()],
         }
     }
@@ -103,7 +92,6 @@ impl Scene {
                 x: LANE_NAMES_WIDTH,
                 y: TOP_MARGIN,
             }),
-            Scene::Logs(_) => None,
         }
     }
 }

@@ -276,7 +276,7 @@ impl ViolationFocus {
                 skipped: None,
                 ..
             } if event.is_external => match action {
-                Action::Abandon => 0,
+                Action::Abandon(_) => 0,
                 _ if action.is_request() => 5,
                 _ => 7,
             },

@@ -175,10 +175,14 @@ impl<'a> Cluster<'a> {
         }
         let Some(leader) = self.leader else {
             let is_running = |id: &&ServerId| self.world.host(**id).is_some_and(Host::is_running);
-            return Some(Claim::Running {
-                running: voters.iter().filter(is_running).count(),
+            let running = voters.iter().filter(is_running).count();
+            let needed = members.quorums().election;
+            // Across a partition, the count would suggest a quorum that may not exist.
+            let is_misleading = running >= needed && self.world.sides().len() > 1;
+            return (!is_misleading).then_some(Claim::Running {
+                running,
                 voters: voters.len(),
-                needed: members.quorums().election,
+                needed,
             });
         };
         if !self.faults.iter().all(is_all_or_nothing) {

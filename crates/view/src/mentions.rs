@@ -1,0 +1,149 @@
+//! Finds the log indexes and the servers that a caption names, so that the views can highlight them.
+
+use raftworks_scenario::significant::WriteFate;
+use raftworks_scenario::{GoalCondition, ScenarioWorld};
+use raftworks_sim::{Index, ServerId};
+
+use crate::markup::emphasis;
+
+/// The longest range of entries that is highlighted, and the number of entries at the end of each
+/// log in which a term is looked up.
+const MAX_ENTRIES: u64 = 16;
+
+/// The indexes and the servers that the text on screen is about.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Mentions {
+    /// The log indexes.
+    pub(crate) indexes: Vec<u64>,
+    /// The servers.
+    pub(crate) servers: Vec<ServerId>,
+}
+
+impl Mentions {
+    /// Returns what the scenario's caption names. Without one, returns the indexes of the entries in
+    /// a challenge's goals, and of the writes whose fate is being reported.
+    pub(crate) fn of(world: &ScenarioWorld) -> Mentions {
+        if let Some(caption) = world.caption().filter(|caption| !caption.is_takeaway) {
+            let mentions = Mentions::in_text(world, &emphasis::plain(&caption.text));
+            // Highlighting the servers in a question could give the answer away.
+            let asks = caption.bet.is_some() || caption.question.is_some();
+            let servers = if asks { Vec::new() } else { mentions.servers };
+            return Mentions {
+                servers,
+                ..mentions
+            };
+        }
+        let mut indexes = Vec::new();
+        for goal in &world.scenario().challenge.goals {
+            if let GoalCondition::Stored(entry, _) | GoalCondition::Replaced(entry) = goal.condition
+            {
+                indexes.push(entry.index.0);
+            }
+        }
+        let clients = world
+            .side_clients()
+            .filter(|clients| clients.are_latest_news);
+        for write in clients.into_iter().flat_map(|clients| &clients.writes) {
+            if let WriteFate::Uncommitted(entry, _)
+            | WriteFate::Committed(entry)
+            | WriteFate::Lost(entry) = write.fate
+            {
+                indexes.push(entry.index.0);
+            }
+        }
+        Mentions {
+            indexes,
+            servers: Vec::new(),
+        }
+    }
+
+    /// Returns the servers in the first sentence of `text`, and the indexes in the first sentence
+    /// that has any.
+    fn in_text(world: &ScenarioWorld, text: &str) -> Mentions {
+        let sentences = || text.split(['.', '?', '!']).map(words);
+        let server = |word: &&str| Some(ServerId(word.strip_prefix('S')?.parse().ok()?));
+        let headline = sentences().next().unwrap_or_default();
+        let mut indexes = sentences().map(|words| indexes_in(world, &words));
+        Mentions {
+            indexes: indexes.find(|found| !found.is_empty()).unwrap_or_default(),
+            servers: headline.iter().filter_map(server).collect(),
+        }
+    }
+}
+
+fn words(sentence: &str) -> Vec<&str> {
+    let words = sentence.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
+    words.filter(|word| !word.is_empty()).collect()
+}
+
+/// Returns the indexes in phrases such as "entry 3", "index 2", "entries 3 to 5" and "term-2 entry".
+fn indexes_in(world: &ScenarioWorld, words: &[&str]) -> Vec<u64> {
+    let number = |position: usize| words.get(position)?.parse::<u64>().ok();
+    let mut indexes = Vec::new();
+    for (position, word) in words.iter().enumerate() {
+        if let Some(term) = word
+            .strip_prefix("term-")
+            .and_then(|term| term.parse().ok())
+        {
+            indexes.extend(only_index_with_term(world, term));
+        }
+        let is_noun = ["entry", "entries", "index"].contains(&&*word.to_ascii_lowercase());
+        let Some(first) = number(position + 1).filter(|_| is_noun) else {
+            continue;
+        };
+        match (words.get(position + 2), number(position + 3)) {
+            (Some(&"to"), Some(last)) => indexes.extend((first..=last).take(MAX_ENTRIES as usize)),
+            (Some(&"and"), Some(other)) => indexes.extend([first, other]),
+            _ => indexes.push(first),
+        }
+    }
+    indexes
+}
+
+/// Returns the index of the entries of `term`, if they all have the same one.
+fn only_index_with_term(world: &ScenarioWorld, term: u64) -> Option<u64> {
+    let stored = world.hosts().iter().flat_map(|host| {
+        let log = host.node().log();
+        let last = log.last().index.0;
+        (last.saturating_sub(MAX_ENTRIES)..=last).filter_map(move |index| log.get(Index(index)))
+    });
+    let overwritten = world.overwritten_entries().iter();
+    let entries = stored.chain(overwritten.map(|overwritten| &overwritten.entry));
+    let mut indexes = entries
+        .filter(|entry| entry.term.0 == term)
+        .map(|entry| entry.index.0);
+    let first = indexes.next()?;
+    indexes.all(|index| index == first).then_some(first)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+
+    #[test]
+    fn finds_the_indexes_and_servers_that_a_text_names() {
+        let run = run_of("servers 3\nlog 1: 1 2 3 3\nlog 2: 1 2\n", 0);
+        for (text, indexes, servers) in [
+            (
+                "Entry 3 is on S1 and S2. S3 lacks entry 4.",
+                &[3][..],
+                &[1, 2][..],
+            ),
+            (
+                "S1's log is long. It sends entries 2 to 4.",
+                &[2, 3, 4],
+                &[1],
+            ),
+            ("It sends entries 2 and 4, at index 1.", &[2, 4, 1], &[]),
+            ("The term-2 entry is lost.", &[2], &[]),
+            // Two entries have this term.
+            ("The term-3 entry is lost.", &[], &[]),
+            ("Servers in term 2 have 3 entries.", &[], &[]),
+        ] {
+            let found = Mentions::in_text(run.world(), text);
+            let ids: Vec<u64> = found.servers.iter().map(|id| id.0).collect();
+            assert_eq!((&found.indexes[..], &ids[..]), (indexes, servers), "{text}");
+        }
+    }
+}
