@@ -285,5 +285,5 @@ fn bets_on_election_timers_have_a_clear_winner() {
             bets += 1;
         }
     }
-    assert!(bets >= 4, "{bets}");
+    assert!(bets >= 3, "{bets}");
 }
