@@ -24,7 +24,7 @@ export class RaftPlaygroundElement extends HTMLElement {
   speed: string;
   /** Space-separated list of `cluster`, `logs`, `sequence` and `requests`. */
   views: string;
-  controls: "" | "full" | "basic" | "none";
+  controls: "" | "full" | "basic" | "button" | "none";
   theme: "" | "auto" | "light" | "dark";
   loading: "" | "lazy" | "eager" | "click";
   width: string;

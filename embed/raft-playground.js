@@ -18,7 +18,7 @@ const BOOLEAN_ATTRIBUTES = ["autoplay", "loop", "together"];
 const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "title"];
 /** Valid values of the enumerated attributes. Any other value falls back to the default. */
 const KEYWORDS = {
-  controls: ["full", "basic", "none"],
+  controls: ["full", "basic", "button", "none"],
   loading: ["lazy", "eager", "click"],
   theme: ["auto", "light", "dark"],
 };

@@ -112,16 +112,9 @@
     const controlsHeight = narration.querySelector(".step-controls")?.offsetHeight ?? 0;
     const narrationHeight = pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
 
-    // embed.css gives each view its preferred height as flex-basis. The logs are as high as their table and its note.
+    // embed.css gives each view its preferred height as flex-basis.
     const views = [...player.querySelectorAll(":scope > .stage, .views > *")];
-    const heightOf = (view) => {
-      const limit = pixels(style.getPropertyValue("--max-logs-height"));
-      const table = view.querySelector(".log-scroll > table");
-      if (!table) return pixels(getComputedStyle(view).flexBasis);
-      const note = view.querySelector(".log-note");
-      const noteHeight = note?.offsetHeight ? note.offsetHeight + pixels(getComputedStyle(note).marginTop) : 0;
-      return Math.min(table.offsetHeight + noteHeight, limit);
-    };
+    const heightOf = (view) => pixels(getComputedStyle(view).flexBasis);
     const gap = pixels(style.getPropertyValue("--gap"));
     const viewsHeight = views.reduce((sum, view) => sum + heightOf(view) + gap, -gap);
 

@@ -6,6 +6,14 @@
   // The loading placeholder shows the first screen. Hide it if the URL leads somewhere else.
   if (location.hash.length > 1) document.documentElement.dataset.opens = "elsewhere";
 
+  // The app performs a click on the placeholder's button once it has loaded.
+  addEventListener("click", ({ target }) => {
+    const button = target.closest?.(".first [data-command=crash-leader]");
+    if (!button) return;
+    document.documentElement.dataset.clicked = "";
+    button.setAttribute("aria-disabled", "true");
+  });
+
   let lastGoodLink = "";
   // A file that could not be saved: its name, a label and the contents, separated by line breaks.
   let unsaved = "";

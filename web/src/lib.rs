@@ -36,6 +36,7 @@ pub mod tabs;
 
 use app::{App, AppMode, AppProps, url_sync};
 use player::Player;
+use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
 
@@ -62,6 +63,9 @@ pub fn start() {
             platform::placeholder_elapsed_ms().filter(|_| player.playhead().playing)
         {
             player.catch_up(elapsed_ms);
+        }
+        if platform::was_placeholder_clicked() && player.shows_introduction() {
+            tabs::introduction::crash_leader(&player);
         }
         root.set_inner_html("");
         mount(root, player.clone(), state);
@@ -98,13 +102,16 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
             .await
             .map_err(|error| share_link::errors::invalid_embed_notice(&error))?;
         if let Some(name) = embed.recording.clone() {
-            tabs::lazy::open_recording(player, name).await?;
+            tabs::lazy_recording::open(player, name).await?;
         }
         player.open_embed(&embed);
         let mut embedding = embed.embedding;
         embedding.autoplay &= !platform::prefers_reduced_motion();
         let autoplay = embedding.autoplay;
         player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
+        if embedding.controls == EmbedControls::Button {
+            player.after_replay(Player::first_step);
+        }
         let state = AppState {
             embedding: Some(embedding),
             ..with_tab(Tab::Explore)

@@ -6,12 +6,15 @@ use std::rc::Rc;
 
 use raftworks_view::app::embedding::{EmbedControls, EmbedView, Embedding};
 use raftworks_view::app::header;
-use raftworks_view::app::state::{MainView, UiChange};
+use raftworks_view::app::state::{MainView, Panel, UiChange};
+use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use crate::components::bets_and_invitations::{BetOutcome, InvitationButtons, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
+use crate::components::cluster_svg::{ClusterSvg, DisplayOptions, LogsPlace};
+use crate::components::figure_button::FigureButton;
 use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
@@ -19,7 +22,8 @@ use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 use crate::recording::Part;
 use crate::tabs::counterexample::{FailureDisplay, use_failure};
-use crate::tabs::lazy::{LazyModule, use_lazy};
+use crate::tabs::lazy::{LazyModule, recording_panels, use_lazy};
+use crate::tabs::lazy_recording::{RecordingModule, use_recording_module};
 
 /// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
@@ -33,16 +37,22 @@ pub(super) struct EmbeddedPlayerProps {
 pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let EmbeddedPlayerProps { ui, embedding } = props;
     let player = &ui.player;
-    let lazy = use_lazy(
-        ui,
-        ui.state.is_recording
-            || embedding
-                .views
-                .iter()
-                .any(|view| *view != EmbedView::Cluster),
-    );
-    let recording = lazy.filter(|_| ui.state.is_recording);
-    let failure = use_failure(ui, recording);
+    let is_challenge = player.is_challenge();
+    let is_lazy = |view: &EmbedView| match view {
+        EmbedView::Cluster => ui.state.is_recording && ui.state.main_view != MainView::Ring,
+        EmbedView::Panel(Panel::Logs) => false,
+        EmbedView::RecordingPanels => {
+            !matches!(
+                ui.state.panel,
+                Panel::Properties | Panel::Steps | Panel::Logs
+            ) || ui.state.selection != Selection::Nothing
+        }
+        EmbedView::Sequence | EmbedView::Crdt | EmbedView::Panel(_) => true,
+    };
+    let needs_lazy = is_challenge || embedding.views.iter().any(is_lazy);
+    let lazy = use_lazy(ui, needs_lazy);
+    let recording = use_recording_module(ui);
+    let failure = use_failure(ui, recording.map(|module| module.analyzer));
     let link = use_view_model(
         player,
         UpdateRate::Throttled,
@@ -56,7 +66,10 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         && player
             .recording()
             .is_none_or(|recording| recording.example.is_some());
-    let has_controls = embedding.controls != EmbedControls::None;
+    let has_controls = matches!(
+        embedding.controls,
+        EmbedControls::Full | EmbedControls::Basic
+    );
     let is_interactive = embedding.controls == EmbedControls::Full;
     let has_cluster_view = embedding.views.contains(&EmbedView::Cluster);
     let outcome = is_interactive.then(|| html! { <BetOutcome player={player.clone()} /> });
@@ -65,6 +78,8 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         "embed",
         ui.state.is_recording.then_some("recording"),
         (!has_controls).then_some("is-watched"),
+        ui.state.is_figure().then_some("figure"),
+        is_challenge.then_some("challenge"),
         (!has_cluster_view).then_some("no-stage"),
     );
     html! {
@@ -73,23 +88,30 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                 if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Crdt]) {
                     { (lazy.crdt_lab)(ui) }
                 } else if ui.state.is_recording {
-                    if let Some(lazy) = recording {
-                        { (lazy.recording)(ui, Part::Caption) }
+                    if let Some(recording) = recording {
+                        { (recording.render)(ui, Part::Caption) }
                         <div class="views">
-                            { for embedding.views.iter().map(|name| recording_view(ui, *name, lazy, &failure)) }
+                            { for embedding.views.iter().map(|name| recording_view(ui, *name, recording, lazy, &failure)) }
                         </div>
                     }
                 } else {
-                    <CaptionPane ui={ui.clone()} after={outcome}>
-                        if is_interactive {
-                            <Prompt player={player.clone()} />
-                        }
-                    </CaptionPane>
+                    if is_challenge {
+                        { lazy.map(|lazy| (lazy.challenge)(ui)) }
+                        { lazy.map(|lazy| (lazy.toolbar)(ui)) }
+                    } else if ui.state.is_figure() {
+                        <FigureButton ..ui.clone() />
+                    } else {
+                        <CaptionPane ui={ui.clone()} after={outcome}>
+                            if is_interactive {
+                                <Prompt player={player.clone()} />
+                            }
+                        </CaptionPane>
+                    }
                     <div class="views">
                         { for embedding.views.iter().map(|name| view(ui, *name, lazy, is_interactive)) }
                     </div>
                 }
-                if has_controls {
+                if has_controls && !is_challenge {
                     <PlaybackControls ui={ui.clone()} />
                     <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                     if has_playground {
@@ -114,30 +136,42 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
 fn recording_view(
     ui: &UiContext,
     shown: EmbedView,
-    lazy: LazyModule,
+    recording: RecordingModule,
+    lazy: Option<LazyModule>,
     failure: &FailureDisplay,
 ) -> Html {
     match shown {
         EmbedView::Cluster if ui.state.main_view == MainView::Ring => html! {
             <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()}>
-                { (lazy.recording)(ui, Part::Overlay) }
+                { (recording.render)(ui, Part::Overlay) }
             </ClusterPane>
         },
-        EmbedView::Cluster => (lazy.sequence_view)(ui),
-        EmbedView::RecordingPanels => (lazy.recording)(ui, Part::Panels),
-        _ => view(ui, shown, Some(lazy), false),
+        EmbedView::Cluster => view(ui, EmbedView::Sequence, lazy, false),
+        EmbedView::RecordingPanels => (recording.render)(ui, recording_panels(ui, lazy)),
+        _ => view(ui, shown, lazy, false),
     }
 }
 
-/// Renders one view. All views except the cluster view are in the lazily loaded module.
+/// Renders one view. All views except the cluster view and the logs are in the lazily loaded module.
 fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactive: bool) -> Html {
     let with_change = |change| UiContext {
         state: Rc::new(ui.state.with_change(&change)),
         ..ui.clone()
     };
+    let logs = EmbedView::Panel(Panel::Logs);
+    let mut embeddings = ui.state.embedding.iter();
+    let is_beside_logs = embeddings.any(|embedding| embedding.views.contains(&logs));
     match (view, lazy) {
+        (EmbedView::Panel(Panel::Logs), _) => {
+            let options = Rc::new(DisplayOptions {
+                logs: LogsPlace::Alone,
+                is_static: true,
+                ..DisplayOptions::default()
+            });
+            html! { <ClusterSvg player={ui.player.clone()} {options} select={Callback::noop()} /> }
+        }
         (EmbedView::Cluster, _) => html! {
-            <ClusterPane ui={ui.clone()}>
+            <ClusterPane ui={ui.clone()} {is_beside_logs}>
                 if is_interactive {
                     <InvitationButtons player={ui.player.clone()} />
                 }

@@ -13,7 +13,7 @@ use super::StateStore;
 use crate::platform;
 use crate::player::Player;
 use crate::tabs::lazy::LazyModule;
-use crate::tabs::{self, lazy, learn};
+use crate::tabs::{self, lazy, lazy_build, learn};
 
 /// Executes a command.
 pub(super) fn execute_command(
@@ -89,14 +89,7 @@ pub(super) fn execute_command(
         }
         UiCommand::DisableRule(rule) => {
             tabs::enter(player, Tab::BreakIt);
-            let handle = player.clone();
-            let disable_rule = move |lazy: LazyModule| {
-                // The user may have switched tabs during the download.
-                if handle.tab() == Tab::BreakIt {
-                    (lazy.disable_rule)(&handle, rule);
-                }
-            };
-            lazy::when_loaded(player, disable_rule, Callback::noop());
+            tabs::disable_rule(player, rule);
             dispatcher.dispatch(UiChange::SwitchTab(Tab::BreakIt));
         }
         UiCommand::Restart { new_seed } => {
@@ -118,7 +111,7 @@ pub(super) fn execute_command(
                 tabs::enter(player, Tab::Build);
                 dispatcher.dispatch(UiChange::SwitchTab(Tab::Build));
             }
-            execute_build_command(player, command);
+            lazy_build::execute(player, command);
         }
         UiCommand::OpenWriteForm => {
             dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)));
@@ -150,12 +143,13 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
         PlaybackCommand::PreviousStep => {
             player.previous_step();
         }
+        PlaybackCommand::NextChange => player.run_to_next_change(),
         PlaybackCommand::ReplayStep => player.replay_step(),
         PlaybackCommand::Next if state.tab == Tab::Build => {
-            execute_build_command(player, BuildCommand::NextStep);
+            lazy_build::execute(player, BuildCommand::NextStep);
         }
         PlaybackCommand::Previous if state.tab == Tab::Build => {
-            execute_build_command(player, BuildCommand::PreviousStep);
+            lazy_build::execute(player, BuildCommand::PreviousStep);
         }
         PlaybackCommand::Next => player.next_notable(),
         PlaybackCommand::Previous => player.previous_notable(),
@@ -167,12 +161,6 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
         PlaybackCommand::Slower => faster(false),
         PlaybackCommand::ReadingPace => player.set_playback_rate(PlaybackRate::Reading),
     }
-}
-
-fn execute_build_command(player: &Player, command: BuildCommand) {
-    let handle = player.clone();
-    let execute = move |lazy: LazyModule| (lazy.build_command)(&handle, command);
-    lazy::when_loaded(player, execute, Callback::noop());
 }
 
 /// Plays the next step outside the course. After the last one, the run plays on to its end.

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use raftworks_labs::crdt;
+use raftworks_scenario::{Details, Run};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
 use yew::prelude::*;
@@ -15,15 +16,15 @@ use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
 use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
-use crate::components::playback_controls::PlaybackControls;
+use crate::components::playback_controls::{PlaybackControls, UndoButtons};
 use crate::components::timeline::Timeline;
-use crate::components::toolbar::{PartitionBar, SelectionBar, Toolbar};
+use crate::components::toolbar::PartitionBar;
 use crate::components::{UiContext, use_view_model};
-use crate::player::{LivePart, UpdateRate};
+use crate::player::{LivePart, Player, UpdateRate};
 use crate::recording::Part;
 use crate::tabs::counterexample::use_failure;
-use crate::tabs::explore::Explore;
-use crate::tabs::lazy::use_lazy;
+use crate::tabs::lazy::{LazyModule, recording_panels, use_lazy};
+use crate::tabs::lazy_build;
 use crate::tabs::learn::Learn;
 
 /// Layout of the full playground.
@@ -40,27 +41,64 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
-    let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore);
-    let needs_lazy = is_not_ring || state.dialog.is_some() || is_lazy_tab || dropped.is_some();
+    let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore | Tab::Build);
+    let needs_lazy = state.panel != Panel::default()
+        || is_not_ring
+        || state.dialog.is_some()
+        || is_lazy_tab
+        || is_recording
+        || dropped.is_some();
     let lazy = use_lazy(
         ui,
-        needs_lazy || *has_violations || state.tab == Tab::Explore,
+        needs_lazy || (*has_violations && state.tab != Tab::Build) || state.tab == Tab::Explore,
     );
     use_url_sync(ui);
-    let failure = use_failure(ui, lazy.filter(|_| state.tab != Tab::Build));
-    let highlights = failure.highlights.clone();
+    let kind = *use_view_model(
+        player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, run, _| RunKind::of(player, run),
+    );
+    let is_challenge = kind == RunKind::Challenge;
+    let failure = use_failure(
+        ui,
+        lazy.filter(|_| state.tab != Tab::Build && !is_challenge)
+            .map(|lazy| lazy.analyzer),
+    );
     let is_sandbox = state.tab == Tab::Explore && !state.is_presenting && !is_recording;
+    let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
+    let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
+    let labs = lazy.filter(|_| state.tab.belongs_to(Tab::Labs));
+    let is_replay = state.tab == Tab::LAB_REPLAY;
+    // A lab draws its own caption and stage, unless a panel or a replay takes its place.
+    let is_lab = labs.is_some() && !shows_panels && !is_replay;
     let recording = |part| lazy.map(|lazy| (lazy.recording)(ui, part));
-    let overlay = if is_recording {
-        recording(Part::Overlay)
-    } else {
-        lazy.filter(|_| is_sandbox)
-            .map(|lazy| (lazy.branch_menu)(ui))
+    // A missing part is an empty node, so that its arrival does not recreate its siblings.
+    let sandbox = |part: fn(LazyModule) -> fn(&UiContext) -> Html| {
+        let lazy = lazy.filter(|_| is_sandbox);
+        lazy.map_or_else(Html::default, |lazy| part(lazy)(ui))
     };
     let main_view = match lazy.filter(|_| is_not_ring) {
+        _ if is_lab || is_introduction => Html::default(),
         Some(lazy) => (lazy.sequence_view)(ui),
-        None => html! { <ClusterPane ui={ui.clone()} {highlights}>{ overlay }</ClusterPane> },
+        None => html! {
+            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} is_beside_logs={is_sandbox}>
+                if is_recording {
+                    { recording(Part::Overlay) }
+                } else if !is_challenge {
+                    { sandbox(|lazy| lazy.client_buttons) }
+                    { sandbox(|lazy| lazy.branch_menu) }
+                }
+            </ClusterPane>
+        },
     };
+    // In Explore, the cluster comes first for the keyboard. Elsewhere, the text does.
+    let (view_before, view_after) = if is_sandbox {
+        (main_view, Html::default())
+    } else {
+        (Html::default(), main_view)
+    };
+    let panels = lazy.map_or_else(Html::default, |lazy| (lazy.explore)(ui));
     let class = classes!(
         "player",
         if is_recording {
@@ -68,18 +106,16 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         } else {
             state.tab.key()
         },
+        is_challenge.then_some("challenge"),
+        (kind == RunKind::WithoutTerms).then_some("hides-timeline"),
         state.is_presenting.then_some("presenting"),
         (state.is_sheet_open && !is_recording).then_some("sheet-up")
     );
-    let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
-    let labs = lazy.filter(|_| state.tab.belongs_to(Tab::Labs));
-    let is_replay = state.tab == Tab::LAB_REPLAY;
-    // A lab draws its own caption and stage, unless a panel or a replay takes its place.
-    let is_lab = labs.is_some() && !shows_panels && !is_replay;
     // State classes that the styles of several components depend on.
     let page_class = classes!(
         "page",
         state.is_presenting.then_some("is-presenting"),
+        is_introduction.then_some("is-introduction"),
         is_lab.then_some("is-lab"),
         failure.is_displayed(state.tab).then_some("is-broken"),
     );
@@ -93,19 +129,23 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                     { (labs.lab_bar)(ui) }
                 }
                 if state.tab == Tab::Build {
-                    <main {class}>{ lazy.map(|lazy| (lazy.build)(ui)) }</main>
+                    <main {class}>{ lazy_build::render(ui) }</main>
                 } else {
                     <main {class}>
+                        { view_before }
+                        { sandbox(|lazy| lazy.toolbar) }
                         if let Some(labs) = labs {
                             { (labs.lab_page)(ui, is_lab) }
                         }
                         if is_lab {
                         } else if is_recording {
                             { recording(Part::Caption) }
-                            { recording(Part::Panels) }
+                            { recording(recording_panels(ui, lazy)) }
+                        } else if is_challenge {
+                            { lazy.map(|lazy| (lazy.challenge)(ui)) }
                         } else if player.live().is_some() {
                             { ui.live_part(LivePart::Caption(failure.caption_override(player, lazy))) }
-                            <Explore ..ui.clone() />
+                            { panels }
                         } else if state.tab == Tab::Learn && !shows_panels {
                             <Learn ui={ui.clone()} />
                         } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
@@ -114,22 +154,22 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                             <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                         } else {
                             <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
-                            <Explore ..ui.clone() />
+                            { panels }
                         }
-                        if is_sandbox {
-                            <Toolbar ..ui.clone() />
-                        }
-                        if state.partition_side.is_some() {
+                        if state.partition_side.is_some() && !is_sandbox {
                             <PartitionBar ..ui.clone() />
                         }
-                        if !is_lab {
-                            { main_view }
+                        { view_after }
+                        if !is_introduction && !is_challenge {
+                            <PlaybackControls ui={ui.clone()}>
+                                if is_sandbox {
+                                    <UndoButtons ..ui.clone() />
+                                }
+                            </PlaybackControls>
                         }
-                        if is_sandbox {
-                            <SelectionBar ..ui.clone() />
+                        if !is_introduction {
+                            <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                         }
-                        <PlaybackControls ui={ui.clone()} />
-                        <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
                     </main>
                 }
             </div>
@@ -137,6 +177,30 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                 { (lazy.dialog)(ui, dropped) }
             }
         </div>
+    }
+}
+
+/// The kinds of run that have a layout of their own.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum RunKind {
+    Introduction,
+    Challenge,
+    /// A run that does not draw terms yet. The timeline consists of them, so it is hidden too.
+    WithoutTerms,
+    Other,
+}
+
+impl RunKind {
+    fn of(player: &Player, run: &Run) -> RunKind {
+        if player.shows_introduction() {
+            RunKind::Introduction
+        } else if run.scenario().is_challenge() && player.tab() == Tab::Explore {
+            RunKind::Challenge
+        } else if player.tab() == Tab::Learn && !run.world().details().contains(Details::TERMS) {
+            RunKind::WithoutTerms
+        } else {
+            RunKind::Other
+        }
     }
 }
 

@@ -16,7 +16,7 @@ use crate::components::UiContext;
 use crate::platform;
 use crate::platform::{BRANCHES_KEY, EXPLORE_KEY, Listener, REDO_KEY, TaskTimer};
 use crate::player::{Player, UpdateRate};
-use crate::tabs::{self, lazy, learn};
+use crate::tabs::{self, lazy_recording, learn};
 
 /// Delay between a change and the URL update, in milliseconds.
 ///
@@ -66,6 +66,9 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
         }
     };
     tabs::enter(player, tab);
+    if let Some(rule) = share_link::rule(fragment).filter(|_| tab == Tab::BreakIt) {
+        tabs::disable_rule(player, rule);
+    }
     if share_link::requests_autoplay(fragment) {
         player.after_replay(learn::start_playback);
         if share_link::is_presentation(fragment) {
@@ -85,7 +88,7 @@ fn open_recording(player: &Player, name: String) {
     if shown == Some(name.as_str()) {
         return;
     }
-    let (opening, player) = (lazy::open_recording(player, name), player.clone());
+    let (opening, player) = (lazy_recording::open(player, name), player.clone());
     wasm_bindgen_futures::spawn_local(async move {
         if let Err(message) = opening.await {
             player.notify(message);
@@ -239,7 +242,7 @@ fn write_url(
     };
     if state.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);
-    } else if state.tab == Tab::Learn && player.scenario_key().is_none() {
+    } else if player.shows_introduction() {
         // The first screen has the playground's plain URL.
         fragment.clear();
     }

@@ -2,18 +2,21 @@
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
 use raftworks_scenario::{Directive, Run};
+use raftworks_sim::Action;
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::narration::{
-    Audience, CaptionIcon, CaptionPiece, CaptionSource, Narration, narration,
+    Audience, CaptionIcon, CaptionPiece, CaptionSource, InlineCell, Narration, narration,
+    split_at_cells, what_to_watch,
 };
 use raftworks_view::markup::emphasis;
 use raftworks_view::{command_name, describe, i18n, scenarios, t};
 use yew::prelude::*;
 
+use super::cluster_menu::cluster_menu;
 use super::icons::{Icon, icon};
 use super::menu::menu;
 use super::step_controls::StepControls;
@@ -119,7 +122,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                     { replacement.clone() }
                 } else {
                     { timed_caption(narration, *timing, is_scripted) }
-                    if let Some(repair) = narration.repair.clone().filter(|_| is_sandbox) {
+                    if let Some(repair) = narration.repair.clone().filter(|repair| is_sandbox && repair.actions != [Action::Heal]) {
                         <p class="repair">
                             <button
                                 type="button"
@@ -157,7 +160,7 @@ enum CaptionTiming {
     /// The caption describes the state on screen, or the end of the step that is being replayed.
     Current,
     /// The user has moved on, and the next caption is not true yet.
-    BetweenSteps { playing: bool },
+    BetweenSteps { status: &'static str },
     /// The playhead has moved past the caption, which appeared at this time.
     Earlier { time_us: u64 },
 }
@@ -165,7 +168,14 @@ enum CaptionTiming {
 fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTiming {
     let (world, playing) = (run.world(), playhead.playing);
     match world.caption().map(|caption| caption.time.0) {
-        _ if player.is_between_steps() => CaptionTiming::BetweenSteps { playing },
+        _ if player.is_between_steps() => {
+            let status = if playing {
+                what_to_watch(world)
+            } else {
+                t!("player-between-steps")
+            };
+            CaptionTiming::BetweenSteps { status }
+        }
         Some(time_us) if time_us < playhead.time_us && world.invitation().is_none() => {
             CaptionTiming::Earlier { time_us }
         }
@@ -179,17 +189,10 @@ fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTimi
 /// The live region stays in place and holds only the caption, so that each is announced once.
 fn timed_caption(narration: &Narration, timing: CaptionTiming, is_scripted: bool) -> Html {
     let (text, note) = match timing {
-        CaptionTiming::BetweenSteps { playing } => {
-            let status = if playing {
-                t!("player-watch")
-            } else {
-                t!("player-between-steps")
-            };
-            (
-                Html::default(),
-                html! { <h1 class="headline quiet" data-part="between-steps">{ status }</h1> },
-            )
-        }
+        CaptionTiming::BetweenSteps { status } => (
+            Html::default(),
+            html! { <h1 class="headline quiet" data-part="between-steps">{ status }</h1> },
+        ),
         CaptionTiming::Earlier { time_us } if is_scripted => {
             let note = t!("player-earlier-caption", time = i18n::time(time_us));
             (
@@ -255,7 +258,11 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
         <div class="breadcrumb" data-part="where">
-            { menu(ui, "title", title, summary, &items) }
+            if ui.state.tab == Tab::Explore {
+                { cluster_menu(ui, title) }
+            } else {
+                { menu(ui, "title", title, summary, &items) }
+            }
             <span class={classes!(header.modified.is_some().then_some("modified"))}>{ subtitle }</span>
         </div>
     }
@@ -269,8 +276,13 @@ fn caption(narration: &Narration) -> Html {
         if is_marked {
             emphasized(text)
         } else {
-            html! { { text } }
+            with_cells(text, &[])
         }
+    };
+    let headline = if narration.cells.is_empty() {
+        text(&narration.headline)
+    } else {
+        with_cells(&narration.headline, &narration.cells)
     };
     let piece = |piece: &CaptionPiece| match piece {
         CaptionPiece::Text(piece) => text(piece),
@@ -278,7 +290,7 @@ fn caption(narration: &Narration) -> Html {
     };
     html! {
         <>
-            <h1 class={headline_class(&narration.headline)}>{ text(&narration.headline) }</h1>
+            <h1 class={headline_class(&narration.headline)}>{ headline }</h1>
             if !narration.details.is_empty() {
                 <p class="more">{ for narration.details.iter().map(piece) }</p>
             }
@@ -305,10 +317,19 @@ pub fn emphasized(text: &str) -> Html {
         if is_bold {
             html! { <strong>{ span }</strong> }
         } else {
-            html! { { span } }
+            with_cells(span, &[])
         }
     };
     emphasis::spans(text).into_iter().map(span).collect()
+}
+
+/// Renders `text`, with the words that name a log entry drawn like its cell.
+pub fn with_cells(text: &str, cells: &[InlineCell]) -> Html {
+    let piece = |(text, class): (&str, Option<String>)| match class {
+        Some(class) => html! { <span class={classes!("inline-cell", class)}>{ text }</span> },
+        None => html! { { text } },
+    };
+    split_at_cells(text, cells).into_iter().map(piece).collect()
 }
 
 /// Renders an icon that shows how the preceding word is drawn in the cluster view.

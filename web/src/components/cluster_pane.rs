@@ -1,18 +1,18 @@
 //! Shows the drawing of the cluster and the controls on top of it. These include a context menu
-//! and an indicator of whether Raft's safety properties hold.
+//! and a label that reports a violation of Raft's safety properties.
 
 use std::rc::Rc;
 
-use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
+use raftworks_view::app::commands::{CommandItem, UiCommand, client_buttons};
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
 use raftworks_view::selection::Selection;
-use raftworks_view::{command_name, t};
+use raftworks_view::t;
 use yew::prelude::*;
 
 use super::bets_and_invitations::{InvitationButtons, choose_server};
-use super::cluster_svg::{ClusterSvg, DisplayOptions};
+use super::cluster_svg::{ClusterSvg, DisplayOptions, LogsPlace};
 use super::icons::{Icon, icon};
-use super::menu::{item, menu, noted_item, use_context_commands};
+use super::menu::{item, noted_item, use_context_commands};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 
@@ -24,6 +24,9 @@ pub struct ClusterPaneProps {
     /// Highlights for a property violation or a what-if analysis.
     #[prop_or_default]
     pub highlights: Option<Rc<DisplayOptions>>,
+    /// Whether the aligned logs are shown next to this view.
+    #[prop_or_default]
+    pub is_beside_logs: bool,
     /// Additional overlays.
     #[prop_or_default]
     pub children: Html,
@@ -35,28 +38,33 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let (ui, state) = (&props.ui, &props.ui.state);
     let is_guided = matches!(state.tab.in_header(), Tab::Learn | Tab::Labs);
     let is_sandbox = !is_guided && !state.is_presenting && !state.is_embed();
+    let is_challenge = ui.player.is_challenge();
+    let write = ui
+        .player
+        .with(|run, _| client_buttons(run.world()).remove(0).command);
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
-        has_user_client: is_sandbox && ui.offers(&UiCommand::OpenWriteForm),
-        shows_commands: state.shows_commands(),
+        has_user_client: (is_sandbox || is_challenge) && ui.offers(&write),
+        logs: if props.is_beside_logs {
+            LogsPlace::Elsewhere
+        } else {
+            LogsPlace::Included
+        },
+        is_static: state.is_figure(),
         is_presentation: state.is_presenting,
-        has_corner_buttons: is_sandbox || state.is_recording,
+        has_corner_buttons: is_sandbox || is_challenge || state.is_recording,
         ..props.highlights.as_deref().cloned().unwrap_or_default()
     };
     let options = use_memo(options, DisplayOptions::clone);
     let commands = use_context_commands(ui);
+    let more = more_controls_item(state.selection);
     html! {
         <ClusterSvg player={ui.player.clone()} {options} select={choose_or_select(ui)}>
             if !state.is_presenting && !state.is_embed() && !state.is_recording {
                 <PropertyChip ..ui.clone() />
             }
-            if state.is_recording {
-                { view_switcher(ui) }
-            } else if is_sandbox {
-                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! {
-                    <>{ t!("player-cluster") }{ icon(Icon::ChevronDown) }</>
-                }, &cluster_commands(ui)) }
+            if state.is_recording || is_sandbox {
                 { view_switcher(ui) }
             }
             if !commands.is_empty() && state.shows_context_menu() {
@@ -69,8 +77,10 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
                     aria-label={t!("player-actions")}
                 >
                     { for commands.iter().map(|(command, note)| noted_item(ui, command, note.as_deref())) }
-                    <hr />
-                    { item(ui, &more_controls_item(state.selection)) }
+                    if ui.offers(&more.command) {
+                        <hr />
+                        { item(ui, &more) }
+                    }
                 </div>
             }
             if state.tab == Tab::Learn && !state.is_presenting {
@@ -92,19 +102,6 @@ fn choose_or_select(ui: &UiContext) -> Callback<Selection> {
     })
 }
 
-/// Returns the commands of the Cluster menu.
-pub(super) fn cluster_commands(ui: &UiContext) -> Vec<CommandItem> {
-    let mut items = select_global_commands(&[
-        command_name!("command-partition"),
-        command_name!("command-reconnect"),
-        command_name!("command-links"),
-        command_name!("command-members"),
-        command_name!("command-options"),
-    ]);
-    items.retain(|item| ui.offers(&item.command));
-    items
-}
-
 /// Returns the menu item that opens all controls for the selection.
 pub fn more_controls_item(selection: Selection) -> CommandItem {
     CommandItem {
@@ -116,7 +113,7 @@ pub fn more_controls_item(selection: Selection) -> CommandItem {
     }
 }
 
-/// Chip that shows whether all properties hold. The UI reserves red for violations.
+/// Chip that reports a violation, or a read that is not checked. The UI reserves red for violations.
 #[component]
 fn PropertyChip(ui: &UiContext) -> Html {
     let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
@@ -128,6 +125,7 @@ fn PropertyChip(ui: &UiContext) -> Html {
     });
     let (has_unchecked_read, violated) = *view;
     match violated {
+        None if !has_unchecked_read => Html::default(),
         None => html! {
             <button
                 type="button"
@@ -135,11 +133,7 @@ fn PropertyChip(ui: &UiContext) -> Html {
                 data-command="properties"
                 onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}
             >
-                if has_unchecked_read {
-                    { t!("player-unchecked-read") }
-                } else {
-                    { icon(Icon::Check) }{ t!("player-checks-pass") }
-                }
+                { t!("player-unchecked-read") }
             </button>
         },
         Some((name, event)) => {

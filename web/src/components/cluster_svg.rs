@@ -11,8 +11,8 @@ use raftworks_scenario::{EventFlags, Run, ScenarioWorld};
 use raftworks_sim::ServerId;
 use raftworks_view::cluster::layout::LabelSide;
 use raftworks_view::cluster::{
-    AnimationFrame, ClusterLayout, DrawOptions, Painter, Viewport, WhatIfOverlay, nearest, poses,
-    visible_clients,
+    AnimationFrame, ClusterLayout, DrawOptions, Painter, Picture, Viewport, WhatIfOverlay, nearest,
+    poses,
 };
 use raftworks_view::markup::svg::Point;
 use raftworks_view::selection::Selection;
@@ -38,8 +38,24 @@ const OVERLAY_MARGIN_PX: f64 = 8.0;
 /// that is a jump in time.
 const MAX_ANIMATED_EVENTS: u64 = 16;
 
+/// Width of the view below which the screen has no room for the logs beside it, in CSS pixels.
+const MIN_WIDTH_BESIDE_LOGS_PX: f64 = 500.0;
+
+/// The view that draws the logs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum LogsPlace {
+    /// In the cluster view, as the scenario chooses.
+    #[default]
+    Included,
+    /// In another view, or in a panel. Phones hide the panel, so the cluster view includes them there.
+    Elsewhere,
+    /// In this view, which shows nothing else.
+    Alone,
+}
+
 /// Display options and highlights of the cluster view.
 #[derive(Clone, PartialEq, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct DisplayOptions {
     /// The current selection.
     pub selection: Selection,
@@ -54,8 +70,12 @@ pub struct DisplayOptions {
     pub has_user_client: bool,
     /// Hypothetical state that a lab overlays on the cluster.
     pub what_if: Option<WhatIfOverlay>,
-    /// Whether log cells show their commands, or `None` if the scenario decides.
-    pub shows_commands: Option<bool>,
+    /// The view that draws the logs.
+    pub logs: LogsPlace,
+    /// The number of writes that came before a crash, after which aligned logs draw a line.
+    pub writes_before_crash: Option<u64>,
+    /// Whether the drawing is only a picture, in which nothing can be selected.
+    pub is_static: bool,
     /// Whether to draw for presentation mode, to be legible from a distance.
     pub is_presentation: bool,
     /// Whether buttons occupy the lower corners.
@@ -71,8 +91,8 @@ pub struct ClusterSvgProps {
     pub options: Rc<DisplayOptions>,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
-    /// Overlays. An element with a `data-at` attribute is positioned next to the server that it
-    /// names, or else next to the selection.
+    /// Overlays. An element with a `data-at` attribute is positioned next to the server or the
+    /// client that it names, or else next to the selection.
     #[prop_or_default]
     pub children: Html,
 }
@@ -180,19 +200,23 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
             }
         })
     };
+    let label = match props.options.logs {
+        LogsPlace::Alone => t!("cluster-logs"),
+        LogsPlace::Included | LogsPlace::Elsewhere => t!("cluster-cluster"),
+    };
     html! {
         <section
-            class="stage"
+            class={classes!("stage", (props.options.logs == LogsPlace::Alone).then_some("logs-view"))}
             data-part="cluster"
             role="group"
             ref={surface.container.clone()}
-            aria-label={t!("cluster-cluster")}
+            aria-label={label}
         >
             <svg
                 ref={surface.svg.clone()}
                 class="cluster"
                 role="group"
-                aria-label={t!("cluster-cluster")}
+                aria-label={label}
                 {onclick}
                 {onkeydown}
                 {onfocusin}
@@ -268,19 +292,20 @@ impl ClusterSurface {
             is_presentation: options.is_presentation,
             has_corner_buttons: options.has_corner_buttons,
         };
-        let layout = ClusterLayout::new(
-            viewport,
-            world.hosts().len(),
-            visible_clients(world, options.has_user_client),
-        );
-        let shows_commands = options
-            .shows_commands
-            .unwrap_or(world.scenario().show_commands);
-        let layout = if shows_commands {
-            layout.with_commands()
-        } else {
-            layout
+        let picture = Picture {
+            has_user: options.has_user_client,
+            ..Picture::of(world)
         };
+        let picture = match options.logs {
+            LogsPlace::Elsewhere
+                if viewport.width >= MIN_WIDTH_BESIDE_LOGS_PX || !options.has_corner_buttons =>
+            {
+                picture.beside_logs()
+            }
+            LogsPlace::Included | LogsPlace::Elsewhere => picture,
+            LogsPlace::Alone => Picture::logs_of(world),
+        };
+        let layout = ClusterLayout::of(world, viewport, picture);
         let (topic, invited) = super::bets_and_invitations::topic_and_invited_servers(world);
         let draw_options = DrawOptions {
             selection: options.selection,
@@ -289,18 +314,25 @@ impl ClusterSurface {
             partition_side: &options.partition_side,
             violators: &options.violation_labels,
             violation_arrows: &options.arrows,
-            has_user: options.has_user_client,
+            writes_before_crash: options.writes_before_crash,
             what_if: options.what_if.as_ref(),
         };
-        let parts = self
+        let mut parts = self
             .painter
             .borrow_mut()
             .paint(world, &layout, &draw_options);
+        if options.is_static {
+            for part in &mut parts {
+                Rc::make_mut(part).selection = Selection::Nothing;
+            }
+        }
         if let Some(svg) = self.svg.cast::<Element>() {
             let topic = topic.map_or("", raftworks_view::cluster::topic_class);
             if self.topic_class.replace(topic) != topic {
                 set_attribute(&svg, "class", &["cluster ", topic].concat());
             }
+            let _ =
+                svg.toggle_attribute_with_force("data-client-buttons", layout.has_client_buttons());
             self.patcher.borrow_mut().patch(&svg, parts);
         }
         *self.layout.borrow_mut() = Some(layout);
@@ -359,8 +391,14 @@ impl ClusterSurface {
                 continue;
             };
             let at = element.get_attribute("data-at");
-            let server = at.and_then(|at| at.parse::<u64>().ok());
-            let at = server.map_or(selection, |id| Selection::Server(ServerId(id)));
+            let at = at.unwrap_or_default();
+            let server = at.parse::<u64>().ok();
+            let client = at.strip_prefix("client-").and_then(|id| id.parse().ok());
+            let at = match (server, client) {
+                (Some(id), _) => Selection::Server(ServerId(id)),
+                (_, Some(id)) => Selection::Client(id),
+                (None, None) => selection,
+            };
             if let Some((mut at, side)) = anchor(world, layout, at, frame) {
                 if let Some(id) = server.filter(|_| element.tag_name() == "BUTTON") {
                     at.y = button_top(layout, ServerId(id), at.y);
@@ -412,6 +450,9 @@ fn anchor(
     match selection {
         Selection::Server(id) => {
             let (at, side) = layout.server(id);
+            if layout.is_in_rows() {
+                return Some((at.offset(layout.radius + 14.0, -20.0), LabelSide::Right));
+            }
             // Below the log and its index labels.
             let below = layout.cell_height() + 27.0;
             Some(match side {
@@ -437,7 +478,7 @@ fn anchor(
         Selection::Client(id) => {
             let at = layout.client(id);
             Some((
-                at.offset(-20.0, layout.client_half_size() + 14.0),
+                at.offset(-layout.client_half_size(), layout.client_half_size() + 10.0),
                 LabelSide::Right,
             ))
         }

@@ -1,4 +1,4 @@
-//! Lets the user open a recording by dropping its file anywhere on the page.
+//! Lets the user open a scenario or a recording by dropping its file anywhere on the page.
 
 use gloo_events::EventListenerOptions;
 use wasm_bindgen::JsCast;

@@ -7,10 +7,8 @@ use raftworks_view::timeline::playback_rate::{PRESET_SPEEDS, PlaybackRate, rate_
 use raftworks_view::{app, command_name, t};
 use yew::prelude::*;
 
-use super::cluster_pane::cluster_commands;
 use super::icons::{Icon, icon, logo};
-use super::menu::{item, menu_with, on_choice};
-use super::toolbar::cluster_sizes;
+use super::menu::{group, item, menu_with, on_choice};
 use super::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
@@ -47,7 +45,12 @@ pub fn header(ui: &UiContext) -> Html {
     };
     html! {
         <header class="header">
-            <p class="brand">{ logo() }<span>{ NAME }</span></p>
+            if ui.state.tab == Tab::Explore {
+                <button type="button" class="skip pill" data-command="skip" onclick={focus_first_server}>
+                    { t!("player-skip-to-cluster") }
+                </button>
+            }
+            <a class="brand" href="#" aria-label={NAME}>{ logo() }<span>{ NAME }</span></a>
             <nav class="nav-tabs" aria-label={t!("player-tabs")}>{ for tabs }</nav>
             <div class="rest">
                 <button
@@ -71,6 +74,15 @@ pub fn header(ui: &UiContext) -> Html {
                 { menu_with("more", t!("player-more"), icon(Icon::More), more) }
             </div>
         </header>
+    }
+}
+
+fn focus_first_server(_: MouseEvent) {
+    let document = platform::document();
+    let server =
+        document.and_then(|document| document.query_selector(".stage [tabindex='0']").ok()?);
+    if let Some(server) = server {
+        platform::focus(&server);
     }
 }
 
@@ -102,10 +114,7 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         MainView::Ring => command_name!("command-sequence"),
         MainView::Sequence => command_name!("command-ring"),
     };
-    let (share, properties) = (
-        command_name!("command-share"),
-        command_name!("command-properties"),
-    );
+    let share = command_name!("command-share");
     let items = |mut entries: Vec<CommandItem>| {
         entries.retain(|entry| ui.offers(&entry.command));
         entries
@@ -113,25 +122,19 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
             .map(|entry| item(ui, entry))
             .collect::<Html>()
     };
-    let is_explore = ui.state.tab == Tab::Explore && !ui.state.is_recording;
     html! {
         <div class="narrow-items">
-            { items(select_global_commands(&[share, other_view, properties])) }
-            if is_explore {
-                { group(t!("player-cluster"), items(cluster_commands(ui))) }
-            }
-            if is_explore && player.live().is_none() {
-                { group(t!("command-new-cluster"), cluster_sizes(ui)) }
-            }
-            { group(t!("player-pace"), PRESET_SPEEDS.map(PlaybackRate::Fixed).into_iter().map(speed).collect()) }
+            <button
+                type="button"
+                class="phone-only"
+                data-command="find-in-menu"
+                onclick={on_choice(ui.run.reform(|()| UiCommand::Ui(UiChange::OpenDialog(Dialog::Palette))))}
+            >
+                { t!("player-find") }
+            </button>
+            { items(select_global_commands(&[share, other_view])) }
+            { group("speeds", t!("player-pace"), PRESET_SPEEDS.map(PlaybackRate::Fixed).into_iter().map(speed).collect()) }
             <hr />
         </div>
-    }
-}
-
-/// Renders menu items under a heading.
-fn group(heading: &'static str, items: Html) -> Html {
-    html! {
-        <div class="menu-group" role="group" aria-label={heading}><p aria-hidden="true">{ heading }</p>{ items }</div>
     }
 }

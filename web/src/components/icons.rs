@@ -19,6 +19,8 @@ pub enum Icon {
     Forward,
     /// A counterclockwise arrow.
     Replay,
+    /// An arrow that turns back.
+    Undo,
     /// A check mark.
     Check,
     /// A cross.
@@ -43,6 +45,9 @@ impl Icon {
             Icon::Back => "M10.5 3.5v9L4.5 8Z",
             Icon::Forward => "M5.5 3.5v9l6-4.5Z",
             Icon::Replay => "M8 3V.8L4.4 3.8 8 6.8V4.6a4 4 0 1 1-4 4H2.4A5.6 5.6 0 1 0 8 3Z",
+            Icon::Undo => {
+                "M6 5V2.2L1.6 5.8 6 9.4V6.6h3.5a2.7 2.7 0 0 1 0 5.4H5v1.6h4.5a4.3 4.3 0 0 0 0-8.6Z"
+            }
             Icon::Check => "M6.3 12.4 2.2 8.3l1.2-1.2 2.9 2.9 6.3-6.3 1.2 1.2Z",
             Icon::Cross => {
                 "m4.1 2.9 3.9 3.9 3.9-3.9 1.2 1.2L9.2 8l3.9 3.9-1.2 1.2L8 9.2l-3.9 3.9-1.2-1.2L6.8 8 2.9 4.1Z"

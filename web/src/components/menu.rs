@@ -32,6 +32,15 @@ pub fn menu_with(name: &'static str, label: &str, summary: Html, content: Html) 
     }
 }
 
+/// Renders menu items under a heading. `name` identifies the group in CSS.
+pub fn group(name: &'static str, heading: &'static str, items: Html) -> Html {
+    html! {
+        <div class={classes!("menu-group", name)} role="group" aria-label={heading}>
+            <p aria-hidden="true">{ heading }</p>{ items }
+        </div>
+    }
+}
+
 /// Returns the click handler of a menu item, which closes the menu and then calls `choose`.
 pub fn on_choice(choose: Callback<()>) -> Callback<MouseEvent> {
     Callback::from(move |event: MouseEvent| {

@@ -7,9 +7,11 @@
 pub mod bets_and_invitations;
 mod button;
 pub mod caption;
+pub(crate) mod cluster_menu;
 pub mod cluster_pane;
 pub mod cluster_svg;
 pub(crate) mod copied_link;
+pub(crate) mod figure_button;
 pub mod file_drop;
 pub mod header;
 mod hooks;

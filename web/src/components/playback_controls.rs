@@ -23,6 +23,9 @@ pub struct PlaybackControlsProps {
     /// Whether there is nothing to play.
     #[prop_or_default]
     pub is_disabled: bool,
+    /// Buttons after the clock.
+    #[prop_or_default]
+    pub children: Html,
 }
 
 /// The state of playback that the controls show.
@@ -98,8 +101,45 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
                 <b data-part="clock">{ &*time }</b>
                 { speed_menu(ui, playback.rate, status) }
             </p>
+            { props.children.clone() }
         </div>
     }
+}
+
+/// Undo and Redo, each only while it is possible.
+#[component]
+pub fn UndoButtons(ui: &UiContext) -> Html {
+    let steps = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        ui.player.clone(),
+        |player, _, _| [player.undo_step(), player.redo_step()],
+    );
+    let button = |name: &'static str, label: &'static str, title: String, command| {
+        html! {
+            <button
+                type="button"
+                key={name}
+                class={classes!("undo", name)}
+                data-command={name}
+                aria-label={title.clone()}
+                {title}
+                onclick={ui.run_on_click(UiCommand::Playback(command))}
+            >
+                { icon(Icon::Undo) }<span>{ label }</span>
+            </button>
+        }
+    };
+    let [undo, redo] = &*steps;
+    let undo = undo.as_ref().map(|step| {
+        let title = t!("player-undo-step", step = step.label());
+        button("undo", t!("command-undo"), title, PlaybackCommand::Undo)
+    });
+    let redo = redo.as_ref().map(|step| {
+        let title = t!("player-redo-step", step = step.label());
+        button("redo", t!("command-redo"), title, PlaybackCommand::Redo)
+    });
+    html! { <div class="history">{ for undo.into_iter().chain(redo) }</div> }
 }
 
 /// Renders the speed menu. `summary` is the playback rate, or the reason why playback has stopped.

@@ -150,6 +150,8 @@ impl MountedPart {
                 "tabindex",
                 if is_tab_stop { "0" } else { "-1" },
             );
+        } else if !mounted.part.accessible_name.is_empty() {
+            set_attribute(&mounted.element, "role", "img");
         }
         mounted.write_attributes(None);
         mounted.replace_children();

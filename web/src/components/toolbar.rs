@@ -1,184 +1,164 @@
-//! Explore's toolbar, and the bars that temporarily take its place: the one for choosing the sides
-//! of a partition and, on phones, the one with the selection's commands.
+//! The buttons on Explore's cluster view, and the bars that temporarily take their place: the one for
+//! choosing the sides of a partition and, on phones, the one with the selection's commands.
 
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, InFlightPolicy, ReadMode, Selector, ServerId, Setting};
-use raftworks_view::app::commands::{PlaybackCommand, UiCommand, has_cut_links, next_write};
-use raftworks_view::app::history::HistoryStep;
-use raftworks_view::app::sandbox::CLUSTER_SIZES;
+use raftworks_view::app::commands::{
+    ClientButton, PlaybackCommand, UiCommand, client_buttons, has_cut_links, next_write,
+};
 use raftworks_view::app::state::{Panel, UiChange};
-use raftworks_view::t;
+use raftworks_view::{describe, t};
 use yew::prelude::*;
 
 use super::cluster_pane::more_controls_item;
-use super::icons::{Icon, icon};
-use super::menu::{health_note, item, menu_with, noted_item, on_choice, use_context_commands};
+use super::menu::{health_note, item, noted_item, use_context_commands};
 use super::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
 
+/// Renders the toolbar and, while they are needed, the bars that cover it.
+pub fn render(ui: &UiContext) -> Html {
+    html! {
+        <>
+            <Toolbar ..ui.clone() />
+            if ui.state.partition_side.is_some() {
+                <PartitionBar ..ui.clone() />
+            }
+            <SelectionBar ..ui.clone() />
+        </>
+    }
+}
+
 /// The state that the toolbar's buttons depend on.
 #[derive(PartialEq)]
 struct ToolbarView {
-    write: (String, String),
+    clients: Vec<ClientButton>,
+    /// The key of the next write.
+    key: String,
     has_cut_links: bool,
     servers: usize,
     can_add_server: bool,
     has_pre_vote: bool,
-    undo: Option<HistoryStep>,
-    redo: Option<HistoryStep>,
 }
 
-/// The buttons for the most common actions, Undo and Redo, and the "New cluster" menu.
+/// The buttons that act on the cluster as a whole. Where the cluster view has no room for the
+/// clients' buttons, the style sheet shows them here.
 #[component]
-pub fn Toolbar(ui: &UiContext) -> Html {
-    let view = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        ui.player.clone(),
-        |player, run, _| ToolbarView {
-            write: next_write(run.world()),
-            has_cut_links: has_cut_links(run.world()),
-            servers: run.world().hosts().len(),
-            can_add_server: run.world().next_server_id().is_ok(),
-            has_pre_vote: run.world().settings().options.pre_vote,
-            undo: player.undo_step(),
-            redo: player.redo_step(),
-        },
-    );
-    let (key, value) = view.write.clone();
-    let assignment = format!("{key} = {value}");
-    let read = UiCommand::Act(vec![Action::Read {
-        key: key.clone(),
+fn Toolbar(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::EveryFrame, (), |(), run, _| {
+        let world = run.world();
+        ToolbarView {
+            clients: client_buttons(world),
+            key: next_write(world).0,
+            has_cut_links: has_cut_links(world),
+            servers: world.hosts().len(),
+            can_add_server: world.next_server_id().is_ok(),
+            has_pre_vote: world.settings().options.pre_vote,
+        }
+    });
+    let tool = |name: &'static str, label: &str, command: UiCommand| {
+        html! {
+            if ui.offers(&command) {
+                <button type="button" class="tool" data-command={name} onclick={ui.run_on_click(command)}>
+                    { label }
+                </button>
+            }
+        }
+    };
+    let act = |action| UiCommand::Act(vec![action]);
+    let read = Action::Read {
+        key: view.key.clone(),
         mode: ReadMode::Index,
         to: None,
-    }]);
-    let write = UiCommand::Act(vec![Action::Write {
-        key,
-        value,
-        to: None,
-    }]);
-    let (name, label, partition) = if view.has_cut_links {
-        (
-            "heal",
-            t!("command-reconnect"),
-            Some(UiCommand::Act(vec![Action::Heal])),
-        )
+    };
+    let pre_vote = if view.has_pre_vote {
+        t!("player-pre-vote-on")
     } else {
-        let start = UiCommand::Ui(UiChange::StartPartition);
-        (
-            "partition",
-            t!("command-partition"),
-            (view.servers > 1).then_some(start),
-        )
+        t!("player-pre-vote-off")
     };
-    let add_server = view
-        .can_add_server
-        .then(|| UiCommand::Act(vec![Action::AddServer]));
-    let history = |name, label, step: Option<&HistoryStep>, command| {
-        let command = step.map(|_| UiCommand::Playback(command));
-        tool(ui, name, label, step.map(HistoryStep::label), command)
-    };
-    let show_panels = UiCommand::Ui(UiChange::ShowPanel(Panel::Logs));
     let is_live = ui.player.live().is_some();
+    let is_challenge = ui.player.is_challenge();
     html! {
         <div class="toolbar" role="group" aria-label={t!("player-toolbar")}>
-            if ui.offers(&write) {
-                { tool(ui, "write", t!("page-ask-write"), Some(assignment), Some(write)) }
+            if !is_challenge {
+                { for view.clients.iter().map(|button| client_button(ui, button, false)) }
             }
-            if is_live && ui.offers(&read) {
-                { tool(ui, "read", t!("page-ask-read"), Some(view.write.0.clone()), Some(read)) }
+            if is_live {
+                { tool("read", &describe::read_label(&view.key), act(read)) }
             }
-            { tool(ui, name, label, None, partition) }
-            if !is_live {
-                { tool(ui, "add-server", t!("command-add-server"), None, add_server) }
-                { pre_vote_switch(ui, view.has_pre_vote) }
+            if view.has_cut_links {
+                { tool("heal", t!("command-reconnect"), act(Action::Heal)) }
             }
-            { history("undo", t!("command-undo"), view.undo.as_ref(), PlaybackCommand::Undo) }
-            { history("redo", t!("command-redo"), view.redo.as_ref(), PlaybackCommand::Redo) }
-            { tool(ui, "panels", t!("player-logs"), None, Some(show_panels)) }
-            if !is_live {
-                { new_cluster_menu(ui) }
+            if view.servers > 1 && (is_challenge || !view.has_cut_links) {
+                { tool("partition", t!("command-partition"), UiCommand::Ui(UiChange::StartPartition)) }
             }
+            if !is_live && !is_challenge {
+                if view.can_add_server {
+                    { tool("add-server", t!("command-add-server"), act(Action::AddServer)) }
+                }
+                { tool("pre-vote", pre_vote, act(Action::Switch(Setting::PreVote(!view.has_pre_vote)))) }
+                { tool("next-change", t!("command-next-change"), UiCommand::Playback(PlaybackCommand::NextChange)) }
+            }
+            { tool("panels", t!("player-logs"), UiCommand::Ui(UiChange::ShowPanel(Panel::Logs))) }
         </div>
     }
 }
 
-/// Renders a toolbar button, with `detail` on a second line. Without a command, it is disabled.
-fn tool(
-    ui: &UiContext,
-    name: &'static str,
-    label: &'static str,
-    detail: Option<String>,
-    command: Option<UiCommand>,
-) -> Html {
-    let onclick = command.map(|command| ui.run_on_click(command));
-    // Unlike `disabled`, this keeps the focus on Undo when the last step has been undone.
-    let disabled = onclick.is_none().then_some("true");
-    html! {
-        <button
-            type="button"
-            class="tool"
-            data-command={name}
-            aria-disabled={disabled}
-            title={detail.clone()}
-            {onclick}
-        >
-            <span>{ label }</span>
-            if let Some(detail) = detail {
-                { " " }<small>{ detail }</small>
-            }
-        </button>
-    }
-}
-
-fn pre_vote_switch(ui: &UiContext, is_on: bool) -> Html {
-    let state = if is_on {
-        t!("player-option-on")
-    } else {
-        t!("player-option-off")
+/// The button below each client that the user operates.
+#[component]
+pub fn ClientButtons(ui: &UiContext) -> Html {
+    // A button moves with its client, so its command must not lag behind the picture.
+    let buttons = use_view_model(&ui.player, UpdateRate::EveryFrame, (), |(), run, _| {
+        client_buttons(run.world())
+    });
+    // Redraw, so that the cluster view positions a new button.
+    use_effect_with((ui.player.clone(), buttons.len()), |(player, _)| {
+        player.redraw_now();
+    });
+    // Without a key, a new button could reuse the element of another, and with it its position.
+    let keyed = |button: &ClientButton| {
+        html! { <key={button.client.0}>{ client_button(ui, button, true) }</> }
     };
-    let toggle = UiCommand::Act(vec![Action::Switch(Setting::PreVote(!is_on))]);
-    tool(
-        ui,
-        "pre-vote",
-        t!("player-pre-vote"),
-        Some(state.to_owned()),
-        Some(toggle),
-    )
+    buttons.iter().map(keyed).collect()
 }
 
-fn new_cluster_menu(ui: &UiContext) -> Html {
-    let label = t!("command-new-cluster");
-    let summary = html! { <>{ label }{ icon(Icon::ChevronDown) }</> };
-    menu_with("new-cluster", label, summary, cluster_sizes(ui))
-}
-
-/// Renders a menu item for each size of a new cluster.
-pub(super) fn cluster_sizes(ui: &UiContext) -> Html {
-    let item = |count: u64| {
-        let onclick = on_choice(ui.run.reform(move |()| UiCommand::NewCluster(count)));
-        html! {
-            <button type="button" data-servers={count.to_string()} {onclick}>
-                { t!("player-servers", count) }
+/// Renders a client's button, either below the client or, with the name of its side, in the toolbar.
+fn client_button(ui: &UiContext, button: &ClientButton, is_at_client: bool) -> Html {
+    let client = button.client.0;
+    html! {
+        if ui.offers(&button.command) {
+            <button
+                type="button"
+                class={classes!("tool", "client-button", is_at_client.then_some("on"))}
+                data-command="write"
+                data-client={client.to_string()}
+                data-at={is_at_client.then(|| format!("client-{client}"))}
+                onclick={ui.run_on_click(button.command.clone())}
+            >
+                { &button.label }
+                if !button.side.is_empty() {
+                    { " " }<small class={classes!(is_at_client.then_some("hidden"))}>{ &button.side }</small>
+                }
             </button>
         }
-    };
-    CLUSTER_SIZES.into_iter().map(item).collect()
+    }
 }
 
 /// The selection's commands. Only phones show them here, for lack of room next to the selection.
 #[component]
-pub fn SelectionBar(ui: &UiContext) -> Html {
+fn SelectionBar(ui: &UiContext) -> Html {
     let state = &ui.state;
     let commands = use_context_commands(ui);
     if commands.is_empty() || !state.shows_context_menu() {
         return Html::default();
     }
+    let more = more_controls_item(state.selection);
     html! {
         <div class="action-bar" role="group" aria-label={t!("player-actions")}>
             { for commands.iter().map(|(command, note)| noted_item(ui, command, note.as_deref())) }
-            { item(ui, &more_controls_item(state.selection)) }
+            if ui.offers(&more.command) {
+                { item(ui, &more) }
+            }
         </div>
     }
 }

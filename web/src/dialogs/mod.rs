@@ -55,11 +55,13 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let shown = ui.state.dialog;
     let (open_recording, recording_error) = use_recording_opener(player, shown, &open);
     {
-        let open_recording = open_recording.clone();
-        use_effect_with(dropped.clone(), move |dropped| {
-            if let Some(file) = dropped {
-                open_recording.emit(Source::File(file.clone()));
+        let (open_recording, player) = (open_recording.clone(), player.clone());
+        use_effect_with(dropped.clone(), move |dropped| match dropped.clone() {
+            Some(file) if is_scenario(&file) => {
+                wasm_bindgen_futures::spawn_local(open_scenario_file(player, file));
             }
+            Some(file) => open_recording.emit(Source::File(file)),
+            None => {}
         });
     }
     // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
@@ -191,6 +193,30 @@ fn use_recording_opener(
         });
     });
     (open, (*error).clone())
+}
+
+fn is_scenario(file: &web_sys::File) -> bool {
+    let name = file.name();
+    let extension = name.rsplit_once('.').map(|(_, extension)| extension);
+    extension.is_some_and(|extension| extension.eq_ignore_ascii_case("raft"))
+}
+
+/// Opens a scenario file in Explore. If it is invalid, reports why and leaves the run unchanged.
+async fn open_scenario_file(player: Player, file: web_sys::File) {
+    // One byte more than the limit is enough for the parser to reject the file.
+    let limit = raftworks_scenario::MAX_TEXT_BYTES as f64 + 1.0;
+    let start = file.slice_with_f64_and_f64(0.0, limit).ok();
+    let bytes = match start {
+        Some(start) => platform::read_file(&start).await,
+        None => None,
+    };
+    let Some(bytes) = bytes else {
+        return player.notify(t!("recording-error-read").to_owned());
+    };
+    match player.open_text(&String::from_utf8_lossy(&bytes)) {
+        Ok(()) => player.set_playing(!platform::prefers_reduced_motion()),
+        Err(error) => player.notify(t!("player-dropped-scenario", name = file.name(), error)),
+    }
 }
 
 fn title(dialog: Dialog, tab: Tab) -> &'static str {

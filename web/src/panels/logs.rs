@@ -9,7 +9,7 @@ use raftworks_view::panels::entry_replication::{
 };
 use raftworks_view::panels::logs;
 use raftworks_view::panels::logs::{
-    EntryKind, LogCell, LogRow, LogsView, NUMBER_HEADINGS, number_label,
+    EntryKind, EntryView, LogCell, LogRow, LogsView, NUMBER_HEADINGS, number_label,
 };
 use raftworks_view::selection::hover::HoverTarget;
 use raftworks_view::selection::{Selection, lane_of};
@@ -21,26 +21,21 @@ use crate::components::{button, button_if, use_size, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
-/// Row height in CSS pixels, which must match the style sheet.
-const ROW_PX: f64 = 30.0;
+/// Minimum height of a row in CSS pixels, as in the style sheet.
+const ROW_PX: f64 = 35.0;
 /// Number of rows rendered from the first visible one.
-const RENDERED_ROWS: usize = 14;
+const RENDERED_ROWS: usize = 25;
 /// Wheel delta that scrolls by one column.
 const WHEEL_DELTA_PER_COLUMN: f64 = 40.0;
 
-/// Minimum width of a column including its spacing, in CSS pixels: normally, in an embed, and with
-/// commands.
-const COLUMN_PX: f64 = 24.0;
-const NARROW_COLUMN_PX: f64 = 19.0;
-const COMMAND_COLUMN_PX: f64 = 36.0;
+/// Minimum width of a column including its spacing, in CSS pixels.
+const COLUMN_PX: f64 = 42.0;
 /// Widths that the server names and the numbers take, in CSS pixels, as in the style sheet.
 const NAMES_PX: f64 = 78.0;
 const NUMBERS_PX: f64 = 111.0;
-/// Width below which an embed gives the space of the numbers to the logs, in CSS pixels.
-const MIN_EMBED_WIDTH_FOR_NUMBERS_PX: f64 = 460.0;
-/// Minimum number of columns, and the number beyond which none are added only to fill the width.
+/// Minimum number of columns, and the number to which a short log is filled with empty ones.
 const MIN_COLUMNS: u64 = 3;
-const PREFERRED_COLUMNS: u64 = 9;
+const PREFERRED_COLUMNS: u64 = 6;
 /// Font size of a snapshot's label, in CSS pixels.
 const SNAPSHOT_FONT_PX: f64 = 11.5;
 
@@ -51,18 +46,13 @@ pub(crate) struct LogsProps {
     pub selection: Selection,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
-    /// Whether cells show their commands, or `None` if the scenario decides.
-    pub shows_commands: Option<bool>,
-    /// Called when the user shows or hides the commands.
-    pub show_commands: Callback<bool>,
-    /// Whether the table is in an embed, where it prefers narrow columns to hiding old entries.
-    pub is_embed: bool,
+    /// Whether there are columns for `commitIndex`, `matchIndex` and `nextIndex`.
+    pub has_numbers: bool,
 }
 
 /// The division of the table's width.
 #[derive(Clone, Copy)]
 struct TableLayout {
-    shows_commands: bool,
     /// Whether there are columns for `commitIndex`, `matchIndex` and `nextIndex`.
     has_numbers: bool,
     /// Width that is left for the logs, in CSS pixels.
@@ -71,17 +61,10 @@ struct TableLayout {
 }
 
 impl TableLayout {
-    fn new(width_px: f64, shows_commands: bool, is_embed: bool) -> TableLayout {
-        let has_numbers = !is_embed || width_px >= MIN_EMBED_WIDTH_FOR_NUMBERS_PX;
+    fn new(width_px: f64, has_numbers: bool) -> TableLayout {
         let logs_px = width_px - NAMES_PX - if has_numbers { NUMBERS_PX } else { 0.0 };
-        let column_px = match (shows_commands, is_embed) {
-            (true, _) => COMMAND_COLUMN_PX,
-            (false, true) => NARROW_COLUMN_PX,
-            (false, false) => COLUMN_PX,
-        };
-        let max_columns = ((logs_px / column_px) as u64).max(MIN_COLUMNS);
+        let max_columns = ((logs_px / COLUMN_PX) as u64).max(MIN_COLUMNS);
         TableLayout {
-            shows_commands,
             has_numbers,
             logs_px,
             max_columns,
@@ -104,20 +87,19 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     // from within the observer. An empty child has the same width and no height.
     let ruler = use_node_ref();
     let (width, _) = use_size(&ruler);
-    let by_default = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
-        run.scenario().show_commands
-    });
-    let layout = TableLayout::new(
-        width,
-        props.shows_commands.unwrap_or(*by_default),
-        props.is_embed,
-    );
+    let layout = TableLayout::new(width, props.has_numbers);
     let view = use_view_model(
         &props.player,
         UpdateRate::Throttled,
         (*first, layout.max_columns, *top, props.selection),
         |(first, max_columns, top, selection), run, _| {
-            let columns = logs::columns_needed(run.world()).max(PREFERRED_COLUMNS);
+            let needed = logs::columns_needed(run.world());
+            // A challenge's cells spell out their term, so they are wider.
+            let columns = if run.scenario().is_challenge() {
+                needed.max(MIN_COLUMNS)
+            } else {
+                needed.max(PREFERRED_COLUMNS)
+            };
             let shown = top.saturating_sub(2)..top + RENDERED_ROWS;
             logs::logs(
                 run.world(),
@@ -160,23 +142,11 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let clear_hover = Callback::from(move |()| hovered.set(None));
     let onkeydown = key_handler(&view, &first, &cursor, clear_hover.clone());
     let onmouseleave = clear_hover.reform(|_: MouseEvent| ());
-    let onchange = props
-        .show_commands
-        .reform(move |_: Event| !layout.shows_commands);
-    let row = |(number, row)| draw_row(props, (layout, view.columns), number, row, *cursor);
+    let row = |(number, row)| draw_row(props, (layout, &view), number, row, *cursor);
     html! {
         <section class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
             <div class="panel-head">
                 <h2>{ t!("cluster-logs") }</h2>
-                <label>
-                    <input
-                        type="checkbox"
-                        data-action="show-commands"
-                        checked={layout.shows_commands}
-                        {onchange}
-                    />
-                    { t!("log-show-commands") }
-                </label>
                 <div class="window">{ paging_buttons(&view, &first) }</div>
             </div>
             <div
@@ -189,7 +159,7 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
                 {onkeydown}
                 {onmouseleave}
             >
-                <table class={classes!(layout.shows_commands.then_some("with-commands"))}>
+                <table>
                     <thead>{ header_row(&view, layout) }</thead>
                     <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(row) }</tbody>
                 </table>
@@ -290,9 +260,9 @@ fn header_row(view: &LogsView, layout: TableLayout) -> Html {
     let columns = view.first..view.first + view.columns;
     html! {
         <tr>
-            <th key="who" class="row-name" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
+            <th key="who" class="row-name" scope="col">{ t!("log-index") }</th>
             { for columns.map(|index| html! {
-                <th key={index} scope="col" data-of={HoverTarget::index(index).to_string()}>
+                <th key={index} scope="col" class={classes!(view.named.contains(&index).then_some("named"))} data-of={HoverTarget::index(index).to_string()}>
                     { index }
                 </th>
             }) }
@@ -309,7 +279,7 @@ fn header_row(view: &LogsView, layout: TableLayout) -> Html {
 
 fn draw_row(
     props: &LogsProps,
-    (layout, columns): (TableLayout, u64),
+    (layout, view): (TableLayout, &LogsView),
     row_number: usize,
     row: &LogRow,
     cursor: Option<CellPosition>,
@@ -319,18 +289,22 @@ fn draw_row(
     let onclick = props.select.reform(move |_: MouseEvent| selection);
     let class = classes!(
         (!row.up).then_some("down"),
+        row.ends_side.then_some("ends-side"),
         (props.selection == selection).then_some("selected")
     );
     let draw = |log_cell: &LogCell| {
-        cell(
-            log_cell,
-            target,
-            layout,
-            cursor == Some((row_number, log_cell.index)),
-        )
+        let mut overwritten = row.overwritten.iter();
+        let overwritten = overwritten.find(|(index, _)| *index == log_cell.index);
+        let class = classes!(
+            (cursor == Some((row_number, log_cell.index))).then_some("chosen"),
+            view.named.contains(&log_cell.index).then_some("named"),
+        );
+        let label = |entry: &EntryView| entry_label(entry, view, layout);
+        let overwritten = overwritten.map(|(_, entry)| overwritten_entry(entry, view));
+        cell(log_cell, target, class, label, overwritten)
     };
     let snapshot = row.log.snapshot.map(|block| {
-        let width_px = layout.logs_px * block.columns as f64 / columns as f64 - 3.0;
+        let width_px = layout.logs_px * block.columns as f64 / view.columns as f64 - 3.0;
         let (label, title) = (
             block.label(width_px, SNAPSHOT_FONT_PX),
             t!("log-snapshot-to", index = block.last),
@@ -364,10 +338,45 @@ fn draw_row(
     }
 }
 
-fn cell(cell: &LogCell, row: HoverTarget, layout: TableLayout, chosen: bool) -> Html {
-    let (index, chosen) = (cell.index.to_string(), chosen.then_some("chosen"));
+/// Renders the text of a cell: the term above the command, or else the term alone.
+fn entry_label(entry: &EntryView, view: &LogsView, layout: TableLayout) -> Html {
+    /// Width of a column from which there is room for the word "term", in CSS pixels.
+    const WIDE_COLUMN_PX: f64 = 58.0;
+    if view.shows_commands {
+        html! { <>{ entry.term.0 }<small>{ &entry.command }</small></> }
+    } else if layout.logs_px / view.columns as f64 >= WIDE_COLUMN_PX {
+        html! { { t!("drawing-term", term = entry.term) } }
+    } else {
+        html! { { entry.term.0 } }
+    }
+}
+
+/// Renders an entry that has been overwritten, to hang below its successor.
+fn overwritten_entry(entry: &EntryView, view: &LogsView) -> Html {
+    let text = if view.shows_commands {
+        entry.command.clone()
+    } else {
+        t!("drawing-term", term = entry.term)
+    };
+    html! {
+        <del class={term_class(entry.term)} title={t!("drawing-overwritten")}>
+            <span class="hidden">{ t!("drawing-overwritten") }{ " " }</span>{ text }
+        </del>
+    }
+}
+
+fn cell(
+    cell: &LogCell,
+    row: HoverTarget,
+    chosen: Classes,
+    label: impl Fn(&EntryView) -> Html,
+    overwritten: Option<Html>,
+) -> Html {
+    let index = cell.index.to_string();
     let Some(entry) = &cell.entry else {
-        return html! { <td key={cell.index} class={classes!("gap", chosen)} data-index={index}><span></span></td> };
+        return html! {
+            <td key={cell.index} class={classes!("gap", chosen)} data-index={index}><span></span>{ overwritten }</td>
+        };
     };
     let kind = match entry.kind {
         EntryKind::Command => None,
@@ -388,11 +397,10 @@ fn cell(cell: &LogCell, row: HoverTarget, layout: TableLayout, chosen: bool) -> 
         kind,
         chosen
     );
-    let has_command = layout.shows_commands || entry.kind == EntryKind::Configuration;
     let target = row.with_entries(cell.index, cell.index).to_string();
     html! {
         <td key={cell.index} {class} title={cell.title.clone()} data-index={index} data-of={target}>
-            <span>{ entry.term.0 }if has_command { <small>{ &entry.command }</small> }</span>
+            <span>{ label(entry) }</span>{ overwritten }
         </td>
     }
 }

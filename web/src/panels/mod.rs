@@ -30,8 +30,7 @@ use logs::Logs;
 use members::MembersForm;
 use operations::OperationsPanel;
 use options::SettingsForm;
-use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{Panel, UiChange};
+use raftworks_view::app::state::Panel;
 use raftworks_view::explain::why::{WhyStep, answer};
 use sequence::SequenceDiagram;
 use state::StateMachinePanel;
@@ -46,13 +45,7 @@ use crate::player::Player;
 pub(crate) fn panel(ui: &UiContext) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
     match ui.state.panel {
-        Panel::Logs => {
-            let show_commands = ui
-                .run
-                .reform(|is_shown| UiCommand::Ui(UiChange::ShowCommands(is_shown)));
-            let (shows_commands, is_embed) = (ui.state.shows_commands(), ui.state.is_embed());
-            html! { <Logs {player} {selection} {select} {shows_commands} {show_commands} {is_embed} /> }
-        }
+        Panel::Logs => logs_panel(ui),
         Panel::Events => html! { <EventList {player} {selection} {select} /> },
         Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
         Panel::Requests => html! { <OperationsPanel {player} {selection} {select} /> },
@@ -66,6 +59,14 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         // Only a recording has this panel, and renders it itself.
         Panel::Steps => Html::default(),
     }
+}
+
+/// Renders the Logs panel.
+pub(crate) fn logs_panel(ui: &UiContext) -> Html {
+    let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
+    // A recording has no State panel, where the indexes are otherwise.
+    let has_numbers = ui.state.is_recording;
+    html! { <Logs {player} {selection} {select} {has_numbers} /> }
 }
 
 /// Renders the sequence diagram in place of the cluster view.

@@ -1,6 +1,7 @@
 //! Renders the panel that compares the servers' state machines. Its tables have one row per server,
 //! and show that server's key-value data and client sessions.
 
+use raftworks_view::panels::logs::{LogsView, NUMBER_HEADINGS, logs, number_label};
 use raftworks_view::panels::state::{ServerHeading, StateCell, StateRow, state};
 use raftworks_view::selection::hover::HoverTarget;
 use raftworks_view::selection::{Selection, lane_of};
@@ -17,6 +18,12 @@ pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
     let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
         state(run)
     });
+    let logs = use_view_model(
+        &props.player,
+        UpdateRate::Throttled,
+        props.selection,
+        |selection, run, _| logs(run.world(), *selection, None, 1, &(0..0)),
+    );
     let more = [
         (t!("panel-sessions"), &view.sessions),
         (t!("panel-followers"), &view.followers),
@@ -31,6 +38,7 @@ pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
                 if view.omitted_keys > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.omitted_keys) }</p> }
                 <p class="panel-foot quiet">{ t!("panel-state-hint") }</p>
             }
+            { indexes(props, &view.servers, &logs) }
             { for more.into_iter().filter(|(_, columns)| !columns.is_empty()).map(|(title, columns)| html! {
                 <details key={title} class="folded">
                     <summary>{ title }</summary>
@@ -38,6 +46,31 @@ pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
                 </details>
             }) }
         </section>
+    }
+}
+
+/// Renders each server's `commitIndex`, and the leader's `matchIndex` and `nextIndex` for it.
+fn indexes(props: &SelectablePanelProps, servers: &[ServerHeading], logs: &LogsView) -> Html {
+    html! {
+        <div data-part="indexes">
+            <table class="state-table">
+                <thead>
+                    <tr>
+                        <td></td>
+                        { for NUMBER_HEADINGS.map(|parts| html! { <th scope="col">{ parts.concat() }</th> }) }
+                    </tr>
+                </thead>
+                <tbody>
+                    { for servers.iter().zip(&logs.rows).map(|(server, row)| html! {
+                        <tr key={server.id.0.to_string()}>
+                            { server_header(props, server) }
+                            { for row.numbers.map(|number| html! { <td class="number">{ number_label(number) }</td> }) }
+                        </tr>
+                    }) }
+                </tbody>
+            </table>
+            <p class="log-note" data-part="log-note">{ &logs.note }</p>
+        </div>
     }
 }
 

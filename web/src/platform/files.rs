@@ -42,7 +42,7 @@ fn save(name: &str, blob: &Blob) {
 }
 
 /// Reads a file. Returns `None` if the read fails.
-pub async fn read_file(file: &web_sys::File) -> Option<Vec<u8>> {
+pub async fn read_file(file: &web_sys::Blob) -> Option<Vec<u8>> {
     let bytes = wasm_bindgen_futures::JsFuture::from(file.array_buffer());
     Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())
 }

@@ -36,13 +36,15 @@ pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, load, load_for_session, remove, store,
     store_for_session, try_store,
 };
-pub use url::{fragment, is_reload, open_tab, playground_url, query, set_fragment};
+pub use url::{fragment, is_reload, open_tab, playground_url, query, set_fragment, site_url};
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlDocument, Window};
 pub use workers::{WebWorker, WorkerPool, cpu_cores};
 
 /// URL of the book, relative to the playground.
 pub const BOOK_URL: &str = "book/index.html";
+/// URL of the article "Raft in ten minutes", relative to the playground.
+pub const ARTICLE_URL: &str = "raft-in-ten-minutes/";
 
 /// Returns the window, or `None` in native tests.
 pub fn window() -> Option<Window> {
@@ -82,6 +84,12 @@ pub fn placeholder_elapsed_ms() -> Option<f64> {
         .dyn_into::<web_sys::Animation>()
         .ok()?
         .current_time()
+}
+
+/// Returns whether the user has pressed the placeholder's button. `static/guard.js` records that.
+pub fn was_placeholder_clicked() -> bool {
+    let root = document().and_then(|document| document.document_element());
+    root.is_some_and(|root| root.has_attribute("data-clicked"))
 }
 
 /// Returns the milliseconds since the page started loading, from `performance.now()`.

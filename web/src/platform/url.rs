@@ -59,6 +59,12 @@ pub fn playground_url(fragment: &str) -> String {
     format!("{}{}#{fragment}", url.origin(), url.pathname())
 }
 
+/// Returns the absolute URL of a page of the site, given relative to the playground.
+pub fn site_url(path: &str) -> String {
+    let url = Url::new_with_base(path, &playground_url(""));
+    url.map_or_else(|_| path.to_owned(), |url| url.href())
+}
+
 /// Opens a URL in a new browser tab.
 pub fn open_tab(url: &str) {
     if let Some(window) = window() {

@@ -2,7 +2,7 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind, SkipReason, Time};
-use raftworks_view::describe;
+use raftworks_view::{describe, t};
 
 use super::Player;
 
@@ -38,6 +38,11 @@ impl Player {
         let Some(first) = actions.first().filter(|_| !self.is_read_only()) else {
             return;
         };
+        let is_permitted = |action| self.with(|run, _| run.scenario().challenge.permits(action));
+        if !actions.iter().all(is_permitted) {
+            return self.notify(t!("challenge-not-permitted").to_owned());
+        }
+        self.enter_challenge();
         self.fork_if_in_past(first.to_string());
         self.clear_redo();
         let before = self.with(|run, _| run.moment());
@@ -70,8 +75,8 @@ impl Player {
         })
     }
 
-    /// Applies an action to the current run without forking a branch.
-    pub(super) fn apply_action(&self, action: Action) {
+    /// Applies an action to the current run, without forking a branch or stopping the script.
+    pub(crate) fn apply_action(&self, action: Action) {
         let at = Time(self.0.time_us.get() as u64);
         self.0.run.borrow_mut().act(at, action);
         let now = self.0.run.borrow().world().now().0 as f64;

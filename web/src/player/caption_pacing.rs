@@ -128,6 +128,9 @@ impl Player {
 
     /// Returns the effective speed, in simulated seconds per real second.
     pub(super) fn speed(&self) -> f64 {
+        if let Some(change) = self.pending_change() {
+            return change.speed;
+        }
         match self.0.playback_rate.get() {
             PlaybackRate::Reading => {
                 let step = self.0.pacer.step();

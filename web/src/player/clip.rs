@@ -130,6 +130,7 @@ impl Player {
         }
         drop(run);
         self.0.time_us.set(start_us as f64);
+        self.enter_challenge();
         self.restart_reading_time();
         self.mark_changed();
     }

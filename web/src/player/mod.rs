@@ -15,6 +15,7 @@ mod event_search;
 mod frame_loop;
 mod live;
 mod module_downloads;
+mod next_change;
 mod notable_events;
 mod open_run;
 mod playback;

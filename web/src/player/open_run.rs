@@ -54,6 +54,11 @@ impl Player {
         self.load(SavedRun::new(scenarios::introduction::run(), source));
     }
 
+    /// Returns whether the current run is that of the first screen.
+    pub fn shows_introduction(&self) -> bool {
+        self.tab() == Tab::Learn && self.scenario_key().is_none()
+    }
+
     /// Opens a healthy, idle cluster in the current tab.
     pub fn open_new_cluster(&self, servers: u64) {
         self.open(sandbox::new_cluster(servers), HistoryStep::NewCluster);
@@ -145,6 +150,7 @@ impl Player {
         if let Some(engine) = other_engine {
             self.notify(t!("page-version-mismatch", version = engine));
         }
+        self.enter_challenge();
         self.restart_reading_time();
     }
 
@@ -187,7 +193,10 @@ impl Player {
         }
         let settings = embed.clone();
         self.after_replay(move |player| player.set_clip(&settings));
-        self.set_interactive(embed.embedding.controls == EmbedControls::Full);
+        self.set_interactive(matches!(
+            embed.embedding.controls,
+            EmbedControls::Full | EmbedControls::Button
+        ));
     }
 
     /// Seeks to a time that may be far ahead. If a link is being replayed, waits for it, and
@@ -243,6 +252,8 @@ impl Player {
         self.0.prompts.reset();
         self.0.pacer.reset();
         self.0.time_us.set(now.0 as f64);
+        self.0.next_change.set(None);
+        self.enter_challenge();
         self.mark_changed();
     }
 

@@ -13,7 +13,7 @@ const SCRUB_BUDGET_MS: f64 = 10.0;
 impl Player {
     /// Starts or pauses playback.
     ///
-    /// Playing at the end of a clip restarts it. An aborted run stays paused.
+    /// Playing at the end of a clip restarts it. An aborted run and a challenge stay paused.
     pub fn set_playing(&self, playing: bool) {
         if playing && !self.0.playing.get() && self.is_at_end() {
             self.start_over();
@@ -22,8 +22,9 @@ impl Player {
         let can_play = if self.is_read_only() {
             self.with(|run, _| run.frontier() > 0)
         } else {
-            !stopped
+            !stopped && !self.is_challenge()
         };
+        self.0.next_change.set(None);
         self.0.playing.set(playing && can_play);
         self.0.last_frame_ms.set(None);
         self.mark_changed();
@@ -57,6 +58,9 @@ impl Player {
     /// If the scenario is waiting for the user to perform an action, resuming lets the scenario
     /// perform it instead.
     pub fn toggle(&self) {
+        if self.is_challenge() {
+            return self.run_to_next_change();
+        }
         if !self.0.playing.get()
             && !self.is_at_end()
             && !self.is_within_step()

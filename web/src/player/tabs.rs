@@ -14,6 +14,7 @@ use raftworks_view::app::state::{HEADER_TABS, Tab};
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 
+use super::next_change::NextChange;
 use super::{LiveCluster, Player, Playhead, caption_pacing, clip, prompts, undo};
 
 /// A tab's run, with its playhead, playback settings and undo history.
@@ -29,6 +30,8 @@ pub(super) struct TabRun {
     /// Whether a dialog has interrupted playback, which continues when it closes.
     pub(super) is_interrupted: Cell<bool>,
     pub(super) playback_rate: Cell<PlaybackRate>,
+    /// The change at which playback is going to pause, if any.
+    pub(super) next_change: Cell<Option<NextChange>>,
     pub(super) pacer: caption_pacing::CaptionPacer,
     pub(super) prompts: prompts::PromptState,
     pub(super) clipping: RefCell<clip::ClipState>,
@@ -50,6 +53,7 @@ impl TabRun {
             playing: Cell::new(false),
             is_interrupted: Cell::new(false),
             playback_rate: Cell::new(PlaybackRate::Reading),
+            next_change: Cell::default(),
             pacer: caption_pacing::CaptionPacer::default(),
             prompts: prompts::PromptState::default(),
             clipping: RefCell::default(),

@@ -17,12 +17,17 @@ use yew::prelude::*;
 use crate::components::UiContext;
 
 /// A part of the player that looks different for a recording.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Part {
     /// The name and the caption.
     Caption,
-    /// The tabs and the open panel.
-    Panels,
+    /// The tabs and the open panel. The contents that are not specific to recordings are downloaded
+    /// separately, and are empty until then.
+    Panels {
+        /// The open panel, unless it is Properties, Steps or Logs.
+        other_panel: Html,
+        /// The details of the selection.
+        inspector: Html,
+    },
     /// The labels on the cluster view.
     Overlay,
 }
@@ -32,7 +37,10 @@ pub(crate) fn render(ui: &UiContext, part: Part) -> Html {
     let ui = ui.clone();
     match part {
         Part::Caption => html! { <caption::Caption ..ui /> },
-        Part::Panels => html! { <panels::Panels ..ui /> },
+        Part::Panels {
+            other_panel,
+            inspector,
+        } => html! { <panels::Panels {ui} {other_panel} {inspector} /> },
         Part::Overlay => html! { <caption::Overlay ..ui /> },
     }
 }

@@ -14,16 +14,24 @@ use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
-use crate::panels::{self, Inspector, step_list};
+use crate::panels::{logs_panel, step_list};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
 /// Number of checked properties that are named before the list is expanded.
 const NAMED_PROPERTIES: usize = 4;
 
+#[derive(Properties, PartialEq)]
+pub(super) struct PanelsProps {
+    pub(super) ui: UiContext,
+    pub(super) other_panel: Html,
+    pub(super) inspector: Html,
+}
+
 /// The tabs, the open panel, and the fields of the selection.
 #[component]
-pub(super) fn Panels(ui: &UiContext) -> Html {
+pub(super) fn Panels(props: &PanelsProps) -> Html {
+    let ui = &props.ui;
     let player = &ui.player;
     // The list of steps marks the one at the playhead.
     use_view_model(
@@ -55,7 +63,8 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
     let body = match (chosen, recorded.counterexample()) {
         (Panel::Properties, _) => properties(player, &recorded.properties()),
         (Panel::Steps, Some(counterexample)) => step_list(player, counterexample),
-        _ => panels::panel(ui),
+        (Panel::Logs, _) => logs_panel(ui),
+        _ => props.other_panel.clone(),
     };
     let label = labels::panel(chosen, Selection::Nothing);
     html! {
@@ -72,7 +81,7 @@ pub(super) fn Panels(ui: &UiContext) -> Html {
                     { body }
                 </div>
             </div>
-            { selection_card(ui) }
+            { selection_card(ui, props.inspector.clone()) }
             { read_only_note(ui) }
         </section>
     }
@@ -129,7 +138,7 @@ fn tab_list(ui: &UiContext, tabs: &[Panel], chosen: Panel) -> Html {
 }
 
 /// Renders the fields of the selected server, message or client.
-fn selection_card(ui: &UiContext) -> Html {
+fn selection_card(ui: &UiContext, inspector: Html) -> Html {
     if matches!(
         ui.state.selection,
         Selection::Link(..) | Selection::Cluster | Selection::Nothing
@@ -146,7 +155,7 @@ fn selection_card(ui: &UiContext) -> Html {
             >
                 { icon(Icon::Cross) }
             </button>
-            <Inspector ..ui.clone() />
+            { inspector }
         </div>
     }
 }

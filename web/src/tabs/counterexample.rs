@@ -19,6 +19,17 @@ use crate::panels::step_list;
 use crate::player::{Player, UpdateRate};
 use crate::tabs::lazy::LazyModule;
 
+/// The function that builds the counterexample of a failed run. It is downloaded on first use.
+#[derive(Clone, Copy)]
+pub(crate) struct Analyzer(pub(super) fn(&Player, &Run) -> Option<Counterexample>);
+
+/// There is only one such function, so all values are equal.
+impl PartialEq for Analyzer {
+    fn eq(&self, _: &Analyzer) -> bool {
+        true
+    }
+}
+
 /// View state for a violation.
 #[derive(Clone, Default)]
 pub(crate) struct FailureDisplay {
@@ -89,17 +100,17 @@ impl CounterexampleCache {
 /// Returns the view state for the current run's violation, and pauses playback when a new one
 /// occurs.
 #[hook]
-pub(crate) fn use_failure(ui: &UiContext, lazy: Option<LazyModule>) -> FailureDisplay {
+pub(crate) fn use_failure(ui: &UiContext, analyzer: Option<Analyzer>) -> FailureDisplay {
     let player = &ui.player;
     let cache = use_mut_ref(CounterexampleCache::default);
-    let key: (Player, Option<LazyModule>, Rc<RefCell<CounterexampleCache>>) =
-        (player.clone(), lazy, cache);
+    let key: (Player, Option<Analyzer>, Rc<RefCell<CounterexampleCache>>) =
+        (player.clone(), analyzer, cache);
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
         key,
-        |(player, lazy, cache), run, playhead| {
-            let analyze = lazy.as_ref()?.counterexample;
+        |(player, analyzer, cache), run, playhead| {
+            let Analyzer(analyze) = (*analyzer)?;
             cache.borrow_mut().update(player, run, analyze);
             let counterexample = cache.borrow().counterexample.clone()?;
             (run.frontier() > counterexample.failed_at()).then_some((

@@ -1,28 +1,27 @@
 //! The Explore tab, a sandbox in which the user can do anything to the cluster.
 //!
-//! Below the caption are a summary of the selection and then the panel. Each has a fixed place, so
+//! Below the caption are one line that reports on the last action, and then the panel. Each has a fixed place, so
 //! that nothing moves while the run plays.
 
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{Panel, TABBED_PANELS, UiChange};
-use raftworks_view::explain::action_report::ActionReporter;
+use raftworks_view::app::state::{EVENT_PANELS, Panel, TABBED_PANELS, UiChange};
+use raftworks_view::explain::action_report::{ActionReporter, action_report, report_line};
 use raftworks_view::explain::why;
-use raftworks_view::panels::inspector::InfoCard;
+use raftworks_view::panels::inspector::{InfoCard, selection_summary};
 use raftworks_view::selection::Selection;
 use raftworks_view::{app, i18n, t};
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
+use crate::panels;
 use crate::player::{LivePart, UpdateRate};
-use crate::tabs::lazy::use_lazy;
 
 /// The panel area of the Explore tab, below the caption.
 #[component]
-pub fn Explore(ui: &UiContext) -> Html {
-    let lazy = use_lazy(ui, true);
+pub(super) fn Explore(ui: &UiContext) -> Html {
     let state = &ui.state;
-    let is_tab = TABBED_PANELS.contains(&state.panel);
+    let is_tab = state.panel.tab().is_some();
     let panel_body = use_node_ref();
     {
         let panel_body = panel_body.clone();
@@ -32,12 +31,10 @@ pub fn Explore(ui: &UiContext) -> Html {
             }
         });
     }
-    let body = match lazy {
-        _ if state.panel == Panel::Properties && ui.player.live().is_some() => {
-            ui.live_part(LivePart::Properties).unwrap_or_default()
-        }
-        Some(lazy) => (lazy.panel)(ui),
-        None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
+    let body = if state.panel == Panel::Properties && ui.player.live().is_some() {
+        ui.live_part(LivePart::Properties).unwrap_or_default()
+    } else {
+        panels::panel(ui)
     };
     html! {
         <section class="sidebar" data-panel={state.panel.key()}>
@@ -51,7 +48,7 @@ pub fn Explore(ui: &UiContext) -> Html {
                 { icon(Icon::Cross) }
             </button>
             if is_tab || state.explained_event.is_some() {
-                <SelectionSummary ..ui.clone() />
+                <ReportLine ..ui.clone() />
             }
             if is_tab {
                 { panel_tabs(ui) }
@@ -75,6 +72,9 @@ pub fn Explore(ui: &UiContext) -> Html {
                 role="group"
                 aria-label={app::labels::panel(state.panel, state.selection)}
             >
+                if state.panel == Panel::Values {
+                    <SelectionSummary ..ui.clone() />
+                }
                 { body }
             </div>
         </section>
@@ -83,93 +83,101 @@ pub fn Explore(ui: &UiContext) -> Html {
 
 fn panel_tabs(ui: &UiContext) -> Html {
     let chosen = ui.state.panel;
-    let is_offered = |panel: &Panel| {
-        let show = UiCommand::Ui(UiChange::ShowPanel(*panel));
-        ui.player.with(|run, _| show.is_supported(run.world()))
-    };
+    let is_offered = |panel: &Panel| ui.offers(&UiCommand::Ui(UiChange::ShowPanel(*panel)));
+    let label = |panel| app::labels::panel(panel, Selection::Nothing);
     html! {
-        <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
-            { for TABBED_PANELS.into_iter().filter(is_offered).map(|panel| html! {
-                <button
-                    type="button"
-                    role="tab"
-                    key={panel.key()}
-                    data-tab={panel.key()}
-                    aria-selected={(panel == chosen).to_string()}
-                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
-                >
-                    { app::labels::panel(panel, Selection::Nothing) }
-                </button>
-            }) }
+        <div class="panel-tabs">
+            <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
+                { for TABBED_PANELS.into_iter().filter(is_offered).map(|panel| html! {
+                    <button
+                        type="button"
+                        role="tab"
+                        key={panel.key()}
+                        data-tab={panel.key()}
+                        aria-selected={(Some(panel) == chosen.tab()).to_string()}
+                        onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
+                    >
+                        { label(panel) }
+                    </button>
+                }) }
+            </div>
+            if chosen.tab() == Some(Panel::Events) {
+                <div class="two" role="group" aria-label={t!("player-events")}>
+                    { for EVENT_PANELS.into_iter().filter(is_offered).map(|panel| html! {
+                        <button
+                            type="button"
+                            key={panel.key()}
+                            data-events={panel.key()}
+                            aria-pressed={(panel == chosen).to_string()}
+                            onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
+                        >
+                            { if panel == Panel::Events { t!("player-past-events").to_owned() } else { label(panel) } }
+                        </button>
+                    }) }
+                </div>
+            }
         </div>
     }
 }
 
-/// Shows the outcome of the last action, a summary of the selection, and "Why?" for the selected
-/// event.
+/// Shows "Why?" for the selected event, or else the outcome of the last action.
 #[component]
-fn SelectionSummary(ui: &UiContext) -> Html {
-    let lazy = use_lazy(ui, true);
-    let selection = ui.state.selection;
+fn ReportLine(ui: &UiContext) -> Html {
     let reporter = use_memo((), |()| ActionReporter::default());
     let view = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        (selection, lazy, reporter),
-        |(selection, lazy, reporter), run, playhead| {
-            let lazy = (*lazy)?;
+        reporter,
+        |reporter, run, playhead| {
             // Stepping to an event or clicking it selects it. Pausing stops between two events.
             let is_on_event = !playhead.playing && playhead.time_us == run.world().now().0;
-            let event = if is_on_event {
-                why::selected_event(run)
-            } else {
-                None
-            };
-            let card = (lazy.summarize_selection)(run, playhead, *selection);
-            // A message's fields need all the room.
-            let has_room = !matches!(selection, Selection::Message(_));
-            let report = has_room.then(|| (lazy.report)(reporter, run)).flatten();
-            Some((card, event, report))
+            let event = why::selected_event(run).filter(|_| is_on_event);
+            (event, report_line(reporter, run))
         },
     );
-    let content = view.as_ref().as_ref().map(|(card, event, report)| {
-        html! {
-            <>
-                if let Some(card) = card {
-                    <section class="about" data-part="about">
-                        <h2 class={card.term_class.clone()}><i class="dot"></i>{ &card.title }</h2>
-                        { fields(card) }
-                    </section>
-                }
-                if let Some(report) = report {
-                    <section class="about" data-part="report">
-                        <h2>{ t!("report-title", action = report.title.as_str()) }</h2>
-                        { fields(report) }
-                    </section>
-                }
-                if card.is_none() && report.is_none() {
-                    if let Some(hint) = ui.live_part(LivePart::Hint) {
-                        { hint }
-                    } else {
-                        <p class="quiet">{ t!("player-select-hint") }</p>
-                    }
-                }
-                // An answer stays until it is closed, because its links move the playhead.
-                if let Some(event) = ui.state.explained_event.or(*event) {
-                    { question(ui, event) }
-                }
-            </>
-        }
-    });
+    let (event, report) = &*view;
     html! {
-        <div
-            class="selection"
-            data-part="selection"
-            tabindex="0"
-            role="group"
-            aria-label={t!("player-selection")}
-        >
-            { content }
+        <div class="report" data-part="report-line">
+            // An answer stays until it is closed, because its links move the playhead.
+            if let Some(event) = ui.state.explained_event.or(*event) {
+                { question(ui, event) }
+            } else if let Some(report) = report {
+                <p class="quiet">{ report }</p>
+            } else {
+                { ui.live_part(LivePart::Hint) }
+            }
+        </div>
+    }
+}
+
+/// Shows the state of the selection, and what was measured since the last action.
+#[component]
+fn SelectionSummary(ui: &UiContext) -> Html {
+    let reporter = use_memo((), |()| ActionReporter::default());
+    let view = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        (ui.state.selection, reporter),
+        |(selection, reporter), run, playhead| {
+            let card = selection_summary(run.world(), playhead.time_us, *selection);
+            (card, action_report(reporter, run))
+        },
+    );
+    let (card, report) = &*view;
+    html! {
+        <div class="selection" data-part="selection" role="group" aria-label={t!("player-selection")}>
+            if let Some(card) = card {
+                <section class="about" data-part="about">
+                    <h2 class={card.term_class.clone()}><i class="dot"></i>{ &card.title }</h2>
+                    { fields(card) }
+                </section>
+            }
+            if let Some(report) = report {
+                <section class="about" data-part="report">
+                    <h2>{ t!("report-title", action = report.title.as_str()) }</h2>
+                    { fields(report) }
+                </section>
+            }
         </div>
     }
 }
@@ -213,9 +221,20 @@ struct AnswerProps {
 #[component]
 fn Answer(props: &AnswerProps) -> Html {
     let player = &props.ui.player;
-    let lazy = use_lazy(&props.ui, true);
-    let steps = use_memo((props.event, lazy), |(event, lazy)| {
-        lazy.map_or_else(Vec::new, |lazy| (lazy.answer)(player, *event))
+    let steps = use_memo(props.event, |event| panels::answer_now(player, *event));
+    // The answer describes events that no longer exist once the history has been rewritten.
+    let asked_in = use_memo(props.event, |_| player.generation());
+    let generation = use_view_model(
+        player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, _, _| player.generation(),
+    );
+    let run = props.ui.run.clone();
+    use_effect_with(*generation > *asked_in, move |is_outdated| {
+        if *is_outdated {
+            run.emit(UiCommand::Ui(UiChange::AskWhy(None)));
+        }
     });
     html! {
         <ol class="answer" data-part="answer" aria-live="polite">

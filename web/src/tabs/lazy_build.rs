@@ -53,7 +53,7 @@ fn when_loaded(player: &Player, act: impl FnOnce(BuildModule) + 'static) {
 }
 
 /// Renders the tab once it is loaded.
-pub(super) fn render(ui: &UiContext) -> Html {
+pub(crate) fn render(ui: &UiContext) -> Html {
     html! { <LazyBuild ui={ui.clone()} part={Part::Tab} /> }
 }
 
@@ -63,7 +63,7 @@ pub(super) fn share_dialog(ui: &UiContext) -> Html {
 }
 
 /// Executes a command of the tab once it is loaded.
-pub(super) fn execute(player: &Player, command: BuildCommand) {
+pub(crate) fn execute(player: &Player, command: BuildCommand) {
     let handle = player.clone();
     when_loaded(player, move |module| (module.execute)(&handle, command));
 }

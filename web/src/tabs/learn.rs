@@ -6,15 +6,16 @@
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, Rule};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{Dialog, Tab, UiChange};
-use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
+use raftworks_view::app::state::Tab;
+use raftworks_view::scenarios::{self, ScenarioFile, challenges, chapter, chapter_file};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
+use super::introduction::Introduction;
 use crate::components::bets_and_invitations::{BetOutcome, Prompt};
-use crate::components::caption::{CaptionPane, emphasized, notices};
+use crate::components::caption::CaptionPane;
 use crate::components::step_controls::focus_next_button;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
@@ -148,13 +149,12 @@ fn course_state(player: &Player, run: &Run) -> CourseState {
 #[component]
 pub fn Learn(props: &LearnProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let view = use_view_model(
+    let state = use_view_model(
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| (course_state(player, run), player.notice()),
+        |player, run, _| course_state(player, run),
     );
-    let (state, notice) = &*view;
     // Once the chapter is finished, a returning user resumes with the next one.
     use_effect_with(*state, |state| {
         let finished = state.chapter.filter(|_| state.is_finished);
@@ -178,7 +178,7 @@ pub fn Learn(props: &LearnProps) -> Html {
         }
     });
     let Some(number) = state.chapter else {
-        return introduction(ui, notice.as_deref());
+        return html! { <Introduction ..ui.clone() /> };
     };
     let outcome = html! { <BetOutcome player={player.clone()} /> };
     html! {
@@ -191,53 +191,6 @@ pub fn Learn(props: &LearnProps) -> Html {
                 { chapter_end(ui, number) }
             }
         </CaptionPane>
-    }
-}
-
-/// Renders the text of the first screen. `crates/view/tests/first_picture.rs` generates the same markup
-/// for the loading placeholder.
-fn introduction(ui: &UiContext, notice: Option<&str>) -> Html {
-    let saved = saved_chapter();
-    let label = match chapter(saved.key) {
-        Some(number @ 2..) => t!("player-continue-course", chapter = number),
-        _ => t!("player-start-course").to_owned(),
-    };
-    html! {
-        <section class="narration introduction" data-part="introduction">
-            <div class="sentence" data-part="sentence">
-                <h1 class="headline">{ t!("player-introduction-headline") }</h1>
-                <p class="more">{ emphasized(t!("player-introduction")) }</p>
-            </div>
-            <div class="button-row">
-                <button
-                    type="button"
-                    class="pill"
-                    data-command="start-course"
-                    onclick={ui.run_on_click(UiCommand::OpenScenario(saved.key))}
-                >
-                    { label }
-                </button>
-            </div>
-            <div class="button-row links">
-                <button
-                    type="button"
-                    class="plain"
-                    data-command="contents"
-                    onclick={ui.change_on_click(UiChange::OpenDialog(Dialog::Contents))}
-                >
-                    { t!("player-all-chapters") }
-                </button>
-                <button
-                    type="button"
-                    class="plain"
-                    data-command="explore"
-                    onclick={ui.change_on_click(UiChange::SwitchTab(Tab::Explore))}
-                >
-                    { t!("player-explore-on-your-own") }
-                </button>
-            </div>
-            { notices(&ui.player, notice, None) }
-        </section>
     }
 }
 
@@ -269,6 +222,16 @@ fn chapter_end(ui: &UiContext, number: usize) -> Html {
                 >
                     { t!("player-open-in-explore") }
                 </button>
+                if let Some(challenge) = challenges::of_chapter(number) {
+                    <button
+                        type="button"
+                        class="plain"
+                        data-command="challenge"
+                        onclick={ui.run_on_click(UiCommand::OpenScenario(challenge.key))}
+                    >
+                        { t!("player-try-challenge", title = challenge.title()) }
+                    </button>
+                }
             </div>
             <p class="prompt">{ t!("player-next-chapter", title = next) }</p>
         </div>

@@ -1,14 +1,19 @@
 //! Contents of the top-level tabs: Learn, Explore, "Break it" and the labs.
 
 pub mod break_it;
+mod challenge;
 pub(crate) mod counterexample;
-pub mod explore;
+mod explore;
+pub(crate) mod introduction;
 pub(crate) mod lazy;
 pub(crate) mod lazy_build;
+pub(crate) mod lazy_recording;
 pub mod learn;
 
+use raftworks_sim::Rule;
 use raftworks_view::app::state::Tab;
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
+use yew::Callback;
 
 use crate::platform;
 use crate::player::Player;
@@ -27,4 +32,16 @@ pub fn enter(player: &Player, tab: Tab) {
         player.set_speed(DEFAULT_SPEED);
         player.set_playing(!platform::prefers_reduced_motion());
     }
+}
+
+/// Plays the counterexample of `rule` in "Break it", once that tab has been downloaded.
+pub(crate) fn disable_rule(player: &Player, rule: Rule) {
+    let handle = player.clone();
+    let disable = move |lazy: lazy::LazyModule| {
+        // The user may have switched tabs during the download.
+        if handle.tab() == Tab::BreakIt {
+            (lazy.disable_rule)(&handle, rule);
+        }
+    };
+    lazy::when_loaded(player, disable, Callback::noop());
 }

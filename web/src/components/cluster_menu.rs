@@ -1,0 +1,51 @@
+//! Explore's one menu, behind the title of its cluster: other clusters, the challenges and the
+//! settings.
+
+use raftworks_view::app::commands::{UiCommand, select_global_commands};
+use raftworks_view::app::sandbox::CLUSTER_SIZES;
+use raftworks_view::scenarios::challenges;
+use raftworks_view::{command_name, t};
+use yew::prelude::*;
+
+use super::UiContext;
+use super::icons::{Icon, icon};
+use super::menu::{group, item, menu_with, on_choice};
+
+/// Renders the menu, with `title` on its button.
+pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
+    let choose = |command: UiCommand| on_choice(ui.run.reform(move |()| command.clone()));
+    let size = |count: u64| {
+        let onclick = choose(UiCommand::NewCluster(count));
+        html! {
+            <button type="button" data-servers={count.to_string()} aria-label={t!("player-servers", count)} {onclick}>
+                { count }
+            </button>
+        }
+    };
+    let challenge_buttons = challenges::LIST.iter().map(|file| {
+        let onclick = choose(UiCommand::OpenScenario(file.key));
+        html! { <button type="button" data-scenario={file.key} {onclick}>{ file.title() }</button> }
+    });
+    let mut commands = select_global_commands(&[
+        command_name!("command-links"),
+        command_name!("command-members"),
+        command_name!("command-options"),
+        command_name!("command-properties"),
+        command_name!("command-again"),
+        command_name!("command-other-timing"),
+        command_name!("command-edit"),
+        command_name!("command-contents"),
+    ]);
+    commands.retain(|entry| ui.offers(&entry.command));
+    let content = html! {
+        <>
+            if ui.player.live().is_none() {
+                { group("sizes", t!("player-new-cluster"), CLUSTER_SIZES.into_iter().map(size).collect()) }
+                { group("challenges", t!("challenge-list"), challenge_buttons.collect()) }
+            }
+            <div class="menu-group">{ for commands.iter().map(|entry| item(ui, entry)) }</div>
+        </>
+    };
+    let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
+    menu_with("title", title, summary, content)
+}

@@ -1,0 +1,189 @@
+//! A challenge, in place of Explore's caption and panels: its goals, the logs, the score and the
+//! button that lets time pass.
+
+use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
+use raftworks_view::scenarios::challenges::{self, ChallengeView};
+use raftworks_view::scenarios::chapter_file;
+use raftworks_view::t;
+use yew::prelude::*;
+
+use crate::components::caption::{notices, with_cells};
+use crate::components::cluster_menu::cluster_menu;
+use crate::components::icons::{Icon, icon};
+use crate::components::playback_controls::UndoButtons;
+use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+use crate::{panels, platform};
+
+/// Renders the challenge that the player shows.
+pub(super) fn render(ui: &UiContext) -> Html {
+    // The key resets the hint and the copied link for the next challenge.
+    let key = ui.player.scenario_key().unwrap_or_default();
+    html! { <Challenge {key} ..ui.clone() /> }
+}
+
+#[component]
+fn Challenge(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let state = use_view_model(
+        player,
+        UpdateRate::Throttled,
+        player.clone(),
+        |player, run, _| (challenges::view(run), player.notice()),
+    );
+    let (shows_hint, is_copied) = (use_state_eq(|| false), use_state_eq(|| false));
+    let (Some(view), notice) = &*state else {
+        return Html::default();
+    };
+    let key = player.scenario_key().filter(|_| !ui.state.is_embed());
+    let chapter = key
+        .and_then(challenges::chapter_of)
+        .filter(|_| view.is_solved);
+    let start_over = ui.run_on_click(UiCommand::Restart { new_seed: false });
+    html! {
+        <>
+            <section class="narration" data-part="challenge" aria-label={t!("challenge-own")}>
+                if !ui.state.is_embed() {
+                    { title_bar(ui, key) }
+                }
+                <div class="narration-text" tabindex="0">
+                    <div class="sentence" data-part="sentence" aria-live="polite">
+                        <h1 class="headline">{ &view.headline }</h1>
+                        <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
+                        if *shows_hint && !view.is_solved {
+                            <p class="more" data-part="hint">{ &view.hint }</p>
+                        }
+                        <p class="more quiet" data-part="status">
+                            { with_cells(&view.status, &[]) }{ " " }{ chapter.map(|number| chapter_link(ui, number)) }
+                        </p>
+                    </div>
+                    { notices(player, notice.as_deref(), None) }
+                </div>
+            </section>
+            if !ui.state.is_embed() {
+                <section class="sidebar challenge-logs">{ panels::panel(ui) }</section>
+            }
+            <div class="challenge-bar">
+                if view.is_solved {
+                    { after_solving(ui, key, &is_copied) }
+                } else {
+                    { while_playing(ui, view, &shows_hint) }
+                }
+            </div>
+            <div class="transport">
+                <button type="button" class="undo" data-command="start-over" onclick={start_over}>
+                    { icon(Icon::Replay) }<span>{ t!("player-start-over") }</span>
+                </button>
+                <UndoButtons ..ui.clone() />
+            </div>
+        </>
+    }
+}
+
+fn title_bar(ui: &UiContext, key: Option<&str>) -> Html {
+    let position = key.and_then(challenges::position);
+    let title = position.map_or(t!("challenge-own"), |_| t!("challenge-list"));
+    html! {
+        <div class="breadcrumb" data-part="where">
+            { cluster_menu(ui, title) }
+            if let Some(position) = position {
+                <span>{ t!("challenge-position", number = position + 1, total = challenges::LIST.len()) }</span>
+            }
+        </div>
+    }
+}
+
+fn goal((position, (text, is_met)): (usize, &(String, bool))) -> Html {
+    html! {
+        <li class={classes!(is_met.then_some("is-met"))}>
+            <span class="number">
+                if *is_met {
+                    { icon(Icon::Check) }<span class="hidden">{ t!("challenge-goal-met") }</span>
+                } else {
+                    { position + 1 }
+                }
+            </span>
+            <span>{ with_cells(text, &[]) }</span>
+        </li>
+    }
+}
+
+fn chapter_link(ui: &UiContext, chapter: usize) -> Html {
+    let onclick =
+        chapter_file(chapter).map(|file| ui.run_on_click(UiCommand::OpenScenario(file.key)));
+    html! {
+        <button type="button" class="plain" data-command="chapter" {onclick}>
+            { t!("challenge-chapter", chapter) }
+        </button>
+    }
+}
+
+fn while_playing(ui: &UiContext, view: &ChallengeView, shows_hint: &UseStateHandle<bool>) -> Html {
+    let toggle_hint = {
+        let shows_hint = shows_hint.clone();
+        Callback::from(move |_: MouseEvent| shows_hint.set(!*shows_hint))
+    };
+    html! {
+        <>
+            <p data-part="moves"><b>{ &view.moves }</b>{ " " }<span class="quiet">{ &view.par }</span></p>
+            if !view.hint.is_empty() {
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="hint"
+                    aria-expanded={shows_hint.to_string()}
+                    onclick={toggle_hint}
+                >
+                    { t!("challenge-hint") }
+                </button>
+            }
+            <button
+                type="button"
+                class="pill"
+                data-command="next-change"
+                onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::NextChange))}
+            >
+                { t!("command-next-change") }
+            </button>
+        </>
+    }
+}
+
+/// Renders the ways to go on from a built-in challenge: to the next one, or by sharing its start.
+fn after_solving(ui: &UiContext, key: Option<&str>, is_copied: &UseStateHandle<bool>) -> Html {
+    let next = key
+        .and_then(challenges::position)
+        .and_then(|position| challenges::LIST.get(position + 1));
+    let copy = key.and_then(challenges::page_path).map(|path| {
+        let (player, is_copied) = (ui.player.clone(), is_copied.setter());
+        Callback::from(move |_: MouseEvent| {
+            let (player, is_copied, link) =
+                (player.clone(), is_copied.clone(), platform::site_url(&path));
+            platform::copy_to_clipboard(&link.clone(), move |has_worked| {
+                is_copied.set(has_worked);
+                if !has_worked {
+                    player.notify(t!("challenge-link-not-copied", link));
+                }
+            });
+        })
+    });
+    html! {
+        <>
+            if let Some(next) = next {
+                <button
+                    type="button"
+                    class="plain"
+                    data-command="next-challenge"
+                    onclick={ui.run_on_click(UiCommand::OpenScenario(next.key))}
+                >
+                    { t!("challenge-next") }
+                </button>
+            }
+            if let Some(onclick) = copy {
+                <button type="button" class="pill" data-command="copy-challenge" aria-live="polite" {onclick}>
+                    { if **is_copied { t!("challenge-link-copied") } else { t!("challenge-copy-link") } }
+                </button>
+            }
+        </>
+    }
+}

@@ -1,0 +1,141 @@
+//! The first screen: three servers, their logs, and a button that crashes the leader.
+
+use std::rc::Rc;
+
+use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
+use raftworks_view::scenarios::chapter;
+use raftworks_view::scenarios::introduction::{self, READY, Stage};
+use raftworks_view::t;
+use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, rate_label};
+use yew::prelude::*;
+
+use super::learn::{open_introduction, saved_chapter};
+use crate::components::caption::{emphasized, notices};
+use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
+use crate::components::icons::{Icon, icon};
+use crate::components::{UiContext, use_view_model};
+use crate::platform;
+use crate::player::{Player, UpdateRate};
+
+/// Crashes the leader and plays the recovery. With reduced motion, skips to its end.
+pub(crate) fn crash_leader(player: &Player) {
+    if player.with(|run, _| !run.actions().is_empty()) {
+        open_introduction(player);
+    }
+    // A write in flight would be retried, and could then be in the logs twice.
+    if player.playhead().time_us < READY.0 {
+        player.seek_time(READY.0);
+    }
+    perform(player, introduction::first_crash());
+}
+
+fn perform(player: &Player, actions: Vec<raftworks_sim::Action>) {
+    /// Simulated time after which nothing more changes, in microseconds.
+    const OUTCOME_US: u64 = 500_000;
+    for action in actions {
+        player.apply_action(action);
+    }
+    if platform::prefers_reduced_motion() {
+        player.seek_time(player.playhead().time_us + OUTCOME_US);
+    } else {
+        player.play();
+    }
+}
+
+/// The text, the buttons and the cluster. `crates/view/tests/first_picture.rs` generates the same
+/// markup for the placeholder that is shown while the playground loads.
+#[component]
+pub(crate) fn Introduction(ui: &UiContext) -> Html {
+    let player = &ui.player;
+    let state = use_view_model(
+        player,
+        UpdateRate::EveryFrame,
+        player.clone(),
+        |player, run, playhead| (introduction::view(run), playhead.playing, player.notice()),
+    );
+    let (view, is_playing, notice) = &*state;
+    use_effect_with((player.clone(), view.stage), |(player, stage)| {
+        if *stage == Stage::Finished {
+            player.pause();
+        }
+    });
+    let options = Rc::new(DisplayOptions {
+        writes_before_crash: view.writes_before_crash,
+        has_corner_buttons: true,
+        is_static: true,
+        ..DisplayOptions::default()
+    });
+    let (label, glyph) = if *is_playing {
+        (t!("player-pause"), Icon::Pause)
+    } else {
+        (t!("player-play"), Icon::Play)
+    };
+    let speed = rate_label(PlaybackRate::Fixed(DEFAULT_SPEED));
+    html! {
+        <>
+            <section class="narration introduction" data-part="introduction">
+                <div class="sentence" data-part="sentence" aria-live="polite">
+                    <h1 class="headline">{ for view.headline.iter().map(|line| html! {
+                        <span>{ *line }{ " " }</span>
+                    }) }</h1>
+                    <p class="more">{ emphasized(&view.details) }</p>
+                </div>
+                { notices(player, notice.as_deref(), None) }
+            </section>
+            { buttons(ui, view.stage) }
+            <ClusterSvg player={player.clone()} {options} select={Callback::noop()}>
+                <button
+                    type="button"
+                    class="on bl chip"
+                    data-command="play"
+                    onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}
+                >
+                    { icon(glyph) }<span class="hidden">{ label }{ ", " }</span>
+                    { t!("introduction-speed", speed) }
+                </button>
+            </ClusterSvg>
+        </>
+    }
+}
+
+fn buttons(ui: &UiContext, stage: Stage) -> Html {
+    let on_click = |act: fn(&Player)| {
+        let player = ui.player.clone();
+        Callback::from(move |_: MouseEvent| act(&player))
+    };
+    let link = |name: &'static str, label: &str, onclick: Callback<MouseEvent>| {
+        html! { <button type="button" class="plain" data-command={name} {onclick}>{ label }</button> }
+    };
+    let saved = saved_chapter();
+    let course = match chapter(saved.key) {
+        Some(number @ 2..) => t!("player-continue-course", chapter = number),
+        _ => t!("player-start-course").to_owned(),
+    };
+    let second_crash = |player: &Player| perform(player, introduction::second_crash());
+    html! {
+        <div class="first-steps">
+            if stage < Stage::Finished {
+                // `aria-disabled` keeps the focus on the button while the cluster recovers.
+                <button
+                    type="button"
+                    class="pill"
+                    data-command="crash-leader"
+                    aria-disabled={(stage > Stage::Healthy).then_some("true")}
+                    onclick={(stage == Stage::Healthy).then(|| on_click(crash_leader))}
+                >
+                    { t!("introduction-crash") }
+                </button>
+            } else {
+                <a class="pill" href={platform::ARTICLE_URL}>{ t!("introduction-read-article") }</a>
+            }
+            <div class="button-row">
+                { match stage {
+                    Stage::Finished => link("crash-again", t!("introduction-crash-again"), on_click(second_crash)),
+                    Stage::NoMajority => link("start-over", t!("player-start-over"), on_click(open_introduction)),
+                    _ => html! { <a class="plain" href={platform::ARTICLE_URL}>{ t!("introduction-article") }</a> },
+                } }
+                { link("start-course", &course, ui.run_on_click(UiCommand::OpenScenario(saved.key))) }
+            </div>
+        </div>
+    }
+}
