@@ -17,3 +17,4 @@ pub(crate) mod serve;
 pub(crate) mod service_worker;
 pub(crate) mod site;
 pub(crate) mod size;
+mod static_pages;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::{bundles, code_splitting, service_worker};
+use crate::build::{bundles, code_splitting, service_worker, static_pages};
 use crate::install::{browsers, tools};
 use crate::process::{cargo, files_in, run};
 
@@ -35,6 +35,7 @@ pub(crate) fn build() -> TaskResult {
     }
     minify(&tools)?;
     write_module_hash()?;
+    static_pages::write(Path::new(DIST))?;
     service_worker::write(Path::new(DIST))?;
     println!("The playground is in {DIST}/; copy it to any folder of any static host.");
     Ok(())

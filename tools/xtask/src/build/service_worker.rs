@@ -11,8 +11,10 @@ use sha2::{Digest, Sha256};
 use crate::TaskResult;
 use crate::build::bundles;
 
-/// Files that are not cached: the service worker itself and those that only embeds use.
-const NOT_CACHED: [&str; 6] = [
+/// Files that are not cached: the service worker itself, and those that only embeds and link
+/// previews use.
+const NOT_CACHED: [&str; 7] = [
+    "preview.png",
     "offline.js",
     "embed.html",
     "embed.css",

@@ -8,7 +8,7 @@ use clap::Args;
 
 use crate::TaskResult;
 use crate::build::playground::DIST;
-use crate::build::{npm_package, playground};
+use crate::build::{npm_package, playground, static_pages};
 use crate::install::tools;
 use crate::process::{cargo, copy_folder, files_in, run as run_command};
 
@@ -71,6 +71,9 @@ pub(crate) fn build(
     } else {
         playground::build()?;
     }
+    if let Some(url) = base_url {
+        static_pages::set_base_url(Path::new(DIST), url)?;
+    }
     let book_folder = Path::new(DIST).join("book");
     book(&book_folder, base_url, preprocessor)?;
     let mut doc = cargo(&["doc", "--no-deps", "--quiet", "--target-dir", API]);
@@ -84,14 +87,16 @@ pub(crate) fn build(
     Ok(())
 }
 
-/// Checks that every local link in the built book leads to an existing file and anchor.
+/// Checks that every local link in the built book and the article leads to an existing file and anchor.
 pub(crate) fn check_links() -> TaskResult {
     let mut lychee = Command::new("lychee");
     lychee.args(["--offline", "--include-fragments", "--no-progress"]);
     lychee.args(["--index-files", "index.html"]);
     // The fragment of a link to the playground is a share link, not an anchor.
     lychee.args(["--exclude", r"/dist/index\.html#"]);
+    lychee.args(["--exclude", "/dist/?#"]);
     lychee.arg(format!("{DIST}/book/**/*.html"));
+    lychee.arg(format!("{DIST}/raft-in-ten-minutes/index.html"));
     run_command(lychee.env("PATH", tools::lychee()?))
 }
 

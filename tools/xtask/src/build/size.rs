@@ -14,8 +14,8 @@ use crate::install::tools;
 use crate::process::{cargo, run};
 
 /// Limits in bytes, after brotli compression.
-const FIRST_ANIMATION_LIMIT: usize = 30_000;
-const INTERACTIVE_LIMIT: usize = 680_000;
+const FIRST_ANIMATION_LIMIT: usize = 25_000;
+const INTERACTIVE_LIMIT: usize = 660_000;
 const ELEMENT_LIMIT: usize = 10_000;
 const EDITOR_LIMIT: usize = 160_000;
 const ENGINE_LIMIT: usize = 280_000;
