@@ -113,7 +113,8 @@ fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
         .unwrap_or(path);
     let path = path.trim_start_matches('/');
     let (host, path) = WebHost::from_path(path);
-    let path = if path.is_empty() { "index.html" } else { path };
+    let is_folder = path.is_empty() || path.ends_with('/');
+    let path = &[path, if is_folder { "index.html" } else { "" }].concat();
     let kind = match mime(path) {
         kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
         kind => kind,

@@ -38,6 +38,11 @@ const lab = async (card, section) => { await press('[data-nav=labs]'); await pre
 const [code] = arguments;
 const edit = async (stage, text) => { build(stage, text); await until(() => document.querySelector('[data-part=editor] > div')?.shadowRoot.querySelector('.cm-line') && document.querySelector('.cluster .server')); };
 const test = async (stage, text, brief) => { await edit(stage, text); await press('[data-command=run-tests]'); await there(`[data-brief=${brief}]`); };
+const advance = async us => { raftworks.seekTime(raftworks.state().time_us + us); for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame); };
+const partition = async () => {
+  await there('.toolbar'); raftworks.pause(); raftworks.seekTime(700000); raftworks.act('partition 1 2 | rest drop-in-flight'); await advance(500000);
+  for (const client of [0, 1]) { await press(`[data-client='${client}']`); await advance(100000); }
+};
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
 
@@ -59,7 +64,7 @@ impl PageView {
         let script = format!("{OPEN_BUILD}{HELPERS}return (async () => {{ {script} }})()");
         browser.run_with(&script, &json!([code]))?;
         browser.wait_for_render()?;
-        let is_loaded = "return !document.querySelector('.panel-body > p[role=status]') || window.raftworksGuard.isDown()";
+        let is_loaded = "return !document.querySelector('[data-part=loading]') || window.raftworksGuard.isDown()";
         browser.wait("the panel to load", is_loaded)?;
         browser.wait_for_render()
     }
@@ -72,11 +77,44 @@ const fn view(name: &'static str, path: &'static str, script: &'static str) -> P
 /// A run in which the leader has crashed and a new one has been elected.
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
+const EXPLORE: &str = "index.html#tab=explore";
+
 /// A recording of another implementation.
 const RECORDING: &str = "index.html#recording=noraft-0.4.0";
 
 pub(crate) const VIEWS: &[PageView] = &[
     view("first", "index.html", "raftworks.pause()"),
+    view(
+        "first-recovered",
+        "index.html",
+        "await press('[data-command=crash-leader]'); raftworks.seekTime(900000); await there('[data-command=crash-again]')",
+    ),
+    view(
+        "first-no-majority",
+        "index.html",
+        "await press('[data-command=crash-leader]'); raftworks.seekTime(900000); await press('[data-command=crash-again]'); raftworks.pause(); raftworks.seekTime(1300000)",
+    ),
+    view(
+        "figure-8",
+        "index.html#tab=learn&v=2&scenario=earlier-terms&play=1",
+        "await onTo('.cluster .overwritten'); await until(() => !raftworks.state().playing)",
+    ),
+    view(
+        "challenge",
+        "index.html#tab=explore&v=2&scenario=challenge-figure-8",
+        "await press('[data-command=hint]'); await select('server-5')",
+    ),
+    view(
+        "challenge-solved",
+        "index.html#tab=explore&v=2&scenario=challenge-lost-write",
+        "await there('[data-part=challenge]'); raftworks.act('write x=1 to 1 from client 0'); raftworks.act('campaign 2'); raftworks.seekTime(400000); await there('[data-command=next-challenge]')",
+    ),
+    view("explore", EXPLORE, "await partition()"),
+    view(
+        "healed",
+        EXPLORE,
+        "await partition(); await press('[data-command=heal]'); await advance(300000); await there('.logs del')",
+    ),
     view("step", "index.html", "await onTo('[data-part=step]')"),
     view(
         "between-steps",
@@ -99,11 +137,16 @@ pub(crate) const VIEWS: &[PageView] = &[
         "index.html",
         "await onTo('[data-part=bet]'); await press('[data-part=bet]'); await onTo('[data-part=outcome]')",
     ),
-    view("explore", RUN, "await select('server-5')"),
+    view("selected", RUN, "await select('server-5')"),
     view(
         "new-cluster",
         "index.html#tab=explore",
-        "raftworks.pause(); raftworks.act('crash 2'); await press(innerWidth > 520 ? '[data-menu=new-cluster] summary' : '[data-menu=more] summary')",
+        "raftworks.pause(); raftworks.act('crash 2'); await press('[data-menu=title] summary')",
+    ),
+    view(
+        "more",
+        EXPLORE,
+        "raftworks.pause(); await press('[data-menu=more] summary')",
     ),
     view("crashed", RUN, "await select('server-3')"),
     view(
@@ -139,12 +182,12 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "requests",
         RUN,
-        "await press('[data-tab=requests]'); await there('[data-part=operations] canvas')",
+        "await press('[data-tab=events]'); await press('[data-events=requests]'); await there('[data-part=operations] canvas')",
     ),
     view(
         "next",
         RUN,
-        "await press('[data-tab=next]'); await there('[data-part=coming] li')",
+        "await press('[data-tab=events]'); await press('[data-events=next]'); await there('[data-part=coming] li')",
     ),
     view(
         "controls",
@@ -165,12 +208,12 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "properties",
         RUN,
-        "await press('[data-command=properties]'); await there('[data-part=linearizability]')",
+        "await find('properties'); await there('[data-part=linearizability]')",
     ),
     view(
         "commands",
         RUN,
-        "raftworks.act('snapshot 1'); raftworks.act('partition 1 3 | rest'); if (innerWidth > 520) await press('[data-action=show-commands]')",
+        "raftworks.act('snapshot 1'); raftworks.act('partition 1 3 | rest')",
     ),
     view("sides", RUN, "key('x'); await there('[data-part=sides]')"),
     view(
@@ -379,6 +422,21 @@ pub(crate) const VIEWS: &[PageView] = &[
         "embed",
         "embed.html?scenario=leader-crash&autoplay=0",
         "raftworks.seekTime(900000)",
+    ),
+    view(
+        "embed-logs",
+        "embed.html?scenario=figure-7&views=logs&autoplay=0",
+        "raftworks.seekTime(900000); await there('.cell')",
+    ),
+    view(
+        "embed-challenge",
+        "embed.html?scenario=challenge-two-leaders",
+        "await there('[data-part=challenge]')",
+    ),
+    view(
+        "embed-figure",
+        "embed.html?controls=button&autoplay=0#text=layout+rows%0Aservers+3%0Aat+0s+timeout+1%0Aat+100ms+say+%22Crash+S1%22%0Athen+invite+crash+1%0Athen+when+leader+say+%22Elected.%22",
+        "await there('[data-command=figure]')",
     ),
     view(
         "embed-crdt",

@@ -85,7 +85,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
     ),
     test(
         "text_on_term_colors_has_enough_contrast",
-        "index.html",
+        "index.html#v=2&scenario=leader-crash&at=224",
         contrast,
     ),
     test(

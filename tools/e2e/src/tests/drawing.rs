@@ -50,27 +50,26 @@ fn texts(selector: &str) -> String {
 
 fn commands(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_writes(browser)?;
-    let headings = browser.run(&texts(".logs th.number"))?;
     check_eq(
-        "the headings",
-        headings,
-        json!(["commitIndex", "matchIndex", "nextIndex"]),
+        "the commands of server 2",
+        browser.run(&texts(".logs tbody tr:nth-child(2) td small"))?,
+        json!(["no-op", "x=8", "x=2", "y=3", "y=4"]),
     )?;
-    let numbers = browser.run(&texts(".logs tr:nth-child(2) td.number"))?;
-    check_eq("the numbers of server 2", numbers, json!(["5", "5", "6"]))?;
     let fits = "const element = document.querySelector('.log-scroll'); return element.scrollWidth <= element.clientWidth";
     check("the table fits its column", browser.run(fits)? == true)?;
 
-    let in_cluster = texts("[data-key=server-2] .command");
-    check_eq("commands at first", browser.run(&in_cluster)?, json!([]))?;
-    browser.click("[data-action=show-commands]")?;
-    let in_table = "return document.querySelector('.logs tbody').textContent.includes('y=4')";
-    browser.wait("commands in the table", in_table)?;
+    browser.click("[data-tab=values]")?;
+    browser.wait(
+        "the indexes",
+        "return !!document.querySelector('[data-part=indexes]')",
+    )?;
     check_eq(
-        "the commands",
-        browser.run(&in_cluster)?,
-        json!(["no-op", "x=8", "x=2", "y=3", "y=4"]),
-    )
+        "the headings",
+        browser.run(&texts("[data-part=indexes] thead th"))?,
+        json!(["commitIndex", "matchIndex", "nextIndex"]),
+    )?;
+    let numbers = browser.run(&texts("[data-part=indexes] tr:nth-child(2) td"))?;
+    check_eq("the numbers of server 2", numbers, json!(["5", "5", "6"]))
 }
 
 fn snapshot(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -80,12 +79,8 @@ fn snapshot(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "a block of five columns",
         "return document.querySelector('.logs td.compacted')?.colSpan === 5",
     )?;
-    let labels = browser.run(&texts(".logs td.compacted, .cluster text.snapshot"))?;
-    check_eq(
-        "the labels",
-        labels,
-        json!(["snapshot to 5", "snapshot to 5"]),
-    )
+    let labels = browser.run(&texts(".logs td.compacted"))?;
+    check_eq("the labels", labels, json!(["snapshot to 5"]))
 }
 
 fn forced_timeout(browser: &Browser<'_>, _: &TestServer) -> TestResult {

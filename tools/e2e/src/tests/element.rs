@@ -290,22 +290,21 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         document.body.style.maxWidth = "none";
         await player.state();
         const isUnclipped = (element) => element.scrollHeight <= element.clientHeight + 1;
+        const heights = {};
         for (const width of [740, 360]) {
             player.width = width;
             await until(() => inside(player, "html").clientWidth === width);
-            await until(() => allInside(player, ".logs tbody tr").length === 7);
-            await until(() => inside(player, ".logs thead [data-of]").textContent === "1");
-            await until(() => allInside(player, ".logs thead [data-of]").length >= 12);
+            await until(() => allInside(player, ".logs-view .server").length === 7);
+            await until(() => allInside(player, ".logs-view .index").length >= 10);
             await until(() => isUnclipped(inside(player, ".narration-text")));
-            await until(() => isUnclipped(inside(player, ".log-scroll")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
             await until(() => allInside(player, ".lane-names button").every((button) => button.offsetHeight >= 30));
+            heights[width] = player.offsetHeight;
         }
 
         Object.assign(player, { views: "logs", width: 740 });
         await player.state();
-        // The caption's font decides the exact height. An element that ignores it is at least 480 px high.
-        await until(() => inside(player, ".logs") && player.offsetHeight < 480);
+        await until(() => inside(player, ".logs-view .server") && player.offsetHeight < heights[740] - 345);
         player.height = 250;
         await player.state();
         same("a height set by the author", [player.offsetHeight, frameOf(player).offsetHeight], [250, 250]);"#;

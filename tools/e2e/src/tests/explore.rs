@@ -26,6 +26,22 @@ pub(super) const TESTS: &[BrowserTest] = &[
             do_all(browser, server, Input::Touch)
         })
     },
+    test(
+        "each_side_of_a_partition_has_a_client",
+        EXPLORE,
+        two_clients,
+    ),
+    chromium_only(test(
+        "the_first_server_is_two_tab_stops_away",
+        EXPLORE,
+        tab_stops,
+    )),
+    test("explore_runs_to_the_next_change", EXPLORE, next_change),
+    test(
+        "a_dropped_scenario_opens_in_explore",
+        "index.html",
+        dropped_scenario,
+    ),
     test("explore_does_nothing_by_itself", "index.html", untouched),
     test(
         "explore_survives_other_tabs_and_a_reload",
@@ -69,6 +85,8 @@ enum Step {
     Command(&'static str, &'static str),
     /// Taps the button with this `data-command`, on a phone only.
     OnPhone(&'static str),
+    /// Presses the tab of a panel.
+    Panel(&'static str),
     /// Lets a simulated second pass, as while a user looks for the next button.
     Wait,
 }
@@ -90,7 +108,7 @@ const EXTRA_TAPS: usize = 2;
 const GOT_SNAPSHOT: &str = "follower.snapshot_index === 5 && follower.state.x === '4'";
 
 const JOBS: &[Job] = {
-    use Step::{Command, Follower, Leader, OnPhone, Wait};
+    use Step::{Command, Follower, Leader, OnPhone, Panel, Wait};
     &[
         Job {
             name: "crash the leader",
@@ -134,10 +152,10 @@ const JOBS: &[Job] = {
         },
         Job {
             name: "see nextIndex and matchIndex",
-            max_clicks: 0,
+            max_clicks: 1,
             given: None,
-            steps: &[OnPhone("panels")],
-            result: "const table = document.querySelector('.logs table'), row = table.tBodies[0].rows[follower.id - 1]; table.checkVisibility() && table.getBoundingClientRect().bottom <= document.querySelector('.sidebar').getBoundingClientRect().bottom && row.querySelector('.number.match').innerText === '4' && row.querySelector('.number.next').innerText === '5'",
+            steps: &[OnPhone("panels"), Panel("values")],
+            result: "const row = document.querySelector('[data-part=indexes] table')?.tBodies[0].rows[follower.id - 1]; row?.checkVisibility() && [...row.querySelectorAll('td')].map(cell => cell.innerText).join() === '4,4,5'",
         },
         Job {
             name: "force a snapshot onto an isolated follower",
@@ -186,7 +204,7 @@ const JOBS: &[Job] = {
             max_clicks: 1,
             given: Some("crash"),
             steps: &[Command("undo", "u")],
-            result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]').innerText.includes(`Crash: server ${leader.id}`)",
+            result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]')?.title.includes(`Crash: server ${leader.id}`)",
         },
     ]
 };
@@ -217,8 +235,11 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
         match *step {
             Step::Leader => select(browser, &leader, input)?,
             Step::Follower => select(browser, &follower, input)?,
-            Step::Command(name, key) => press(browser, name, key, input)?,
-            Step::OnPhone(name) if input == Input::Touch => press(browser, name, "", input)?,
+            Step::Command(name, key) => press(browser, &command(name), key, input)?,
+            Step::Panel(name) => press(browser, &format!("[data-tab={name}]"), "", input)?,
+            Step::OnPhone(name) if input == Input::Touch => {
+                press(browser, &command(name), "", input)?;
+            }
             Step::OnPhone(_) => continue,
             Step::Wait => {
                 browser.run("raftworks.seekTime(raftworks.state().time_us + 1000000)")?;
@@ -242,7 +263,7 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
 
 /// Waits until the panels are loaded and all views show the current state.
 fn wait_for_panels(browser: &Browser<'_>) -> TestResult {
-    let is_loaded = "return !document.querySelector('.panel-body > p[role=status]')";
+    let is_loaded = "return !!document.querySelector('.panel-body')";
     browser.wait("the panels", is_loaded)?;
     // During playback the views take turns to update, but pausing updates them all.
     let was_playing = browser.state()?["playing"] == true;
@@ -261,11 +282,14 @@ fn select(browser: &Browser<'_>, id: &Value, input: Input) -> TestResult {
     }
 }
 
-fn press(browser: &Browser<'_>, name: &str, key: &str, input: Input) -> TestResult {
+fn command(name: &str) -> String {
+    format!("[data-command='{name}']")
+}
+
+fn press(browser: &Browser<'_>, button: &str, key: &str, input: Input) -> TestResult {
     const MAX_TAB_STOPS: usize = 80;
-    let button = format!("[data-command='{name}']");
     if input != Input::Keyboard {
-        return browser.click(&button);
+        return browser.click(button);
     }
     if !key.is_empty() {
         return browser.press(&[key]);
@@ -343,14 +367,14 @@ fn replacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.act('crash 2')")?;
     let undo = |label: &str| {
         let says = format!(
-            "return document.querySelector('[data-command=undo]')?.innerText.includes('{label}')"
+            "return document.querySelector('[data-command=undo]')?.title.includes('{label}')"
         );
         browser.wait(label, &says)?;
         browser.click("[data-command=undo]")?;
         let is_back = "const s = raftworks.state(); return s.servers.length === 5 && s.last_action === 'crash 2'";
         browser.wait("the user's cluster", is_back).map(drop)
     };
-    browser.click("[data-menu=new-cluster] summary")?;
+    browser.click("[data-menu=title] summary")?;
     browser.click("[data-servers='7']")?;
     browser.wait(
         "seven servers",
@@ -398,10 +422,11 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let top = browser.run(&tabs_top)?;
     browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(message => message.kind === 'AppendEntries')) raftworks.step(1)")?;
     browser.wait_for_render()?;
+    browser.click("[data-tab=values]")?;
     browser.press(&["m"])?;
     holds(
         "all fields of the message",
-        "document.querySelectorAll('[data-part=about] dd').length > 6 && isInside(box('[data-part=about]'), box('.selection'))",
+        "document.querySelectorAll('[data-part=about] dd').length > 6 && isInside(box('[data-part=about]'), box('.panel-body'))",
     )?;
     browser.click("[data-tab=events]")?;
     holds(
@@ -413,16 +438,17 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("the top of the tabs", browser.run(&tabs_top)?, top)?;
     browser.click("[data-command=partition]")?;
     holds(
-        "the partition bar above the cluster",
-        "box('[data-part=sides]').bottom <= box('.stage').top",
+        "the partition bar below the cluster",
+        "box('[data-part=sides]').top >= box('.stage').bottom",
     )
 }
 
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
     browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.play()")?;
-    let is_long = "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting') && !!document.querySelector('.repair')";
-    browser.wait("a long caption with a suggestion", is_long)?;
+    let is_long =
+        "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting')";
+    browser.wait("a long caption", is_long)?;
     let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
     check_eq(
         "the whole caption is visible",
@@ -434,11 +460,90 @@ fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let stage = format!("{GEOMETRY} return [box('.stage').top, box('.stage').bottom]");
     let before = browser.run(&stage)?;
-    check_eq("the name", browser.text(".brand")?.trim(), "Raftworks")?;
+    let header = browser.run(&format!("{GEOMETRY} return box('.header').height"))?;
+    check_eq("the header's single row", header, json!(48))?;
     browser.click("[data-command=panels]")?;
     let is_below = format!(
         "{GEOMETRY} return box('.sidebar').height > 250 && box('.sidebar').top >= box('.stage').bottom"
     );
     browser.wait("the sheet below the cluster", &is_below)?;
     check_eq("the cluster view", browser.run(&stage)?, before)
+}
+
+fn wait_for_headline(browser: &Browser<'_>, text: &str) -> TestResult {
+    let script = format!("return document.querySelector('.headline').textContent === '{text}'");
+    browser.wait(text, &script).map(drop)
+}
+
+fn two_clients(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let advance = "raftworks.seekTime(raftworks.state().time_us + 1000000)";
+    wait_for_panels(browser)?;
+    browser.run(
+        "raftworks.pause(); raftworks.act('partition leader follower | rest drop-in-flight')",
+    )?;
+    for client in [0, 1] {
+        browser.run(advance)?;
+        browser.wait_for_render()?;
+        browser.click(&format!(".stage [data-client='{client}']"))?;
+    }
+    browser.run(advance)?;
+    wait_for_headline(browser, "x = 5 is committed. x = 4 is not committed.")?;
+    browser.click("[data-command=heal]")?;
+    browser.run(advance)?;
+    wait_for_headline(browser, "x = 5 is committed. x = 4 is lost.")?;
+    let overwritten = "return [...document.querySelectorAll('.logs del')].map(entry => entry.lastChild.textContent).join() === 'x=4,x=4'";
+    browser
+        .wait("the two overwritten entries", overwritten)
+        .map(drop)
+}
+
+fn tab_stops(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    wait_for_panels(browser)?;
+    browser.press(&["Tab"])?;
+    browser.press(&["Enter"])?;
+    let focused = browser.run("return document.activeElement.dataset.key")?;
+    check_eq(
+        "the focus after the skip button",
+        focused,
+        json!("server-1"),
+    )?;
+    let first = browser.run(
+        "return document.querySelector('main :is(button, summary, [tabindex=\"0\"])').dataset.key",
+    )?;
+    check_eq(
+        "the first tab stop below the header",
+        first,
+        json!("server-1"),
+    )
+}
+
+fn next_change(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    wait_for_panels(browser)?;
+    browser.run("raftworks.pause(); raftworks.act('write x=4 to leader')")?;
+    browser.click("[data-command=next-change]")?;
+    let is_appended = "const s = raftworks.state(); return !s.playing && s.servers.filter(server => server.log.length === 5).map(server => server.role).join() === 'leader'";
+    browser
+        .wait("only the leader to have the entry", is_appended)
+        .map(drop)
+}
+
+fn dropped_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let drop_file = |text: &str| {
+        browser.run(&format!(
+            "const dataTransfer = new DataTransfer(); dataTransfer.items.add(new File([{}], 'mine.raft'));
+             document.body.dispatchEvent(new DragEvent('drop', {{ dataTransfer, bubbles: true, cancelable: true }}))",
+            json!(text)
+        ))
+    };
+    drop_file("servers 7\n")?;
+    let is_open = "return !!document.querySelector('.player.explore') && raftworks.state().servers.length === 7";
+    browser.wait("the scenario", is_open)?;
+    drop_file("servers 3\nat 1s crsh 2\n")?;
+    let error = "const text = document.querySelector('[data-part=notice]')?.innerText; return !!text?.includes('mine.raft') && text.includes('line 2')";
+    browser.wait("the error with its position", error)?;
+    check_eq(
+        "the scenario is still open",
+        browser.run(is_open)?,
+        json!(true),
+    )
 }

@@ -60,8 +60,8 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let servers = browser.run("return all()[0].state().then(state => state.servers.length)")?;
     check_eq("servers", servers, 5.into())?;
     browser.switch_to_player_frame("raft-playground")?;
-    browser.wait("the styled log view", "const cell = document.querySelector('.logs td.committed > span'); return !!cell && getComputedStyle(cell).display === 'grid'")?;
-    let seen = "return ['.cluster .server', '.logs tbody tr'].map(selector => document.querySelectorAll(selector).length)";
+    browser.wait("the styled log view", "const cell = document.querySelector('.logs-view .cell.t2'); return !!cell && getComputedStyle(cell).fill !== 'rgb(0, 0, 0)'")?;
+    let seen = "return ['.stage:not(.logs-view) .server', '.logs-view .server'].map(selector => document.querySelectorAll(selector).length)";
     check_eq(
         "servers in the cluster view and the log view",
         browser.run(seen)?,

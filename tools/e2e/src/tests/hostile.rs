@@ -102,8 +102,8 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             raftworks.seekTime(time);
             await look();
         }
-        for (const tab of ['events', 'values', 'requests', 'logs']) {
-            $(`[data-tab=${tab}]`).click();
+        for (const tab of ['tab=events', 'events=requests', 'tab=values', 'tab=logs']) {
+            $(`[data-${tab}]`).click();
             await look();
         }
         $('[data-command=share]').click();

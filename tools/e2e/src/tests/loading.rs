@@ -13,8 +13,13 @@ use crate::server::TestServer;
 pub(super) const TESTS: &[BrowserTest] = &[
     test(
         "the_lazy_module_loads_on_first_use",
-        "index.html",
+        "index.html#tab=learn&v=2&scenario=leader-election",
         first_use,
+    ),
+    test(
+        "embeds_and_build_do_not_download_the_panels_and_labs",
+        "index.html",
+        separate_downloads,
     ),
     test(
         "a_distant_link_replays_in_slices",
@@ -106,6 +111,21 @@ fn crash_server_3(browser: &Browser<'_>) -> TestResult {
     browser.click("[data-command=Crash]")?;
     let is_down = "return !raftworks.state().servers[2].up";
     browser.wait("the crash", is_down).map(drop)
+}
+
+fn separate_downloads(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    for (path, content) in [
+        ("embed.html?scenario=figure-7&views=logs", ".cell"),
+        ("embed.html?recording=noraft-0.4.0", ".recording-panels"),
+        ("index.html#tab=build", "[data-brief=task]"),
+    ] {
+        visit(browser, server, path)?;
+        wait_for(browser, content)?;
+        browser.wait_for_render()?;
+        let claim = format!("{path} does without the lazy module");
+        check(&claim, !is_loaded(browser, "lazy-")?)?;
+    }
+    Ok(())
 }
 
 fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -339,9 +359,9 @@ fn deployment(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     element::script(browser, body)?;
     copy.rename_lazy_modules()?;
     let body = r#"
-        const [player] = mount("<raft-playground scenario=leader-crash start=1s views=logs></raft-playground>");
+        const [player] = mount("<raft-playground scenario=leader-crash start=1s views=sequence></raft-playground>");
         await until(() => alertOf(player).textContent.includes("has been updated"));
-        await until(() => frameOf(player)?.contentDocument?.querySelector(".logs tbody tr"));
+        await until(() => frameOf(player)?.contentDocument?.querySelector("[data-part=diagram] canvas"));
         same("the restarts", player.events.filter((event) => event === "error").length, 1);"#;
     element::script(browser, body)?;
     // Discard the errors for the deleted modules.

@@ -4,6 +4,7 @@
 mod accessibility;
 mod book;
 mod build;
+mod challenges;
 mod code;
 mod drawing;
 mod editor;
@@ -11,6 +12,7 @@ mod element;
 mod embed;
 mod embedding_guide;
 mod explore;
+mod first_visit;
 mod host_pages;
 mod hostile;
 mod labs;
@@ -89,6 +91,8 @@ const TOPICS: &[&[BrowserTest]] = &[
     visibility::TESTS,
     sandbox::TESTS,
     steps::TESTS,
+    first_visit::TESTS,
+    challenges::TESTS,
     build::TESTS,
     play::TESTS,
     explore::TESTS,

@@ -33,11 +33,11 @@ fn import(browser: &Browser<'_>, url: &str) -> TestResult {
     script(browser, &body).map(drop)
 }
 
-/// The logs view is in a module that the frame downloads later.
+/// The sequence view is in a module that the frame downloads later.
 fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
-        const [player] = mount("<raft-playground src=/element-test.raft views='cluster logs' start=1s></raft-playground>");
+        const [player] = mount("<raft-playground src=/element-test.raft views='logs sequence' start=1s></raft-playground>");
         const { servers, time_us } = await player.state();
         same("the run", [servers.length, time_us], [6, 1e6]);
         same("access to the frame", frameOf(player).contentDocument, null);
@@ -49,7 +49,8 @@ fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let has_playground = script(browser, body)?;
     browser.switch_to_player_frame("raft-playground")?;
     let body = r#"
-        await until(() => document.querySelectorAll(".logs tbody tr").length === 6);
+        await until(() => document.querySelectorAll(".logs-view .server").length === 6);
+        await until(() => document.querySelector("[data-part=diagram] canvas"));
         same("the origin", origin, "null");
         return isShown(document.querySelector("[data-part=open-page]"));"#;
     let has_link = script(browser, body)?;
@@ -63,7 +64,7 @@ fn view_six_players(browser: &Browser<'_>, server: &TestServer) -> TestResult<Ve
     browser.navigate(&server.url(BLANK))?;
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
-        const html = "<raft-playground scenario=leader-crash views='cluster logs' start=1s></raft-playground>";
+        const html = "<raft-playground scenario=leader-crash views='cluster sequence' start=1s></raft-playground>";
         await Promise.all(mount(html.repeat(6)).map((player) => player.state()));"#;
     script(browser, body)?;
     for number in 1..=6 {
@@ -74,8 +75,8 @@ fn view_six_players(browser: &Browser<'_>, server: &TestServer) -> TestResult<Ve
         ))?;
         browser.switch_to_player_frame(&player)?;
         browser.wait(
-            "the logs",
-            "return !!document.querySelector('.logs tbody tr')",
+            "the sequence diagram",
+            "return !!document.querySelector('[data-part=diagram] canvas')",
         )?;
         browser.switch_to_frame(None)?;
     }

@@ -184,7 +184,8 @@ fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-tab=next]")?;
+    browser.click("[data-tab=events]")?;
+    browser.click("[data-events=next]")?;
     browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
     browser.wait_for_render()?;
     // Delivering the last message now moves it to the top of the list.
@@ -305,6 +306,7 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     // The selection is shared with the other views.
     browser.click("[data-lane='1']")?;
+    browser.click("[data-tab=values]")?;
     wait_for_text(browser, "[data-part=about]", "Server 2")?;
     browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
     browser.click("[data-action=diagram-save]")?;
@@ -466,7 +468,8 @@ fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-command=properties]")?;
+    browser.click("[data-menu=title] summary")?;
+    browser.click("[data-command=Properties]")?;
     wait_for_text(
         browser,
         "[data-part=linearizability]",
@@ -480,7 +483,7 @@ fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// On a slow machine, Yew yields between rendering the menu and the effect that positions it.
 fn menu_in_place(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let is_loaded = "return !!document.querySelector('.selection > *')";
+    let is_loaded = "return !!document.querySelector('.toolbar')";
     browser.wait("the lazy module", is_loaded)?;
     browser.run(include_str!("../scripts/slow_menu.js"))?;
     browser.click("[data-key=server-2] .body")?;

@@ -51,6 +51,8 @@ fn reads(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, 8, Stage::Reads.solution())?;
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=play-with-cluster]")?;
+    // The toolbar has a Write button until the cluster view has drawn one.
+    wait_for(browser, "[data-client-buttons]")?;
     browser.click(".toolbar [data-command=read]")?;
     browser.wait(
         "the read",
@@ -85,7 +87,7 @@ fn act(browser: &Browser<'_>, action: &str) -> TestResult {
 fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
     let before = digest(browser)?;
     let tools = "return [...document.querySelectorAll('.toolbar button')].map(button => button.dataset.command).join(' ')";
-    let expected = json!("write partition undo redo panels");
+    let expected = json!("write partition panels");
     check_eq("the toolbar", browser.run(tools)?, expected)?;
     for key in ["a", "o", "e"] {
         browser.press(&[key])?;

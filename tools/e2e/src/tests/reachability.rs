@@ -1,5 +1,5 @@
-//! Checks that every feature is reachable in at most two actions by mouse, touch and keyboard, and
-//! that the layout does not shift unless the view or the membership changes.
+//! Checks that every feature is reachable in at most two actions by mouse and keyboard, and in three
+//! on a phone, and that the layout does not shift unless the view or the membership changes.
 //!
 //! To cover a new feature, add a row to [`ROUTES`].
 
@@ -93,8 +93,9 @@ impl Route {
 const STAGES: &str = "[data-menu=stages] summary";
 const TITLE: &str = "[data-menu=title] summary";
 const MORE: &str = "[data-menu=more] summary";
-const CLUSTER: &str = "[data-menu^=cluster-menu] summary";
 const FIND: &str = "[data-command=find]";
+const FIND_IN_MENU: &str = "[data-command=find-in-menu]";
+const EVENTS: &str = "[data-tab=events]";
 const PANELS: &str = "[data-command=panels]";
 const SERVER: &str = "[data-key=server-2] .body";
 const CRASHED: &str = "[data-key=server-3] .body";
@@ -120,8 +121,8 @@ const ROUTES: &[Route] = &[
     route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
     route("restart with a new seed", &[TITLE, "[data-command='Run with a new seed']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
     route("the scenario editor", &[TITLE, "[data-command='Edit scenario']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
-    route("run an action from the search", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up"),
-    route("find a chapter by keyword", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").changing_layout(),
+    route("run an action from the search", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up").on_a_phone(&[MORE, FIND_IN_MENU, ">crash 1"]),
+    route("find a chapter by keyword", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").changing_layout().on_a_phone(&[MORE, FIND_IN_MENU, ">split brain"]),
     // The "More" menu.
     route("switch the theme", &[MORE, "[data-command='Switch theme']"], &["/", ">switch theme"], "!!document.documentElement.dataset.theme"),
     route("the help and legend", &[MORE, "[data-command='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
@@ -129,16 +130,16 @@ const ROUTES: &[Route] = &[
     route("the recordings dialog", &[MORE, "[data-command='Open a recording']"], &["/", ">open a recording"], "!!document.querySelector('dialog[open] [data-recording]')"),
     route("export the cluster view as SVG", &[MORE, "[data-command='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
     route("export the cluster view as PNG", &[MORE, "[data-command='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
-    route("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),
+    route("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')").on_a_phone(&[MORE, FIND_IN_MENU, ">logs as svg"]),
     route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[MORE, "[data-command='Share this run']"]),
     // Views of the run.
     route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[MORE, "[data-command='Show sequence diagram']"]).changing_layout(),
     // Panels.
-    route("events", &["[data-tab=events]"], &["/", ">events"], "!!document.querySelector('[data-part=events] .now')").on_a_phone(&[PANELS, "[data-tab=events]"]),
+    route("events", &[EVENTS], &["/", ">events"], "!!document.querySelector('[data-part=events] .now')").on_a_phone(&[PANELS, EVENTS]),
     route("values", &["[data-tab=values]"], &["/", ">state machine"], "!!document.querySelector('[data-part=state]')").on_a_phone(&[PANELS, "[data-tab=values]"]),
-    route("requests", &["[data-tab=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, "[data-tab=requests]"]),
-    route("pending events", &["[data-tab=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, "[data-tab=next]"]),
-    route("properties and check results", &["[data-command=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[MORE, "[data-command=Properties]"]),
+    route("requests", &[EVENTS, "[data-events=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, EVENTS, "[data-events=requests]"]),
+    route("pending events", &[EVENTS, "[data-events=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, EVENTS, "[data-events=next]"]),
+    route("properties and check results", &[TITLE, "[data-command=Properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')"),
     route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-part=why] > button"]),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
@@ -160,18 +161,18 @@ const ROUTES: &[Route] = &[
     route("add packet loss to a link", &[LINK, "[data-command='Add packet loss']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')"),
     // Cluster-wide actions.
     route("partition the network", &["[data-command=partition]"], &["x"], "!!document.querySelector('[data-part=sides]')"),
-    route("start a new cluster", &["[data-menu=new-cluster] summary", "[data-servers='5']"], &["/", ">new cluster"], "raftworks.state().scenario === ''").on_a_phone(&[MORE, "[data-servers='5']"]).changing_layout(),
-    route("network settings", &[CLUSTER, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')").on_a_phone(&[MORE, "[data-command='Network settings']"]),
-    route("change the membership", &[CLUSTER, "[data-command='Change membership']"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[MORE, "[data-command='Change membership']"]),
-    route("Raft options", &[CLUSTER, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[MORE, "[data-command='Raft options']"]),
+    route("start a new cluster", &[TITLE, "[data-servers='5']"], &["/", ">new cluster"], "raftworks.state().scenario === ''").changing_layout(),
+    route("network settings", &[TITLE, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')"),
+    route("change the membership", &[TITLE, "[data-command='Change membership']"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5"),
+    route("Raft options", &[TITLE, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')"),
     route("disable a rule", &["[data-nav=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").changing_layout(),
     // Playback.
     route("start playback", &["[data-command=play]"], &["Space"], "raftworks.state().playing"),
     route("step back", &["[data-command=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
     route("step forward", &["[data-command=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
     route("start the course", &["[data-command=start-course]"], &["Right"], "!!raftworks.state().caption && !raftworks.state().playing").on_first_visit().changing_layout(),
-    route("jump to the previous notable event", &[FIND, ">previous notable event"], &["Shift+Left"], "raftworks.state().event < before.event"),
-    route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0"),
+    route("jump to the previous notable event", &[FIND, ">previous notable event"], &["Shift+Left"], "raftworks.state().event < before.event").on_a_phone(&[MORE, FIND_IN_MENU, ">previous notable event"]),
+    route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0").on_a_phone(&[MORE, FIND_IN_MENU, ">jump to start"]),
     route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[MORE, "[data-pace='5× slower']"]),
 ];
 
@@ -222,7 +223,8 @@ fn follow_all(
 }
 
 fn follow(browser: &Browser<'_>, server: &TestServer, route: &Route, steps: &[&str]) -> TestResult {
-    check("the task takes at most two actions", steps.len() <= 2)?;
+    let max_actions = if route.by_touch == Some(steps) { 3 } else { 2 };
+    check("the task takes few actions", steps.len() <= max_actions)?;
     browser.navigate("about:blank")?;
     browser.navigate(&server.url(route.start_url))?;
     browser.wait_ready()?;

@@ -59,7 +59,8 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the selection",
         "return !!document.querySelector('[data-part=inspector]')",
     )?;
-    let controls = "return document.querySelectorAll('.toolbar, [data-part=verbs], [data-menu^=cluster-menu]').length";
+    let controls =
+        "return document.querySelectorAll('.toolbar, [data-part=verbs], [data-servers]').length";
     check_eq("the controls", browser.run(controls)?, json!(0))?;
     check_eq("the recorded run", digest(browser)?, recorded)?;
 

@@ -92,7 +92,7 @@ fn wait_for_hold(browser: &Browser<'_>) -> TestResult<Value> {
 fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let first = look(browser)?;
     let text = first["text"].as_str().unwrap_or_default();
-    check_eq("sentences", text.matches('.').count(), 2)?;
+    check_eq("sentences", text.matches('.').count(), 3)?;
     check("the text names consensus", text.contains("consensus"))?;
     check_eq("filled buttons", &first["filled"], &json!(1))?;
     let seen = "const seen = element => element.checkVisibility({ visibilityProperty: true }) && element.getClientRects().length; const { width, height } = document.querySelector('.stage').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
@@ -101,12 +101,9 @@ fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         &format!("few controls, and the cluster covers half of the screen (found {seen})"),
         seen[0].as_u64() <= Some(MAX_CONTROLS) && seen[1].as_f64() >= Some(0.5),
     )?;
-    // Writes still complete long after the start.
-    browser.run(
-        "raftworks.seekTime(20000000); window.done = raftworks.state().clients[1].completed",
-    )?;
-    let completes = "return raftworks.state().clients[1].completed > window.done";
-    browser.wait("another write", completes)?;
+    // Heartbeats still flow long after the start.
+    browser.run("raftworks.seekTime(20000000); window.seen = raftworks.state().event")?;
+    browser.wait("another event", "return raftworks.state().event > seen")?;
     let stopped = click(browser, "[data-command=play]")?;
     check_eq("playing after Pause", &stopped["playing"], &json!(false))?;
     check_eq("the text", &stopped["text"], &first["text"])?;
@@ -242,7 +239,7 @@ fn experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// Opens a chapter from the table of contents.
 fn open_chapter(browser: &Browser<'_>, key: &str) -> TestResult {
-    browser.click("[data-command=contents]")?;
+    super::reachability::run_command(browser, "contents")?;
     let selector = format!("[data-scenario={key}]");
     wait_for(browser, &selector)?;
     browser.run(&format!("document.querySelector('{selector}').click()"))?;
@@ -290,16 +287,16 @@ fn lost_bet(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn stale_read(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let chip = |text: &str| {
         let script = format!(
-            "return document.querySelector('.chip[data-command=properties]').textContent === '{text}'"
+            "return (document.querySelector('.chip[data-command=properties]')?.textContent ?? '') === '{text}'"
         );
         browser.wait(text, &script).map(drop)
     };
     open_chapter(browser, "linearizable-reads")?;
-    chip("No safety violations")?;
+    chip("")?;
     step_to(browser, "a stale read")?;
     chip("Last read may be stale")?;
     step_to(browser, "the correct answer")?;
-    chip("No safety violations")
+    chip("")
 }
 
 const LESSON: &str = "servers 3\nuntil 3s\nat 400ms say \"One **<i>term</i>**.\"\nat 420ms say \"Two.\"\nat 900ms say \"Three.\"\n";

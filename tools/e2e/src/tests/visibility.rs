@@ -44,6 +44,21 @@ pub(super) const TESTS: &[BrowserTest] = &[
         without_motion(DeviceProfile::DESKTOP),
         every_rule,
     ),
+    all_views_test(
+        "every_chapter_is_visible_on_a_small_phone",
+        DeviceProfile::SMALL_PHONE,
+        every_chapter,
+    ),
+    all_views_test(
+        "every_chapter_is_visible_on_a_tablet",
+        DeviceProfile::TABLET,
+        every_chapter,
+    ),
+    all_views_test(
+        "every_chapter_is_visible_on_a_laptop",
+        DeviceProfile::DESKTOP,
+        every_chapter,
+    ),
     chromium_only(BrowserTest {
         device: without_motion(DeviceProfile::SMALL_PHONE),
         ..test(
@@ -76,6 +91,35 @@ fn every_view(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.take_console_errors()?;
     }
     check_no_findings(&all)
+}
+
+/// Goes through the whole course with Next, and checks every step at which it pauses.
+fn every_chapter(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    /// Presses Next, and again to skip the animation. Returns the chapter and the step.
+    const NEXT: &str = "const frames = async () => { for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame); };
+        return (async () => {
+          do { document.querySelector('.step-next').click(); await frames(); } while (raftworks.state().playing);
+          return ['[data-part=where]', '[data-part=step]'].map(part => document.querySelector(part).innerText).join(', ');
+        })()";
+    const IS_OVER: &str = "return document.querySelector('[data-part=where]').innerText.includes('11 of 11') && !!document.querySelector('[data-part=chapter-end]')";
+    browser.click("[data-command=start-course]")?;
+    browser.wait(
+        "the course",
+        "return !!document.querySelector('.step-next')",
+    )?;
+    let (mut all, mut position) = (Vec::new(), json!("the first step"));
+    for _ in 0..400 {
+        all.extend(
+            findings(browser)?
+                .iter()
+                .map(|finding| format!("{position}: {finding}")),
+        );
+        if browser.run(IS_OVER)? == true {
+            return check_no_findings(&all);
+        }
+        position = browser.run(NEXT)?;
+    }
+    Err(format!("the course is stuck at {position}").into())
 }
 
 fn show_failure(browser: &Browser<'_>, rule: &str) -> TestResult {

@@ -1,0 +1,116 @@
+//! Plays challenges by mouse, touch and keyboard, in the playground and in an embed.
+
+use serde_json::json;
+
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::server::TestServer;
+
+const FIGURE_8: &str = "index.html#tab=explore&v=2&scenario=challenge-figure-8";
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    test("figure_8_takes_at_most_fifteen_actions", FIGURE_8, figure_8),
+    BrowserTest {
+        device: DeviceProfile::PHONE,
+        ..test("figure_8_can_be_solved_by_touch", FIGURE_8, figure_8)
+    },
+    chromium_only(test(
+        "a_challenge_refuses_other_moves_and_starts_over",
+        "index.html#tab=explore&v=2&scenario=challenge-split-vote",
+        rules,
+    )),
+    test(
+        "a_challenge_can_be_embedded",
+        "embed.html?scenario=challenge-two-leaders",
+        embedded,
+    ),
+];
+
+fn choose(browser: &Browser<'_>, server: u64, command: &str) -> TestResult {
+    browser.click(&format!("[data-key=server-{server}] .body"))?;
+    browser.click(&format!("[data-command='{command}']"))
+}
+
+/// Presses "Run to next change" until `condition` holds, and returns the number of presses.
+fn run_until(browser: &Browser<'_>, condition: &str) -> TestResult<usize> {
+    let script = format!("const {{ servers }} = raftworks.state(); return !!({condition})");
+    for presses in 0..15 {
+        browser.wait_for_render()?;
+        if browser.run(&script)? == true {
+            return Ok(presses);
+        }
+        let before = browser.state()?["time_us"].clone();
+        browser.click("[data-command=next-change]")?;
+        let has_arrived =
+            format!("const s = raftworks.state(); return !s.playing && s.time_us > {before}");
+        browser.wait("the next change", &has_arrived)?;
+    }
+    Err(format!("never true: {condition}").into())
+}
+
+const IS_SOLVED: &str = "document.querySelector('.headline').innerText.startsWith('Solved')";
+
+fn figure_8(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.wait("the challenge", "return !!document.querySelector('.goals')")?;
+    choose(browser, 5, "Start election")?;
+    let mut presses = run_until(browser, "servers[4].role === 'leader'")?;
+    choose(browser, 5, "Isolate")?;
+    choose(browser, 2, "Start election")?;
+    presses += run_until(browser, "servers[1].role === 'leader'")?;
+    browser.click("[data-command=partition]")?;
+    for server in [2, 3] {
+        browser.click(&format!("[data-key=server-{server}] .body"))?;
+    }
+    browser.click("[data-command=cut-sides]")?;
+    presses += run_until(browser, "servers[4].role === 'follower'")?;
+    choose(browser, 5, "Start election")?;
+    presses += run_until(browser, IS_SOLVED)?;
+    check_eq(
+        "the result",
+        browser.text(".headline")?.trim(),
+        "Solved in 5 moves. That is par.",
+    )?;
+    check(
+        &format!("5 moves and {presses} presses are at most 15"),
+        5 + presses <= 15,
+    )?;
+    browser.click("[data-command=next-challenge]")?;
+    let is_next = "return document.querySelector('.headline').innerText.includes('fewest cuts')";
+    browser.wait("the next challenge", is_next).map(drop)
+}
+
+fn rules(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let shows = |selector: &str, text: &str| {
+        let script =
+            format!("return document.querySelector('{selector}')?.innerText.includes('{text}')");
+        browser.wait(text, &script).map(drop)
+    };
+    shows("[data-part=moves]", "0 moves")?;
+    let start = browser.run("return raftworks.digest()")?;
+    browser.run("raftworks.act('crash 2'); raftworks.play()")?;
+    shows("[data-part=notice]", "does not permit")?;
+    check_eq(
+        "the run",
+        browser.run("return raftworks.digest()")?,
+        start.clone(),
+    )?;
+    check_eq("playing", &browser.state()?["playing"], &json!(false))?;
+
+    for key in ["2", "t", "3", "t", "4", "t"] {
+        browser.press(&[key])?;
+        browser.wait_for_render()?;
+    }
+    shows("[data-part=moves]", "3 moves")?;
+    browser.press(&["."])?;
+    shows(".headline", "That is par")?;
+    browser.click("[data-command=start-over]")?;
+    shows("[data-part=moves]", "0 moves")?;
+    check_eq("the run", browser.run("return raftworks.digest()")?, start)
+}
+
+fn embedded(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.wait("the challenge", "return !!document.querySelector('.goals')")?;
+    choose(browser, 1, "Isolate")?;
+    choose(browser, 2, "Start election")?;
+    run_until(browser, IS_SOLVED).map(drop)
+}

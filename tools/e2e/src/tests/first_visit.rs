@@ -1,0 +1,154 @@
+//! Tests what a newcomer meets first: the first screen, the article, and the short addresses that
+//! people link to.
+
+use serde_json::json;
+
+use super::{BrowserTest, chromium_only, test};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::server::TestServer;
+
+pub(super) const TESTS: &[BrowserTest] = &[
+    test("one_click_shows_a_failover", "index.html", failover),
+    BrowserTest {
+        device: DeviceProfile::PHONE,
+        ..test("one_tap_shows_a_failover", "index.html", failover)
+    },
+    chromium_only(test(
+        "a_click_during_loading_is_not_lost",
+        "index.html",
+        early_click,
+    )),
+    test(
+        "the_articles_figures_play_and_replay",
+        "index.html",
+        article,
+    ),
+    test(
+        "short_addresses_open_their_page",
+        "index.html",
+        short_addresses,
+    ),
+];
+
+fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
+    let script = format!(
+        "return document.querySelector('{selector}')?.textContent.includes({})",
+        json!(text)
+    );
+    browser.wait(text, &script).map(drop)
+}
+
+fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let top = "return document.querySelector('.first-steps').getBoundingClientRect().top";
+    let before = browser.run(top)?;
+    browser.click("[data-command=crash-leader]")?;
+    wait_for_text(browser, ".headline", "You crashed the leader.")?;
+    wait_for_text(
+        browser,
+        ".headline",
+        "Another took over. No write was lost.",
+    )?;
+    let has_paused = "return !raftworks.state().playing && !!document.querySelector('[data-command=crash-again]')";
+    browser.wait("playback to pause after two new writes", has_paused)?;
+    let values = browser
+        .run("return raftworks.state().servers.map(server => server.up && server.state.x)")?;
+    check_eq("the values", values, json!([false, "6", "6"]))?;
+    check_eq("the top of the buttons", browser.run(top)?, before)?;
+
+    browser.click("[data-command=crash-again]")?;
+    wait_for_text(browser, ".headline", "Two of three are down.")?;
+    browser.click("[data-command=start-over]")?;
+    wait_for_text(browser, ".headline", "Raft keeps servers in agreement")
+}
+
+/// Loads the page in a frame, and clicks the placeholder's button as soon as it has been parsed.
+fn early_click(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    browser.navigate(&server.url("host.html"))?;
+    let was_loading = browser.run(
+        "const frame = document.querySelector('iframe');
+         frame.loading = 'eager';
+         frame.src = 'index.html';
+         frame.scrollIntoView();
+         return new Promise(done => {
+           const look = () => {
+             const button = frame.contentDocument?.querySelector('.first [data-command=crash-leader]');
+             if (!button) return setTimeout(look);
+             button.click();
+             done(!frame.contentWindow.raftworks);
+           };
+           look();
+         })",
+    )?;
+    check_eq(
+        "the click came before the program",
+        was_loading,
+        json!(true),
+    )?;
+    let has_crashed = "return document.querySelector('iframe').contentWindow.raftworks?.state().servers[0].up === false";
+    browser.wait("the leader to crash", has_crashed).map(drop)
+}
+
+fn article(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    browser.navigate(&server.url("raft-in-ten-minutes/"))?;
+    let images = "const images = [...document.images]; return images.every(image => image.complete) && images.filter(image => image.naturalWidth && image.alt).length";
+    check_eq(
+        "the static figures",
+        browser.wait("the images", images)?,
+        json!(8),
+    )?;
+    for number in 0..8 {
+        let figure = format!(
+            "const figure = document.querySelectorAll('raft-playground')[{number}];
+             const page = figure.shadowRoot?.querySelector('iframe')?.contentDocument;
+             const button = page?.querySelector('[data-command=figure]'), outcome = page?.querySelector('.outcome');"
+        );
+        let wait = |what: &str, script: &str| {
+            browser.wait(
+                &format!("figure {number}: {what}"),
+                &format!("{figure} {script}"),
+            )
+        };
+        let label = wait(
+            "its button",
+            "figure.scrollIntoView({ block: 'center' }); return page?.querySelector('.server') && button?.textContent",
+        )?;
+        let is_idle = format!(
+            "{figure} return figure.paused && outcome.textContent === '' && page.querySelectorAll('button').length === 1"
+        );
+        check(
+            &format!("figure {number} waits, with one button"),
+            browser.run(&is_idle)? == true,
+        )?;
+        browser.run(&format!("{figure} button.click()"))?;
+        wait(
+            "the outcome",
+            "return button.textContent === 'Replay' && outcome.textContent.endsWith('.')",
+        )?;
+        browser.run(&format!("{figure} button.click()"))?;
+        wait(
+            "the start",
+            &format!("return button.textContent === {label} && outcome.textContent === ''"),
+        )?;
+    }
+    Ok(())
+}
+
+fn short_addresses(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    for (path, selector, text) in [
+        (
+            "learn/leader-election/",
+            ".headline",
+            "The leader, S5, has crashed.",
+        ),
+        ("challenge/figure-8/", "[data-part=moves]", "0 moves"),
+        ("rule/one-vote/", "[data-part=where]", "Raft without"),
+    ] {
+        let tags = browser.run(&format!(
+            "return fetch('{path}').then(response => response.text()).then(html => ['title', 'description', 'image'].filter(name => html.includes(`og:${{name}}\" content=\"`)).length)"
+        ))?;
+        check_eq(&format!("the Open Graph tags of {path}"), tags, json!(3))?;
+        browser.navigate(&server.url(path))?;
+        wait_for_text(browser, selector, text)?;
+    }
+    Ok(())
+}
