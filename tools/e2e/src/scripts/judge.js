@@ -22,7 +22,7 @@ for (let text = walker.nextNode(); text; text = walker.nextNode()) {
 // them.
 const labels = [];
 for (const element of document.querySelectorAll(".cluster text, .chart.comparison text, .bar text, .stage > .on:not(.commands)")) {
-  if (!isShown(element) || element.closest(".message, .crowd")) continue;
+  if (!isShown(element) || !element.textContent || element.closest(".message, .crowd")) continue;
   const { left, top, right, bottom } = element.getBoundingClientRect();
   // The bounding box of SVG text is taller than its glyphs.
   const leading = element.localName === "text" ? (bottom - top) * 0.18 : 0;
