@@ -256,6 +256,7 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.
 fn printing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    browser.wait("the logs", "return !!document.querySelector('.logs td')")?;
     let pdf = browser.print_to_pdf()?;
     check(
         "the output is a PDF",
