@@ -25,10 +25,10 @@ fn lost_replies_are_an_outage() {
         "servers 3; until 6s; client pause 50ms; at 10ms timeout 1; at 1s set 2 3 -> 1 loss 100%",
     );
     let phrases = [
-        "Every message from servers 2 and 3 to server 1 is lost.",
+        "Every message from S2 and S3 to S1 is lost.",
         "Nothing has been committed for 5.0 s.",
         "writes unavailable for 5000 ms; still unavailable at the end",
-        "One of three voters is available to server 1. A commit needs two.",
+        "One of three voters is available to S1. A commit needs two.",
     ];
     assert_says(&output, &phrases);
 }
@@ -40,7 +40,7 @@ fn wiped_disks_are_named_before_the_steps_of_a_violation() {
          at 1100ms crash 1; at 1200ms restart 2 3",
     );
     let first = output.lines().find(|line| line.contains(" ! "));
-    let wiped = "! Broken assumption: The disks of servers 2 and 3 were wiped.";
+    let wiped = "! Broken assumption: The disks of S2 and S3 were wiped.";
     assert_eq!(first.map(str::trim), Some(wiped), "{output}");
     assert_says(&output, &["no longer holds after this step."]);
 }
@@ -98,23 +98,23 @@ fn each_kind_of_fault_is_listed() {
             "Some messages between all members are lost.",
         ),
         ("at 1s disk all latency 5s", "have slow disks."),
-        ("at 1s disk 2 3 full", "Servers 2 and 3 have full disks."),
-        ("option limit log-entries 10", "Server 1 has a full log."),
+        ("at 1s disk 2 3 full", "S2 and S3 have full disks."),
+        ("option limit log-entries 10", "S1 has a full log."),
         (
             "at 1s flap all -> all every 100ms up 1%",
             "is intermittent.",
         ),
         (
             "server 2 campaign off; server 3 campaign off; at 1s crash 1",
-            "Servers 2 and 3 are not allowed to campaign.",
+            "S2 and S3 are not allowed to campaign.",
         ),
         (
             "at 0s switch server 1 campaign off; server 2 campaign off; server 3 campaign off",
-            "Servers 1, 2 and 3 are not allowed to campaign.",
+            "S1, S2 and S3 are not allowed to campaign.",
         ),
         (
             "at 1s crash 2; at 1s transfer 2",
-            "Writes are blocked while server 1 transfers leadership to server 2.",
+            "Writes are blocked while S1 transfers leadership to S2.",
         ),
     ] {
         let cluster = "servers 3; until 4s; client pause 50ms; at 10ms timeout 1";
@@ -128,7 +128,7 @@ fn values_that_are_out_of_date_do_not_agree() {
         "servers 3; until 3s; option pre-vote on; at 10ms timeout 1; at 1s write x=1; \
          at 1025ms isolate 3",
     );
-    let line = "at 3000 ms: server 3 has not applied all committed entries yet";
+    let line = "at 3000 ms: S3 has not applied all committed entries yet";
     assert_says(&output, &[line]);
 }
 
@@ -139,9 +139,9 @@ fn every_new_fault_starts_a_line() {
          at 1s disk 4 full; at 1500ms slow 5 1ms",
     );
     let lines = [
-        "   0.500 s  Server 3 is down. Server 1 is the leader.\n",
-        "   1.000 s  Server 1 is the leader. Server 3 is down. Server 4 has a full disk.\n",
-        "   1.500 s  Server 1 is the leader. Server 3 is down. Server 4 has a full disk. Server 5 \
+        "   0.500 s  S3 is down. S1 is the leader.\n",
+        "   1.000 s  S1 is the leader. S3 is down. S4 has a full disk.\n",
+        "   1.500 s  S1 is the leader. S3 is down. S4 has a full disk. S5 \
          is slow.\n",
     ];
     assert_says(&output, &lines);

@@ -37,7 +37,7 @@ fn link_replays_the_same_run() {
 fn link_replays_user_actions_and_warns_about_version_mismatch() {
     let output = raftworks(&["run", "--explain", "--link", &shared_link(&"0".repeat(16))]);
     assert!(
-        stdout(&output).contains("Server 2 is down."),
+        stdout(&output).contains("S2 is down."),
         "{}",
         stdout(&output)
     );

@@ -132,9 +132,9 @@ fn a_recording_is_animated_up_to_its_violation() {
     let svg = stdout(&output);
     let (title, _) = svg.split_once("</title>").expect("a title");
     assert!(title.contains("Step 1, at "), "{title}");
-    let ending = "Server 1 becomes leader of term 3. \
+    let ending = "S1 becomes leader of term 3. \
         noraft 0.4.0: Leader Completeness is violated. \
-        Server 1, leader of term 3, lacks entry 2, which was committed in term 2.";
+        S1, leader of term 3, lacks entry 2, which was committed in term 2.";
     assert!(title.ends_with(ending), "{title}");
     assert!(svg.contains("@keyframes") && svg.contains("violation-edge"));
     assert!(svg.len() < 1_000_000, "{} bytes", svg.len());

@@ -298,7 +298,7 @@ fn explain_prints_a_timeline() {
     let parts = [
         "   0.000 s  There is no leader.\n",
         "   1.000 s  \u{201c}Three will go.\u{201d}\n",
-        "   1.000 s  Servers 1, 3 and 4 are down. ",
+        "   1.000 s  S1, S3 and S4 are down. ",
         "Your write x = 9 has been waiting since 1.000 s.\n",
     ];
     for part in parts {
@@ -417,7 +417,7 @@ fn member_that_keeps_lagging_is_not_called_caught_up() {
     let path = file("lagging.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", &path, "--reports"]));
     let report = output.split("restart 3\n").last().unwrap();
-    assert!(report.contains("server 3 lacks committed"), "{output}");
+    assert!(report.contains("S3 lacks committed"), "{output}");
     assert!(!report.contains("caught up after"), "{output}");
 }
 

@@ -31,7 +31,7 @@ fn something_is_at_stake_in_each_quorum_example() {
             quorum::TOLERANCE_TAB,
             "One server is down. The cluster tolerates one more failure.",
         ),
-        (quorum::PLACEMENT_TAB, "Server 3 should be the leader."),
+        (quorum::PLACEMENT_TAB, "S3 should be the leader."),
         (
             quorum::PLAN_TAB,
             "The membership change needs three more steps.",

@@ -280,7 +280,7 @@ fn a_failure_without_a_diagnosis_reports_what_was_observed() {
         stuck
             .details
             .to_string()
-            .ends_with("server 1 was a leader in term 1.")
+            .ends_with("S1 was a leader in term 1.")
     );
 }
 
@@ -425,7 +425,7 @@ fn the_panel_shows_the_request_the_state_and_the_console() {
         .unwrap();
     assert_eq!(
         pattern(&panel.title.to_string()).0,
-        "Server # ran onAppendEntries at # ms"
+        "S# ran onAppendEntries at # ms"
     );
     let rows: Vec<_> = panel
         .rows
@@ -506,7 +506,7 @@ fn a_thrown_value_stays_out_of_the_sentences() {
     let explanation = Explanation::new(&replay, Some(source), SourceLanguage::JavaScript).unwrap();
     assert_eq!(
         explanation.headline.to_string(),
-        "Server 1 threw an exception on line 1."
+        "S1 threw an exception on line 1."
     );
     assert_eq!(explanation.quote.as_deref(), Some("`a` <b>"));
 }

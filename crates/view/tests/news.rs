@@ -67,7 +67,7 @@ fn assert_story(captions: &[String], expected: &[&str]) {
 #[test]
 fn quiet_cluster_names_its_leader() {
     let captions = play(&mut cluster(""), 500);
-    assert_story(&captions, &["Server 1 is the leader. | "]);
+    assert_story(&captions, &["S1 is the leader. | "]);
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn dropped_entry_is_reported_with_its_retry() {
         }
     };
     run.act(run.world().now(), Action::Drop(id));
-    let dropped = "AppendEntries from server 1 to server 3 was dropped. | ";
+    let dropped = "AppendEntries from S1 to S3 was dropped. | ";
     let expected = [
         &*format!("{dropped}It carried entry 2 (term 1)."),
         &*format!("{dropped}The leader resent entry 2 (term 1), and it was delivered."),
@@ -102,15 +102,15 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
     );
     let expected = [
         "Servers 1 and 2 are partitioned from the rest. | Server 3 is the leader.",
-        "Your write x = 1 has been waiting since 1.500 s. | Server 1 has appended it as entry 2 of \
+        "Your write x = 1 has been waiting since 1.500 s. | S1 has appended it as entry 2 of \
          term 1, and has not committed it.",
-        "Your write x = 1 has been waiting since 1.500 s. | Server 3 has appended it as entry 3 of \
+        "Your write x = 1 has been waiting since 1.500 s. | S3 has appended it as entry 3 of \
          term 2",
         "Your request was resent and appended to the log again. | ",
     ];
     assert_story(&play(&mut run, 2_900), &expected);
-    let overwritten = "Entries 2 to 3 (last term 1) on servers 1 and 2 were overwritten. | The new entries came \
-                       from server 3. Server 3 is the leader. Earlier: ";
+    let overwritten = "Entries 2 to 3 (last term 1) on S1 and S2 were overwritten. | The new entries came \
+                       from S3. S3 is the leader. Earlier: ";
     assert_story(&play(&mut run, 1_000), &[overwritten]);
 }
 
@@ -121,7 +121,7 @@ fn overwrite_names_both_servers_whichever_is_reached_first() {
             "option pre-vote on; at 1s partition 1 2 | rest; at 1010ms write x=1 to 1; \
              at 1100ms abandon; at {heal_ms}ms heal"
         ));
-        let overwritten = "Entry 2 (term 1) on servers 1 and 2 was overwritten.";
+        let overwritten = "Entry 2 (term 1) on S1 and S2 was overwritten.";
         assert_story(&play(&mut run, 1_500), &[overwritten]);
     }
 }
@@ -149,7 +149,7 @@ fn abandoned_write_is_reported_with_its_outcome() {
 fn stale_read_is_reported_only_if_it_missed_a_write() {
     let faults = "option pre-vote on; at 500ms write x=1; at 1s isolate 5; at 1010ms write x=2";
     let mut run = cluster(&format!("{faults}; at 1100ms read x stale to 5"));
-    let stale = "Your read of x returned a stale value. | Server 5 had not applied the write x = 2";
+    let stale = "Your read of x returned a stale value. | S5 had not applied the write x = 2";
     assert_story(&play(&mut run, 130), &[stale]);
     let mut run = cluster(&format!("{faults}; at 1100ms read x stale to 1"));
     assert!(!play(&mut run, 130).concat().contains("stale"));
@@ -158,13 +158,13 @@ fn stale_read_is_reported_only_if_it_missed_a_write() {
 #[test]
 fn wiped_disk_is_reported() {
     let captions = play(&mut cluster("at 1010ms wipe 2"), 500);
-    assert_story(&captions, &["The disk of server 2 was wiped. | "]);
+    assert_story(&captions, &["The disk of S2 was wiped. | "]);
 }
 
 #[test]
 fn failed_leadership_transfer_is_reported() {
     let captions = play(&mut cluster("at 1s crash 2; at 1010ms transfer 2"), 1_000);
-    let failed = "Server 1's leadership transfer to server 2 timed out. | ";
+    let failed = "S1's leadership transfer to S2 timed out. | ";
     assert_story(&captions, &[failed]);
 }
 
@@ -172,7 +172,7 @@ fn failed_leadership_transfer_is_reported() {
 fn removed_server_is_announced_and_not_called_a_follower() {
     for server in [1, 5] {
         let mut run = cluster(&format!("at 1010ms remove {server}"));
-        let removed = format!("Server {server} was removed from the cluster.");
+        let removed = format!("S{server} was removed from the cluster.");
         assert_story(&play(&mut run, 2_000), &[&removed]);
         let selection = Selection::Server(ServerId(server));
         let card = selection_summary(run.world(), run.world().now().0, selection).unwrap();
@@ -202,7 +202,7 @@ fn pre_vote_is_not_credited_for_a_round_that_a_crash_ended() {
 #[test]
 fn redirect_is_reported_until_the_next_request() {
     let mut run = cluster("at 1010ms write x=1 to 4");
-    let redirected = "Server 4 redirected your request to server 1. | Only the leader accepts";
+    let redirected = "S4 redirected your request to S1. | Only the leader accepts";
     assert_story(&play(&mut run, 500), &[redirected]);
     run.act(run.world().now(), parse_action("write x=2").unwrap());
     assert!(!play(&mut run, 500).concat().contains("redirected"));
@@ -212,7 +212,7 @@ fn redirect_is_reported_until_the_next_request() {
 fn duplicate_request_is_reported_with_both_entries() {
     let retry = "at 1010ms write x=1 to 1; then duplicate request to 1";
     let entries = "| It was appended as entry 2 (term 1) on server 1, then as entry 3 (term 1) on \
-                   server 1.";
+                   S1.";
     assert_story(&play(&mut cluster(retry), 500), &[entries]);
 }
 
@@ -220,11 +220,11 @@ fn duplicate_request_is_reported_with_both_entries() {
 fn rejoining_follower_deposes_the_leader_unless_pre_vote_is_on() {
     let faults = "at 1s isolate 5; at 2s heal";
     let captions = play(&mut cluster(faults), 3_000);
-    let deposed = "Server 1 was deposed by a higher term from server 5.";
+    let deposed = "S1 was deposed by a higher term from S5.";
     assert_story(&captions, &[deposed, &format!("Earlier: {deposed}")]);
 
-    let prevented = "Server 5 timed out and asked for pre-votes. | Server 5 \
-                     stayed in term 1, and server 1 remained the leader.";
+    let prevented = "S5 timed out and asked for pre-votes. | S5 \
+                     stayed in term 1, and S1 remained the leader.";
     for faults in [faults, "at 1s cut 1 -> 5; at 0s switch stickiness on"] {
         let mut run = cluster(&format!("option pre-vote on; {faults}"));
         assert_story(&play(&mut run, 3_000), &[prevented]);
@@ -234,10 +234,7 @@ fn rejoining_follower_deposes_the_leader_unless_pre_vote_is_on() {
 #[test]
 fn pre_vote_is_not_credited_when_the_leader_has_failed() {
     let captions = play(&mut cluster("option pre-vote on; at 1s crash 1"), 2_000);
-    assert_story(
-        &captions,
-        &["won the election for term 2. | Server 1 is down."],
-    );
+    assert_story(&captions, &["won the election for term 2. | S1 is down."]);
     assert!(!captions.concat().contains("PreVote"), "{captions:#?}");
 }
 
@@ -247,36 +244,34 @@ fn snapshot_is_reported_when_it_is_sent_and_installed() {
         "option trailing 0; at 300ms crash 5; then write x=1; at 900ms snapshot 1; \
          at 1100ms restart 5",
     );
-    let installed = "Server 5 installed a snapshot from server 1. | The snapshot covers the log up to entry 2 (term 1).";
-    let expected = [
-        "Server 1 started sending a snapshot to server 5.",
-        installed,
-    ];
+    let installed =
+        "S5 installed a snapshot from S1. | The snapshot covers the log up to entry 2 (term 1).";
+    let expected = ["S1 started sending a snapshot to S5.", installed];
     assert_story(&play(&mut run, 2_000), &expected);
 }
 
 #[test]
 fn each_stage_of_adding_a_server_is_reported() {
     let expected = [
-        "Server 6 started with an empty log. | ",
-        "Server 6 was added as a learner. | ",
-        "Server 6 caught up with the leader. | ",
-        "Server 6 became a voter. | The quorum size changed to four of six voters.",
+        "S6 started with an empty log. | ",
+        "S6 was added as a learner. | ",
+        "S6 caught up with the leader. | ",
+        "S6 became a voter. | The quorum size changed to four of six voters.",
     ];
     assert_story(
         &play(&mut cluster("at 1010ms add server"), 1_000),
         &expected,
     );
     let mut run = cluster("members 1 2 3 4 5 quorums 4 2; at 1010ms add server");
-    let refused = "The leader refused to add server 6. | ";
+    let refused = "The leader refused to add S6. | ";
     assert_story(&play(&mut run, 1_000), &[refused]);
 }
 
 #[test]
 fn newer_action_or_lost_quorum_replaces_the_event() {
     for (action, expected) in [
-        ("crash 2", "Server 2 is down. Server 1 is the leader. | "),
-        ("crash 2 3 4", "Servers 2, 3 and 4 are down."),
+        ("crash 2", "S2 is down. S1 is the leader. | "),
+        ("crash 2 3 4", "S2, S3 and S4 are down."),
     ] {
         let mut run = cluster("at 500ms add server");
         run.act(Time(1_000_000), parse_action(action).unwrap());
@@ -288,15 +283,15 @@ fn newer_action_or_lost_quorum_replaces_the_event() {
         &mut cluster("at 900ms crash 2 3 4; at 1010ms add server"),
         100,
     );
-    assert!(captions[0].starts_with("Servers 2, 3 and 4 are down."));
-    assert_story(&captions, &["Server 6 started with an empty log."]);
+    assert!(captions[0].starts_with("S2, S3 and S4 are down."));
+    assert_story(&captions, &["S6 started with an empty log."]);
 }
 
 #[test]
 fn old_leader_is_mentioned_after_a_forced_reconfiguration() {
     let mut run = cluster("at 1s isolate 5; then force members 5 on 5");
-    let old = "Server 1 still considers itself the leader, although the forced configuration of \
-               server 5 excludes it.";
+    let old = "S1 still considers itself the leader, although the forced configuration of \
+               S5 excludes it.";
     assert!(caption(&run, true).contains(old), "{}", caption(&run, true));
     assert_story(&play(&mut run, 2_000), &[old]);
 }

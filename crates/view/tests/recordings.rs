@@ -196,7 +196,7 @@ fn a_panic_is_reproduced_with_its_message() {
     let error = NodeError::new(NodeErrorKind::Panic, "index out of bounds");
     let recorded = play(&record("servers 3", Idle("idle", STATUS, Some(error)))).unwrap();
     let caption = opening_caption(&recorded);
-    assert_eq!(caption.headline, "Server 2 panicked.");
+    assert_eq!(caption.headline, "S2 panicked.");
     assert_eq!(caption.details, "index out of bounds");
     assert_eq!(
         recorded.properties().violated[0].name,
@@ -259,10 +259,10 @@ fn a_reported_failure_is_shown_as_the_claim_of_a_test() {
     let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
     let end = play(&text).unwrap().run.frontier();
     for (events, moment) in [(0, 0), (5, 5), (u64::MAX, end)] {
-        let recorded = play_reported(&text, events, "Server 2 slept.");
+        let recorded = play_reported(&text, events, "S2 slept.");
         assert_eq!(recorded.opening_moment(), moment);
         let expected = RecordingCaption {
-            headline: "The test reported: Server 2 slept.".to_owned(),
+            headline: "The test reported: S2 slept.".to_owned(),
             details: "It never asked for votes.".to_owned(),
             is_failure: true,
         };
@@ -404,9 +404,7 @@ fn true_sentences(before: &Host, after: &Host) -> Vec<String> {
         ),
     ];
     let claims = claims.into_iter().filter(|(holds, _)| *holds);
-    claims
-        .map(|(_, text)| format!("Server {id} {text}."))
-        .collect()
+    claims.map(|(_, text)| format!("S{id} {text}.")).collect()
 }
 
 #[test]

@@ -41,43 +41,43 @@ const CASES: &[Case] = &[
     (
         "servers 5",
         1000,
-        "Server 2 is the leader.",
+        "S2 is the leader.",
         "All five voters are available. A commit needs three.",
         None,
     ),
     (
         "servers 1",
         1000,
-        "Server 1 is the leader and the only voter.",
+        "S1 is the leader and the only voter.",
         "",
         None,
     ),
     (
         "servers 2",
         1000,
-        "Server 2 is the leader.",
+        "S2 is the leader.",
         "Both voters are available. A commit needs two.",
         None,
     ),
     (
         "servers 25",
         1000,
-        "Server 24 is the leader.",
+        "S24 is the leader.",
         "All 25 voters are available. A commit needs 13.",
         None,
     ),
     (
         "servers 4; members 1 2 3 learners 4",
         1000,
-        "Server 2 is the leader.",
-        "All three voters are available. A commit needs two. Server 4 is a learner and does \
+        "S2 is the leader.",
+        "All three voters are available. A commit needs two. S4 is a learner and does \
          not vote.",
         None,
     ),
     (
         "servers 5; members 1 2 3 4 5 quorums 4 2",
         1000,
-        "Server 2 is the leader.",
+        "S2 is the leader.",
         "All five voters are available. A commit needs two.",
         None,
     ),
@@ -85,24 +85,24 @@ const CASES: &[Case] = &[
     (
         "servers 5; at 1s crash 1",
         1001,
-        "Server 1 is down. Server 2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
-        Some("Restart server 1"),
+        "S1 is down. S2 is the leader.",
+        "Four of five voters are available to S2. A commit needs three.",
+        Some("Restart S1"),
     ),
     (
         "servers 5; at 1s crash 1 3 4",
         1001,
-        "Servers 1, 3 and 4 are down. Server 2 leads without a quorum.",
-        "Two of five voters are available to server 2. A commit needs three.",
-        Some("Restart servers 1, 3 and 4"),
+        "S1, S3 and S4 are down. S2 leads without a quorum.",
+        "Two of five voters are available to S2. A commit needs three.",
+        Some("Restart S1, S3 and S4"),
     ),
     (
         "servers 5; at 1s crash 1 2 3",
         1001,
-        "Servers 1, 2 and 3 are down. There is no leader.",
+        "S1, S2 and S3 are down. There is no leader.",
         "Two of five voters are running. An election needs three. The running members still \
-         regard server 2 as the leader.",
-        Some("Restart servers 1, 2 and 3"),
+         regard S2 as the leader.",
+        Some("Restart S1, S2 and S3"),
     ),
     (
         "servers 5; at 1s crash all",
@@ -114,65 +114,65 @@ const CASES: &[Case] = &[
     (
         "servers 5; members 1 2 3 4 5 quorums 4 2; at 1s crash 1 2",
         1001,
-        "Servers 1 and 2 are down. There is no leader.",
+        "S1 and S2 are down. There is no leader.",
         "Three of five voters are running. An election needs four. The running members still \
-         regard server 2 as the leader.",
-        Some("Restart servers 1 and 2"),
+         regard S2 as the leader.",
+        Some("Restart S1 and S2"),
     ),
     // The leader fails.
     (
         "servers 5; at 1s crash leader",
         1001,
-        "Server 2 is down. There is no leader.",
+        "S2 is down. There is no leader.",
         "Four of five voters are running. An election needs three. The running members still \
-         regard server 2 as the leader.",
-        Some("Restart server 2"),
+         regard S2 as the leader.",
+        Some("Restart S2"),
     ),
     (
         "servers 5; at 1s crash leader",
         1400,
-        "Server 2 is down. Server 3 is the leader.",
-        "Four of five voters are available to server 3. A commit needs three.",
-        Some("Restart server 2"),
+        "S2 is down. S3 is the leader.",
+        "Four of five voters are available to S3. A commit needs three.",
+        Some("Restart S2"),
     ),
     (
         "servers 5; at 1s pause leader",
         1001,
-        "Server 2 is paused. No leader is running.",
+        "S2 is paused. No leader is running.",
         "Four of five voters are running. An election needs three. The running members still \
-         regard server 2 as the leader.",
-        Some("Resume server 2"),
+         regard S2 as the leader.",
+        Some("Resume S2"),
     ),
     (
         "servers 3; server 1 campaign off; server 3 campaign off; at 1s crash 2; at 2200ms \
          snapshot 1",
         2200,
-        "Server 2 is down. There is no leader.",
+        "S2 is down. There is no leader.",
         "No server has been leader for 1.2 s. Two of three voters are running. An election \
-         needs two. The running members still regard server 2 as the leader. Servers 1 and 3 are \
+         needs two. The running members still regard S2 as the leader. S1 and S3 are \
          not allowed to campaign.",
-        Some("Restart server 2"),
+        Some("Restart S2"),
     ),
     // Partitions: with and without a majority side, one-way, and partial.
     (
         "servers 5; at 1s partition 1 2 | rest",
         1001,
-        "Servers 1 and 2 are partitioned from the rest. Server 2 leads without a quorum.",
-        "Two of five voters are available to server 2. A commit needs three.",
+        "S1 and S2 are partitioned from the rest. S2 leads without a quorum.",
+        "Two of five voters are available to S2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s partition 1 2 | rest",
         1800,
-        "Servers 1 and 2 are partitioned from the rest. Server 3 is the leader.",
-        "Three of five voters are available to server 3. A commit needs three. Server 2 still \
+        "S1 and S2 are partitioned from the rest. S3 is the leader.",
+        "Three of five voters are available to S3. A commit needs three. S2 still \
          considers itself the leader of term 1.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s partition 1 2 | 3 4 | 5",
         1800,
-        "The network is split into three partitions. Server 2 leads without a quorum.",
+        "The network is split into three partitions. S2 leads without a quorum.",
         "Nothing has been committed for 1.5 s. Two of five voters are available to server 2. A \
          commit needs three.",
         Some("Heal the network"),
@@ -180,50 +180,50 @@ const CASES: &[Case] = &[
     (
         "servers 25; at 1s partition minority | rest",
         1001,
-        "Twelve servers are partitioned from the rest. Server 24 is the leader.",
-        "13 of 25 voters are available to server 24. A commit needs 13.",
+        "Twelve servers are partitioned from the rest. S24 is the leader.",
+        "13 of 25 voters are available to S24. A commit needs 13.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut followers -> leader",
         1001,
-        "Servers 1, 3, 4 and 5 cannot reach server 2. Server 2 leads without a quorum.",
-        "One of five voters is available to server 2. A commit needs three.",
+        "S1, S3, S4 and S5 cannot reach S2. S2 leads without a quorum.",
+        "One of five voters is available to S2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut leader -> 1",
         1001,
-        "Server 2 cannot reach server 1. Server 2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
+        "S2 cannot reach S1. S2 is the leader.",
+        "Four of five voters are available to S2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s clog all -> all",
         1001,
-        "Messages between all members are being held. Server 2 leads without a quorum.",
-        "One of five voters is available to server 2. A commit needs three.",
+        "Messages between all members are being held. S2 leads without a quorum.",
+        "One of five voters is available to S2. A commit needs three.",
         Some("Release the messages"),
     ),
     (
         "servers 5; at 1s cut all -> all; at 1s restore all -> 4; at 1s restore 4 -> all",
         1001,
-        "Links between six pairs of servers are cut. Server 2 leads without a quorum.",
-        "Two of five voters are available to server 2. A commit needs three.",
+        "Links between six pairs of servers are cut. S2 leads without a quorum.",
+        "Two of five voters are available to S2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s cut 2 -> 3; at 1s cut 3 -> 2",
         1001,
-        "Servers 2 and 3 cannot reach each other. Server 2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
+        "S2 and S3 cannot reach each other. S2 is the leader.",
+        "Four of five voters are available to S2. A commit needs three.",
         Some("Heal the network"),
     ),
     // Voters behind slow links are not counted either way.
     (
         "servers 5; at 1s set 2 -> 3 latency 400ms",
         1001,
-        "Links from server 2 to server 3 are slow. Server 2 is the leader.",
+        "Links from S2 to S3 are slow. S2 is the leader.",
         "",
         Some("Reduce link latency"),
     ),
@@ -231,67 +231,67 @@ const CASES: &[Case] = &[
     (
         "servers 5; option apply 30ms; at 1s disk leader stuck",
         1001,
-        "Server 2 has a stuck disk. Server 2 is the leader.",
+        "S2 has a stuck disk. S2 is the leader.",
         "Four of five voters are available to server 2. A commit needs three.",
-        Some("Repair the disk of server 2"),
+        Some("Repair the disk of S2"),
     ),
     (
         "servers 5; at 1s disk leader full",
         1001,
-        "Server 2 has a full disk. Server 2 is the leader.",
+        "S2 has a full disk. S2 is the leader.",
         "Four of five voters are available to server 2. A commit needs three.",
-        Some("Repair the disk of server 2"),
+        Some("Repair the disk of S2"),
     ),
     (
         "servers 5; at 1s disk all stuck",
         1001,
-        "Five servers have stuck disks. Server 2 leads without a quorum.",
-        "None of the five voters is available to server 2. A commit needs three.",
+        "Five servers have stuck disks. S2 leads without a quorum.",
+        "None of the five voters is available to S2. A commit needs three.",
         Some("Repair the disks of five servers"),
     ),
     // Several faults are all listed, and none is in the headline.
     (
         "servers 5; at 1s crash 1; then pause 3; then disk 4 full; then cut 5 -> 2",
         1001,
-        "Server 2 leads without a quorum.",
-        "Server 1 is down. Server 3 is paused. Server 4 has a full disk. Server 5 cannot reach \
-         server 2. One of five voters is available to server 2. A commit needs three.",
-        Some("Restart server 1"),
+        "S2 leads without a quorum.",
+        "S1 is down. S3 is paused. S4 has a full disk. S5 cannot reach \
+         S2. One of five voters is available to S2. A commit needs three.",
+        Some("Restart S1"),
     ),
     // No button undoes a fault where that is unsafe.
     (
         "servers 5; at 1s wipe 1",
         1001,
-        "Server 1 is down. Server 2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
+        "S1 is down. S2 is the leader.",
+        "Four of five voters are available to S2. A commit needs three.",
         None,
     ),
     (
         "servers 5; at 1s wipe 1; then cut 3 -> 2",
         1001,
-        "Server 2 is the leader.",
-        "Server 1 is down. Server 3 cannot reach server 2. Three of five voters are available \
-         to server 2. A commit needs three.",
+        "S2 is the leader.",
+        "S1 is down. S3 cannot reach S2. Three of five voters are available \
+         to S2. A commit needs three.",
         Some("Heal the network"),
     ),
     (
         "servers 5; at 1s wipe 1; at 1100ms restart 1",
         1500,
-        "Server 1 has lost entries that it had acknowledged. Server 2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
+        "S1 has lost entries that it had acknowledged. S2 is the leader.",
+        "Four of five voters are available to S2. A commit needs three.",
         None,
     ),
     (
         "servers 5; at 1s disk 1 lying; then crash 3",
         1001,
-        "Server 2 is the leader.",
-        "Server 3 is down. Server 1 has a disk that ignores fsync.",
+        "S2 is the leader.",
+        "S3 is down. S1 has a disk that ignores fsync.",
         None,
     ),
     (
         "servers 5; at 1s crash 2 3 4 5; then force members 1 2 on 1",
         1001,
-        "Server 2 is down. There is no leader.",
+        "S2 is down. There is no leader.",
         "One of two voters is running. An election needs two.",
         None,
     ),
@@ -299,33 +299,33 @@ const CASES: &[Case] = &[
     (
         "servers 4; members 1 2 3 learners 4; at 1s crash 4",
         1001,
-        "Server 4 is down. Server 2 is the leader.",
-        "All three voters are available. A commit needs two. Server 4 is a learner and does \
+        "S4 is down. S2 is the leader.",
+        "All three voters are available. A commit needs two. S4 is a learner and does \
          not vote.",
-        Some("Restart server 4"),
+        Some("Restart S4"),
     ),
     (
         "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 3 4 5 stay",
         1500,
-        "Server 2 is the leader.",
-        "The cluster is in joint consensus. Every decision needs a quorum of servers 1, 2 and \
-         3 and a quorum of servers 3, 4 and 5.",
+        "S2 is the leader.",
+        "The cluster is in joint consensus. Every decision needs a quorum of S1, S2 and \
+         S3 and a quorum of S3, S4 and S5.",
         None,
     ),
     (
         "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 3 4 5 stay; at \
          1500ms crash 4 5",
         1501,
-        "Servers 4 and 5 are down. Server 2 leads without a quorum.",
-        "The cluster is in joint consensus. Every decision needs a quorum of servers 1, 2 and \
-         3 and a quorum of servers 3, 4 and 5.",
-        Some("Restart servers 4 and 5"),
+        "S4 and S5 are down. S2 leads without a quorum.",
+        "The cluster is in joint consensus. Every decision needs a quorum of S1, S2 and \
+         S3 and a quorum of S3, S4 and S5.",
+        Some("Restart S4 and S5"),
     ),
     // Disabled rules.
     (
         "servers 5; rule one-vote off",
         1000,
-        "A Raft rule is disabled. Server 2 is the leader.",
+        "A Raft rule is disabled. S2 is the leader.",
         "This rule is not enforced: “A server votes for at most one candidate per term.”",
         Some("Enable the rule"),
     ),
@@ -334,8 +334,8 @@ const CASES: &[Case] = &[
         "servers 5; at 1s partition 2 | rest",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "Server 2 has appended it as entry 2 of term 1, and has not committed it. Server 2 is \
-         isolated. Server 3 is the leader. Server 2 still considers itself the leader of term \
+        "S2 has appended it as entry 2 of term 1, and has not committed it. S2 is \
+         isolated. S3 is the leader. S2 still considers itself the leader of term \
          1.",
         Some("Heal the network"),
     ),
@@ -343,25 +343,25 @@ const CASES: &[Case] = &[
         "servers 5; at 1s crash 2",
         1520,
         "Your write x = 9 has been waiting since 1.500 s.",
-        "The request was sent to server 2, which is not running. Server 2 is down. Server 3 is \
+        "The request was sent to S2, which is not running. S2 is down. S3 is \
          the leader.",
-        Some("Restart server 2"),
+        Some("Restart S2"),
     ),
     (
         "servers 5; at 1s crash followers",
         1520,
-        "Servers 1, 3, 4 and 5 are down. Server 2 leads without a quorum.",
-        "One of five voters is available to server 2. A commit needs three. Your write x = 9 \
+        "S1, S3, S4 and S5 are down. S2 leads without a quorum.",
+        "One of five voters is available to S2. A commit needs three. Your write x = 9 \
          has been waiting since 1.500 s.",
-        Some("Restart servers 1, 3, 4 and 5"),
+        Some("Restart S1, S3, S4 and S5"),
     ),
     (
         "servers 5; client pause 20ms; at 1s crash followers",
         1700,
-        "Servers 1, 3, 4 and 5 are down. Server 2 leads without a quorum.",
+        "S1, S3, S4 and S5 are down. S2 leads without a quorum.",
         "Nothing has been committed for 0.7 s. One of five voters is available to server 2. A \
          commit needs three.",
-        Some("Restart servers 1, 3, 4 and 5"),
+        Some("Restart S1, S3, S4 and S5"),
     ),
 ];
 

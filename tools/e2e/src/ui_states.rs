@@ -305,7 +305,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "question",
         RUN,
-        "open('servers 3\\nuntil 3s\\nwhen leader ask \"Leader?\" wrong \"Server 1\" right \"Server 2\" because \"Server 2!\"\\n', 900000); raftworks.seekTime(600000); await press('[data-choice=\"0\"]'); await there('[data-part=verdict]')",
+        "open('servers 3\\nuntil 3s\\nwhen leader ask \"Leader?\" wrong \"S1\" right \"S2\" because \"S2!\"\\n', 900000); raftworks.seekTime(600000); await press('[data-choice=\"0\"]'); await there('[data-part=verdict]')",
     ),
     view(
         "violation",

@@ -13,7 +13,7 @@ quorum-are-needed = The cluster needs { $servers } to form a quorum.
 quorum-unavailable = The cluster is unavailable.
 quorum-no-quorum = No voter can reach a quorum, so writes cannot commit.
 quorum-writes-blocked = Writes cannot complete.
-quorum-leader-blocks-election = Server { $leader } cannot complete writes, but its heartbeats prevent the election of another leader.
+quorum-leader-blocks-election = S{ $leader } cannot complete writes, but its heartbeats prevent the election of another leader.
 quorum-no-candidate = None of the servers that can reach a quorum can be elected.
 quorum-log-behind =
     { $count ->
@@ -74,7 +74,7 @@ quorum-plan-impossible = There is no plan for this change.
 quorum-plan-has-no-margin = At some point during the change, one more failure can stop the cluster.
 quorum-plan-unavailable = A plan requires a cluster that can commit entries, and this one cannot.
 quorum-plan-loses-quorum = With the current faults, the cluster would lose its quorum during this change.
-quorum-plan-cannot-catch-up = Server { $server } cannot receive the log, so it cannot catch up.
+quorum-plan-cannot-catch-up = S{ $server } cannot receive the log, so it cannot catch up.
 quorum-joining = joining
 quorum-leaving = leaving
 quorum-add-learners = Replicate the log to { $servers }

@@ -395,8 +395,8 @@ mod tests {
         let (report, mut world) = (report(&lab), run_of(text, 0).world().clone());
         let details = lab.summary(Some(&report)).details;
         for part in [
-            "precedence: 2 s to 3 s election timeouts on server 2; 2 s",
-            "settings: 60 ms heartbeats on server 1.",
+            "precedence: 2 s to 3 s election timeouts on S2; 2 s",
+            "settings: 60 ms heartbeats on S1.",
         ] {
             assert!(details.contains(part), "{details}");
         }

@@ -97,7 +97,7 @@ pass-3 = Your leader replicated its log, even to a follower that had been isolat
     .outlook = An entry is not committed until your code advances `commitIndex`.
 
 pass-4 = Your servers committed the commands and applied them in the same order.
-    .outlook = So far, only server 1 has replicated entries. Next, leaders change and logs diverge.
+    .outlook = So far, only S1 has replicated entries. Next, leaders change and logs diverge.
 
 pass-5 = Your leaders repaired logs that had diverged.
     .outlook = So far, the tests have kept servers with outdated logs from campaigning. Next, your votes must stop them.
@@ -142,7 +142,7 @@ notice-error = The tests could not run your code.
 
 ## The call panel
 
-panel-title = Server { $server } ran `{ $handler }` at { $time }
+panel-title = S{ $server } ran `{ $handler }` at { $time }
 panel-request = Request
 panel-reply = Reply
 panel-peer = From
@@ -158,14 +158,14 @@ panel-heartbeat-timer = heartbeat timer { $delay }
 panel-saved = saved
 panel-applied = applied entry { $index }
 panel-answered = answered read { $read }
-panel-timer-held = The test holds back the election timer of server { $server }.
+panel-timer-held = The test holds back the election timer of S{ $server }.
 panel-timeout-skipped = The test skips a forced election timeout.
 panel-client-writes = A client sends a command.
 panel-client-reads = A client sends a read.
 panel-client-gives-up = The client stops waiting for its request.
 panel-client-timer = The client's timer fires.
 panel-client-response = A response reaches the client.
-panel-reply-dropped = A reply from server { $from } is dropped, because server { $server } has restarted since its request.
+panel-reply-dropped = A reply from S{ $from } is dropped, because S{ $server } has restarted since its request.
 
 ## Messages, as the object of a sentence
 
@@ -233,21 +233,21 @@ violates = This violates { $property }.
 
 ## Steps
 
-step-starts = Server { $server } starts.
-step-restarts = Server { $server } restarts.
-step-times-out = Server { $server } times out.
-step-heartbeat-due = Server { $server } reaches its heartbeat timeout.
-step-command = Server { $server } receives a command from a client.
-step-read = Server { $server } receives a read from a client.
-step-receives = Server { $server } receives { $message } from server { $from }.
-step-receives-term = Server { $server } receives { $message } from server { $from } (term { $term }).
-step-receives-again = Server { $server } receives { $message } from server { $from } again, as a duplicate.
-step-receives-old = Server { $server } receives { $message }.
-step-delays = The network delays { $message } from server { $from } to server { $to }.
-step-elected = Server { $server } becomes leader of term { $term }.
-step-campaigns = Server { $server } becomes a candidate in term { $term }.
-step-votes = Server { $server } votes for server { $candidate } in term { $term }.
-step-writes = A client writes. Server { $server } appends entry { $index } in term { $term }.
+step-starts = S{ $server } starts.
+step-restarts = S{ $server } restarts.
+step-times-out = S{ $server } times out.
+step-heartbeat-due = S{ $server } reaches its heartbeat timeout.
+step-command = S{ $server } receives a command from a client.
+step-read = S{ $server } receives a read from a client.
+step-receives = S{ $server } receives { $message } from S{ $from }.
+step-receives-term = S{ $server } receives { $message } from S{ $from } (term { $term }).
+step-receives-again = S{ $server } receives { $message } from S{ $from } again, as a duplicate.
+step-receives-old = S{ $server } receives { $message }.
+step-delays = The network delays { $message } from S{ $from } to S{ $to }.
+step-elected = S{ $server } becomes leader of term { $term }.
+step-campaigns = S{ $server } becomes a candidate in term { $term }.
+step-votes = S{ $server } votes for S{ $candidate } in term { $term }.
+step-writes = A client writes. S{ $server } appends entry { $index } in term { $term }.
 step-replicated =
     { $servers } now { $count ->
         [one] has
@@ -268,7 +268,7 @@ outcome-applies-other = It applies another entry { $index }.
 outcome-saves = It saves its state.
 outcome-unsaved = It changes `{ $name }` without saving the new value.
 outcome-clears-vote = It sets `votedFor` to `{ $vote }`.
-outcome-sends = It sends server { $follower } a request that ends at index { $index }.
+outcome-sends = It sends S{ $follower } a request that ends at index { $index }.
 fault-crash =
     { $servers } { $count ->
         [one] crashes
@@ -347,7 +347,7 @@ rule-send = `send` delivers one request to one server. The recipient is an eleme
 
 # Optional: $exception $handler $has_line $line $server
 exception =
-    Server { $server } threw { $exception } { $has_line ->
+    S{ $server } threw { $exception } { $has_line ->
         [true] on line { $line }.
        *[other] in `{ $handler }`.
     }
@@ -358,7 +358,7 @@ exception =
 
 question-undeclared = Is the name in the error message spelled correctly, and declared before this line runs?
 
-cause-beyond-log = The request's `prevLogIndex` is { $index }, but the log of server { $server } ends at index { $last }.
+cause-beyond-log = The request's `prevLogIndex` is { $index }, but the log of S{ $server } ends at index { $last }.
     .question = A follower's log can be shorter than the leader assumes. Does your code refuse such a request, even a heartbeat, before it reads an entry that is not there?
 
 cause-commit-beyond-log = The request's `leaderCommit` is { $commit }, but the follower has entries only up to index { $last }.
@@ -376,74 +376,74 @@ cause-restarted-as-leader = The server had restarted as a leader.
 cause-new-leader = With this reply, the candidate had the votes of a majority.
     .question = Which values does the first heartbeat need? Are they set for every peer before it is sent, and do they point into the log?
 
-cause-outdated-refusal = Server { $peer }'s refusal of `prevLogIndex` { $index } was outdated: an earlier reply had already covered that index.
+cause-outdated-refusal = S{ $peer }'s refusal of `prevLogIndex` { $index } was outdated: an earlier reply had already covered that index.
     .question = Several requests can be refused for the same reason. Does each refusal move `nextIndex` back? How low can it get?
 
-cause-refusal = Server { $peer } had refused `prevLogIndex` { $index }, and the leader's log ends at index { $last }.
+cause-refusal = S{ $peer } had refused `prevLogIndex` { $index }, and the leader's log ends at index { $last }.
     .question = What is `nextIndex` after this refusal? Is the entry just before it in the log?
 
-cause-large-hint = Server { $peer } had refused with `{ $hint }`, but the leader's log ends at index { $last }.
+cause-large-hint = S{ $peer } had refused with `{ $hint }`, but the leader's log ends at index { $last }.
     .question = A follower's log can be longer than the leader's. Can this field move `nextIndex` forward instead of back?
 
-cause-not-the-leader = Server { $server } was not the leader.
+cause-not-the-leader = S{ $server } was not the leader.
     .question = This handler can run in any role. Does it use a value that only a leader has, without checking `role` first?
 
 cause-higher-term = The reply had term { $higher }, which was higher than the leader's.
     .question = A refusal can also mean that this leader has been replaced. Does your code step down before it does anything else with the reply?
 
-cause-wrong-refusal = Earlier, server { $peer } had refused a request that matched its log.
+cause-wrong-refusal = Earlier, S{ $peer } had refused a request that matched its log.
     .question = A refusal makes the leader go back in its log. Which condition in `onAppendEntries` refused a request that it should have accepted?
 
-cause-last-reply = The leader had not sent server { $peer } a request since handling that server's last reply.
+cause-last-reply = The leader had not sent S{ $peer } a request since handling that server's last reply.
     .question = What is `nextIndex` for that follower after `onAppendEntriesReply`? Is it a number, and is the entry just before it in the log?
 
 # Optional: $handler $server
-missing-handler = Server { $server } had no handler `{ $handler }`.
+missing-handler = S{ $server } had no handler `{ $handler }`.
     .details = The simulator needed to call `{ $handler }`, but your code does not define it.
     .step = It has no handler for this event.
     .mark = no handler
     .question = Is `{ $handler }` spelled exactly like this, and defined beside the other handlers?
 
-cause-custom-rpc = Server { $from } had passed the name `"{ $rpc }"` to `send`.
+cause-custom-rpc = S{ $from } had passed the name `"{ $rpc }"` to `send`.
     .question = Is that name spelled correctly? If it is an RPC of your own, where is its handler?
 
 # Optional: $handler $name $server
-unavailable = Server { $server } used `{ $name }`, which is not available.
+unavailable = S{ $server } used `{ $name }`, which is not available.
     .details = The cluster runs in virtual time, so nothing can run between two handler calls. Use `setTimer` to act later.
     .step = It uses `{ $name }`.
     .mark = error
     .question = What should happen later, and which timer or reply marks that time?
 
 # Optional: $handler $millions $server
-endless-loop = `{ $handler }` did not return on server { $server }.
+endless-loop = `{ $handler }` did not return on S{ $server }.
     .details = It was stopped after { $millions } million iterations or calls. Check its loops.
     .step = It does not return.
     .mark = endless loop
     .question = Does every loop in this handler, and in the functions that it calls, change the value that its condition tests?
 
 # Optional: $handler $server
-aborted = `{ $handler }` gave no result on server { $server }.
+aborted = `{ $handler }` gave no result on S{ $server }.
     .details = Your program stopped working at this call, so the run could not continue.
     .step = It gives no result.
     .mark = no result
     .question = Does every loop and recursion in this handler end, and does it return without waiting or exiting?
 
 # Optional: $handler $limit $server
-out-of-memory = Server { $server } ran out of memory in `{ $handler }`.
+out-of-memory = S{ $server } ran out of memory in `{ $handler }`.
     .details = All servers together may use { $limit } MiB. Check for an array or string that keeps growing.
     .step = It runs out of memory.
     .mark = out of memory
     .question = Does a loop add to the array that it is iterating over?
 
 # Optional: $handler $server
-stack-overflow = Server { $server } overflowed its stack in `{ $handler }`.
+stack-overflow = S{ $server } overflowed its stack in `{ $handler }`.
     .details = Its calls were nested too deeply. Check for functions that call themselves or each other.
     .step = It overflows its stack.
     .mark = stack overflow
     .question = Which function is called again before it has returned, and what should end that recursion?
 
 # Optional: $handler $server
-too-much-output = Server { $server } produced too much output in `{ $handler }`.
+too-much-output = S{ $server } produced too much output in `{ $handler }`.
     .details = One call used the API too often, or its messages and state were too large. Check its loops.
     .step = It exceeds the limit for one call.
     .mark = too much output
@@ -475,7 +475,7 @@ expected =
         }
 
 # Optional: $handler $is_start $path $problem $server
-invalid-variable = Server { $server } was left with an invalid `{ $path }`.
+invalid-variable = S{ $server } was left with an invalid `{ $path }`.
     .details = { $problem } The simulator read it after `{ $handler }`.
     .step = It ends with an invalid `{ $path }`.
     .mark = invalid state
@@ -486,7 +486,7 @@ invalid-variable = Server { $server } was left with an invalid `{ $path }`.
         }
 
 # Optional: $function $handler $path $problem $server
-invalid-argument = Server { $server } passed an invalid value to `{ $function }`.
+invalid-argument = S{ $server } passed an invalid value to `{ $function }`.
     .details = { $problem }
     .step = It calls `{ $function }` with an invalid `{ $path }`.
     .mark = invalid call
@@ -502,28 +502,28 @@ cause-not-an-entry = Each element must be a single entry.
     .question = What exactly does your code put there: an entry with a term and a command, a bare command, or a whole list of entries?
 
 # Optional: $handler $path $problem $rpc $server
-invalid-request = Server { $server } sent { $rpc } with an invalid `{ $path }`.
+invalid-request = S{ $server } sent { $rpc } with an invalid `{ $path }`.
     .details = { $problem }
     .step = It sends an invalid request.
     .mark = invalid request
     .question = Does the request have a field with exactly this name, and is its value computed from variables that are set?
 
 # Optional: $handler $server
-missing-reply = Server { $server } returned no reply from `{ $handler }`.
+missing-reply = S{ $server } returned no reply from `{ $handler }`.
     .details = The handler's return value is the reply. Every request needs one, even if it is refused.
     .step = It returns nothing.
     .mark = no reply
     .question = Which path through the handler does this request take, and what does that path return?
 
 # Optional: $handler $path $problem $server
-invalid-reply = Server { $server } returned an invalid reply from `{ $handler }`.
+invalid-reply = S{ $server } returned an invalid reply from `{ $handler }`.
     .details = { $problem }
     .step = It returns an invalid reply.
     .mark = invalid reply
     .question = Does every path through the handler return a valid `{ $path }`, under exactly this name?
 
 # Optional: $calls $handler $sent $server $time
-flood = Server { $server } overloaded the cluster.
+flood = S{ $server } overloaded the cluster.
     .details = The run was stopped after { $time }. On this server, `{ $handler }` had run { $calls } times and sent { $sent } requests.
     .step = It runs `{ $handler }` once more.
     .mark = overload
@@ -532,8 +532,8 @@ flood = Server { $server } overloaded the cluster.
 ## Terms and messages
 
 # Optional: $handler $has_moved $higher $peer $server $term
-term-ignored = Server { $server } ignored term { $higher }.
-    .details = The message from server { $peer } had term { $higher }, but `currentTerm` was { $term } after `{ $handler }`. Figure 2 requires a server to adopt any higher term.
+term-ignored = S{ $server } ignored term { $higher }.
+    .details = The message from S{ $peer } had term { $higher }, but `currentTerm` was { $term } after `{ $handler }`. Figure 2 requires a server to adopt any higher term.
     .step =
         It { $has_moved ->
             [true] ends up
@@ -547,21 +547,21 @@ term-ignored = Server { $server } ignored term { $higher }.
         }
 
 # Optional: $handler $old $server $term
-candidate-keeps-role = Server { $server } moved to term { $term }, but remained a candidate.
+candidate-keeps-role = S{ $server } moved to term { $term }, but remained a candidate.
     .details = Its election was for term { $old }. By Figure 2, a server that sees a higher term becomes a follower.
     .step = It remains a candidate.
     .mark = not a follower
     .question = What must happen to `role` when a server adopts a higher term? Does your code do that for a candidate too?
 
 # Optional: $before $handler $server $term
-term-decreased = Server { $server } went back from term { $before } to term { $term }.
+term-decreased = S{ $server } went back from term { $before } to term { $term }.
     .details = `{ $handler }` lowered `currentTerm`.
     .step = It goes back to term { $term }.
     .mark = term decreased
     .question = A message can come from an older term. Does your code check that before it assigns `currentTerm`?
 
 # Optional: $expected $field $found $handler $rpc $server
-wrong-field = Server { $server } sent { $rpc } with the wrong `{ $field }`.
+wrong-field = S{ $server } sent { $rpc } with the wrong `{ $field }`.
     .details =
         It sent { $found }, but { $field ->
             [term] its `currentTerm` after the call is
@@ -586,15 +586,15 @@ wrong-field = Server { $server } sent { $rpc } with the wrong `{ $field }`.
         }
 
 # Optional: $found $handler $server $term
-wrong-reply-term = Server { $server } replied with the wrong term.
+wrong-reply-term = S{ $server } replied with the wrong term.
     .details = The reply has term { $found }, but `currentTerm` is { $term }. By Figure 2, a reply carries the receiver's term, so that an outdated sender learns of it.
     .step = It replies with term { $found }.
     .mark = wrong reply
     .question = Whose term does your reply contain: the request's or this server's?
 
 # Optional: $handler $old $peer $server $term
-stale-request = Server { $server } accepted a request from an older term.
-    .details = The request from server { $peer } has term { $old }, but server { $server } was already in term { $term }. Figure 2 requires a refusal.
+stale-request = S{ $server } accepted a request from an older term.
+    .details = The request from S{ $peer } has term { $old }, but S{ $server } was already in term { $term }. Figure 2 requires a refusal.
     .step = It accepts the request.
     .mark = old term accepted
     .question = What does `{ $handler }` do if the request's term is lower than `currentTerm`?
@@ -602,21 +602,21 @@ stale-request = Server { $server } accepted a request from an older term.
 ## Elections
 
 # Optional: $handler $server $term $vote
-own-vote-missing = Server { $server } requested votes without voting for itself.
+own-vote-missing = S{ $server } requested votes without voting for itself.
     .details = Its `votedFor` is `{ $vote }`, so its own vote in term { $term } is not recorded. By Figure 2, a candidate votes for itself.
     .step = It requests votes while `votedFor` is `{ $vote }`.
     .mark = no own vote
     .question = A candidate counts its own vote. What keeps it from giving that vote to a rival as well?
 
 # Optional: $candidate $handler $server $vote
-vote-not-recorded = Server { $server } granted a vote without recording it.
-    .details = It voted for server { $candidate }, but its `votedFor` is `{ $vote }`. By Figure 2, that variable names the candidate that has its vote.
+vote-not-recorded = S{ $server } granted a vote without recording it.
+    .details = It voted for S{ $candidate }, but its `votedFor` is `{ $vote }`. By Figure 2, that variable names the candidate that has its vote.
     .step = It grants its vote while `votedFor` is `{ $vote }`.
     .mark = vote not recorded
     .question = How will this server know whom it has voted for when the next candidate asks?
 
 # Optional: $first $handler $second $server $term
-two-votes = Server { $server } voted twice in term { $term }.
+two-votes = S{ $server } voted twice in term { $term }.
     .details = It voted for { $first }, and then for { $second }.
     .step = It votes for { $second }.
     .mark = voted twice
@@ -632,15 +632,15 @@ cause-same-term = It started an election without leaving that term.
     .question = The server has already voted in this term. What must change before it can vote for itself?
 
 # Optional: $first $handler $server $term
-two-leaders = Server { $server } became the second leader of term { $term }.
-    .details = Server { $first } had already won that term.
+two-leaders = S{ $server } became the second leader of term { $term }.
+    .details = S{ $first } had already won that term.
     .step = It also becomes leader of term { $term }.
     .mark = second leader
     .question = Which servers have voted for it in this term, and which replies does it count as votes?
 
 # Optional: $count $handler $majority $server $size $term $voters
 no-quorum =
-    Server { $server } became leader { $count ->
+    S{ $server } became leader { $count ->
         [0] without any
        *[other] with only { $count } of { $size }
     } votes.
@@ -670,8 +670,8 @@ cause-earlier-votes = In an earlier term, it had received another server's vote.
     .question = What happens to the votes that a candidate has collected when it starts a new election?
 
 # Optional: $candidate $handler $is_same_term $own $server $theirs
-outdated-vote = Server { $server } voted for a candidate with an outdated log.
-    .details = Its own log { $own }, but server { $candidate }'s log { $theirs }.
+outdated-vote = S{ $server } voted for a candidate with an outdated log.
+    .details = Its own log { $own }, but S{ $candidate }'s log { $theirs }.
     .step = It grants its vote.
     .mark = has a newer log
     .question =
@@ -681,14 +681,14 @@ outdated-vote = Server { $server } voted for a candidate with an outdated log.
         }
 
 # Optional: $handler $role $server $term
-append-from-non-leader = Server { $server } sent AppendEntries as a { $role }.
+append-from-non-leader = S{ $server } sent AppendEntries as a { $role }.
     .details = It is not the leader of term { $term }, but `{ $handler }` sent a leader's request in that term.
     .step = It sends AppendEntries.
     .mark = not the leader
     .question = Timers and replies still arrive after a leader has stepped down. Does `{ $handler }` check the role before it sends?
 
 # Optional: $handler $server $term
-leader-of-other-term = Server { $server } acted as leader of term { $term } without winning it.
+leader-of-other-term = S{ $server } acted as leader of term { $term } without winning it.
     .details = It was elected in an earlier term, and was still the leader after its term changed.
     .step = It acts as leader of term { $term }.
     .mark = not elected
@@ -697,14 +697,14 @@ leader-of-other-term = Server { $server } acted as leader of term { $term } with
 ## Logs
 
 # Optional: $handler $index $server
-sent-wrong-entry = Server { $server } sent the wrong entry for index { $index }.
+sent-wrong-entry = S{ $server } sent the wrong entry for index { $index }.
     .details = By Figure 2, `entries` starts right after `prevLogIndex`. Counted that way, the request's entry { $index } is not the one in the leader's log.
     .step = It sends the wrong entry for index { $index }.
     .mark = wrong request
     .question = At which index of the log do the entries that you send begin, and is `prevLogIndex` exactly one less?
 
 # Optional: $expected $found $handler $index $is_heartbeat $server
-mismatch-term = Server { $server } accepted a request that did not match its log.
+mismatch-term = S{ $server } accepted a request that did not match its log.
     .details = The request expects entry { $index } to be from term { $expected }, but the follower's is from term { $found }. Figure 2 requires a refusal.
     .step = It accepts, although its entry { $index } differs.
     .mark = entry { $index } differs
@@ -715,7 +715,7 @@ mismatch-term = Server { $server } accepted a request that did not match its log
         }
 
 # Optional: $handler $index $is_heartbeat $last $server
-mismatch-gap = Server { $server } accepted a request that did not match its log.
+mismatch-gap = S{ $server } accepted a request that did not match its log.
     .details = The request's `prevLogIndex` is { $index }, but the follower's log ended at index { $last }. Figure 2 requires a refusal.
     .step = It accepts, although it lacked entry { $index }.
     .mark = lacked entry { $index }
@@ -726,42 +726,42 @@ mismatch-gap = Server { $server } accepted a request that did not match its log.
         }
 
 # Optional: $handler $server
-mismatch-stored = Server { $server } stored entries from a request that did not match its log.
+mismatch-stored = S{ $server } stored entries from a request that did not match its log.
     .details = It refused the request, but changed its log anyway. By Figure 2, the check of `prevLogIndex` and `prevLogTerm` comes first.
     .step = It changes its log and refuses.
     .mark = log changed
     .question = Does your code store the entries before it has decided to accept the request?
 
 # Optional: $expected $found $handler $index $server
-conflict-kept = Server { $server } kept a conflicting entry.
+conflict-kept = S{ $server } kept a conflicting entry.
     .details = It reported success, but its entry { $index } is from term { $found } and the leader's is from term { $expected }. By Figure 2, the leader's entry replaces it.
     .step = It keeps its own entry { $index }.
     .mark = kept entry { $index }
     .question = The follower already has an entry at this index. Do you compare its term, and remove the entries from exactly this index on?
 
 # Optional: $handler $index $server
-entry-not-stored = Server { $server } acknowledged an entry that was not in its log.
+entry-not-stored = S{ $server } acknowledged an entry that was not in its log.
     .details = It reported success, but had no entry { $index } after the call. By Figure 2, a follower appends every entry that it lacks.
     .step = It reports success without entry { $index }.
     .mark = lacks entry { $index }
     .question = At which index does each entry of the request belong, and does your code store all of them?
 
 # Optional: $handler $index $proper $server
-entry-duplicated = Server { $server } appended entry { $proper } a second time.
+entry-duplicated = S{ $server } appended entry { $proper } a second time.
     .details = It already had that entry, and now also has it at index { $index }. By Figure 2, a follower appends only the entries that it lacks.
     .step = It stores entry { $proper } again, at index { $index }.
     .mark = entry { $proper } twice
     .question = A leader repeats entries until they are acknowledged. What does your code do with an entry that is already in the log?
 
 # Optional: $handler $index $proper $server
-entry-misplaced = Server { $server } stored an entry at the wrong index.
+entry-misplaced = S{ $server } stored an entry at the wrong index.
     .details = It put the request's entry { $proper } at index { $index }. By Figure 2, an entry has the same index in every log.
     .step = It stores entry { $proper } at index { $index }.
     .mark = wrong entry { $index }
     .question = How do you compute an entry's index from `prevLogIndex`, and what if the log already has another entry there?
 
 # Optional: $handler $index $server
-entry-altered = Server { $server } stored an entry that the leader had not sent.
+entry-altered = S{ $server } stored an entry that the leader had not sent.
     .details = Its new entry { $index } differs from every entry in the request. By Figure 2, a follower stores the leader's entries unchanged.
     .step = It stores a different entry { $index }.
     .mark = wrong entry { $index }
@@ -771,35 +771,35 @@ cause-entry-moved = Before this call, that entry was at index { $old } of its ow
     .question = Removing or inserting a single element shifts the rest of an array. What should happen to the entries after a conflict?
 
 # Optional: $found $handler $index $server $term
-entry-with-wrong-term = Server { $server } created an entry with the wrong term.
+entry-with-wrong-term = S{ $server } created an entry with the wrong term.
     .details = Its new entry { $index } has term { $found }, but it is the leader of term { $term }. An entry records the term in which it was created (§5.3).
     .step = It creates entry { $index } with term { $found }.
     .mark = wrong entry { $index }
     .question = Where does the new entry's term come from?
 
 # Optional: $handler $index $role $server
-entry-without-leader = Server { $server } created an entry as a { $role }.
+entry-without-leader = S{ $server } created an entry as a { $role }.
     .details = `{ $handler }` added entry { $index } to its log. By Figure 2, only a leader creates entries.
     .step = It creates entry { $index }.
     .mark = not the leader
     .question = `{ $handler }` can run on any server. Does it check the role before it changes the log?
 
 # Optional: $handler $index $server $term
-removed-acknowledged = Server { $server } removed an entry that it had acknowledged.
+removed-acknowledged = S{ $server } removed an entry that it had acknowledged.
     .details = The leader of term { $term } may count on entry { $index } for a commit, so Figure 2 lets a follower remove only conflicting entries.
     .step = It removes entry { $index }.
     .mark = lost entry { $index }
     .question = At which index does your code truncate the log, and is that the first entry that conflicts?
 
 # Optional: $handler $index $server
-removed-committed = Server { $server } removed a committed entry.
+removed-committed = S{ $server } removed a committed entry.
     .details = Entry { $index } was committed, so it must stay in the log.
     .step = It removes entry { $index }.
     .mark = lost entry { $index }
     .question = At which index does your code truncate the log, and is that the first entry that conflicts?
 
 # Optional: $handler $index $server
-leader-removed = Server { $server } removed an entry while it was the leader.
+leader-removed = S{ $server } removed an entry while it was the leader.
     .details = `{ $handler }` removed or replaced its entry { $index }.
     .step = It removes entry { $index }.
     .mark = lost entry { $index }
@@ -812,14 +812,14 @@ cause-removed-on-refusal = It removed the entry while refusing a request with `p
     .question = Does your code change the log before it has decided to accept the request?
 
 # Optional: $conflict $handler $index $server $term
-tail-kept = Server { $server } kept entries that followed a conflicting entry.
+tail-kept = S{ $server } kept entries that followed a conflicting entry.
     .details = It replaced entry { $conflict }, but still has its old entry { $index } from term { $term }.
     .step = It replaces entry { $conflict }, but keeps entry { $index }.
     .mark = kept entry { $index }
     .question = When you replace a conflicting entry, what happens to the entries after it?
 
 # Optional: $handler $has_grown $server
-command-not-appended = Server { $server } accepted a command without appending it.
+command-not-appended = S{ $server } accepted a command without appending it.
     .details = `{ $handler }` returned `true`, but no entry in the log has this command.
     .step = It returns `true`.
     .mark = command lost
@@ -833,23 +833,23 @@ cause-sent-but-gone = The call did send an entry beyond the end of its log.
     .question = Does the operation that takes the entries for a request also remove them from the log?
 
 # Optional: $handler $result $server
-command-not-accepted = Server { $server } appended a command without accepting it.
+command-not-accepted = S{ $server } appended a command without accepting it.
     .details = `{ $handler }` returned { $result } instead of `true`, so the client was told that its command was refused.
     .step = It appends the command and returns { $result }.
     .mark = wrong result
     .question = What does the handler return after it has appended the entry?
 
 # Optional: $follower $handler $index $server
-entry-resent = Server { $server } kept sending an acknowledged entry.
-    .details = Server { $follower } had acknowledged entry { $index } long before. By Figure 2, a success advances `nextIndex`, so that each request has only what the follower lacks.
-    .step = It sends entry { $index } to server { $follower } again.
+entry-resent = S{ $server } kept sending an acknowledged entry.
+    .details = S{ $follower } had acknowledged entry { $index } long before. By Figure 2, a success advances `nextIndex`, so that each request has only what the follower lacks.
+    .step = It sends entry { $index } to S{ $follower } again.
     .mark = resends entry { $index }
     .question = What is `nextIndex` after `onAppendEntriesReply` has handled the acknowledgment, and does the next request start there?
 
 # Optional: $follower $handler $index $server
-wrong-match = Server { $server } counted an entry that server { $follower } did not have.
-    .details = Its `matchIndex` for server { $follower } is { $index }, but that server's log has never matched the leader's up to this index.
-    .step = It ends with `matchIndex` { $index } for server { $follower }.
+wrong-match = S{ $server } counted an entry that S{ $follower } did not have.
+    .details = Its `matchIndex` for S{ $follower } is { $index }, but that server's log has never matched the leader's up to this index.
+    .step = It ends with `matchIndex` { $index } for S{ $follower }.
     .mark = wrong matchIndex
     .question = What proves that the follower has this entry?
 
@@ -868,14 +868,14 @@ cause-match-beyond-request = The acknowledged request ended at index { $index }.
 ## Committing and applying
 
 # Optional: $handler $index $old $server $term
-old-term-commit = Server { $server } committed an entry from an earlier term by counting replicas.
+old-term-commit = S{ $server } committed an entry from an earlier term by counting replicas.
     .details = Entry { $index } is from term { $old }, and the leader is in term { $term }. As Figure 8 shows, such an entry can still be overwritten even if a majority stores it.
     .step = It commits entry { $index }.
     .mark = committed too early
     .question = A server whose last entry has a later term could still win an election. For which entries is a majority enough?
 
 # Optional: $count $handler $holders $index $majority $server $size
-minority-commit = Server { $server } committed entry { $index } without a majority.
+minority-commit = S{ $server } committed entry { $index } without a majority.
     .details = Only { $holders } had the entry, but a majority of { $size } servers is { $majority }.
     .step = It commits entry { $index }.
     .mark = committed too early
@@ -885,22 +885,22 @@ cause-text-sort = Sorting its `matchIndex` values and its last index ({ $indexes
     .question = Does your code sort these indexes as numbers? Without a comparison function, `sort` puts 10 before 9.
 
 # Optional: $handler $index $server
-follower-commit = Server { $server } committed entry { $index } too early.
+follower-commit = S{ $server } committed entry { $index } too early.
     .details = No leader had committed the entry that it has at this index.
     .step = It commits entry { $index }.
     .mark = committed too early
     .question = How does a server that is not the leader learn what is committed?
 
 # Optional: $commit $handler $last $server
-commit-beyond-log = Server { $server } committed an entry that it did not have.
+commit-beyond-log = S{ $server } committed an entry that it did not have.
     .details = Its `commitIndex` is { $commit }, but its log ends at index { $last }.
     .step = It ends with `commitIndex` { $commit }.
     .mark = lacks entry { $commit }
     .question = What keeps `commitIndex` within the log?
 
 # Optional: $handler $index $other $server
-applied-differently = Server { $server } applied the wrong entry at index { $index }.
-    .details = Server { $other } had applied a different one there.
+applied-differently = S{ $server } applied the wrong entry at index { $index }.
+    .details = S{ $other } had applied a different one there.
     .step = It applies its own entry { $index }.
     .mark = wrong entry { $index }
     .question = What made this server treat its entry as committed?
@@ -915,28 +915,28 @@ cause-unverified = The request covered the log only up to index { $index }.
     .question = Up to which index does this request prove that the follower's log equals the leader's?
 
 # Optional: $handler $index $server $skipped
-apply-skipped = Server { $server } applied entry { $index } too soon.
+apply-skipped = S{ $server } applied entry { $index } too soon.
     .details = It skipped { $skipped }. By Figure 2, a server applies every entry, in order.
     .step = It applies entry { $index }.
     .mark = skipped an entry
     .question = `commitIndex` can grow by several entries at once, and a restart empties the state machine. Do you apply every entry after `lastApplied`?
 
 # Optional: $handler $index $previous $server
-applied-again = Server { $server } applied entry { $index } again.
+applied-again = S{ $server } applied entry { $index } again.
     .details = It had already applied the entries up to index { $previous }. By Figure 2, a server applies each entry once.
     .step = It applies entry { $index } again.
     .mark = applied twice
     .question = How does the server remember what it has applied? Can that value stay behind, or go back?
 
 # Optional: $commit $handler $index $server
-applied-uncommitted = Server { $server } applied entry { $index } before committing it.
+applied-uncommitted = S{ $server } applied entry { $index } before committing it.
     .details = Its `commitIndex` is only { $commit }. By Figure 2, a server applies entries only up to that index.
     .step = It applies entry { $index }.
     .mark = applied too early
     .question = An entry that is not committed can still be replaced. At which index does your code stop applying?
 
 # Optional: $expected $handler $index $server
-applied-wrong-command = Server { $server } applied the wrong command for entry { $index }.
+applied-wrong-command = S{ $server } applied the wrong command for entry { $index }.
     .details = That entry's command is `{ $expected }`, but `apply` received something else.
     .step = It applies the wrong command.
     .mark = wrong command
@@ -945,7 +945,7 @@ applied-wrong-command = Server { $server } applied the wrong command for entry {
 ## Persistence and reads
 
 # Optional: $action $disk $handler $memory $name $server
-not-saved = Server { $server } did not save `{ $name }`.
+not-saved = S{ $server } did not save `{ $name }`.
     .details = It relied on a value that a crash would lose (memory: { $memory }; disk: { $disk }). Figure 2 requires it to be saved first.
     .step =
         It { $action ->
@@ -963,46 +963,46 @@ cause-saved-too-early = `{ $handler }` called `save`, but not with the current `
     .question = Does `save` run again after the last change, and do you pass it all three variables?
 
 # Optional: $disk $handler $memory $name $server
-not-restored = Server { $server } did not restore `{ $name }` after a crash.
+not-restored = S{ $server } did not restore `{ $name }` after a crash.
     .details = After `{ $handler }`, it differs from the saved value (memory: { $memory }; disk: { $disk }). By Figure 2, it is persistent.
     .step = It does not restore `{ $name }`.
     .mark = not restored
     .question = A restarted server begins with fresh variables. Does `{ $handler }` copy `{ $name }` from its argument, and leave it that way?
 
 # Optional: $handler $read $server
-read-not-accepted = Server { $server } answered a read that it had not accepted.
+read-not-accepted = S{ $server } answered a read that it had not accepted.
     .details = It passed { $read } to `answer`, but `onClientRead` had not returned `true` for such a read.
     .step = It answers read { $read }.
     .mark = unexpected answer
     .question = Does `onClientRead` return `true` for every read that it keeps, and do you pass exactly its argument to `answer`?
 
 # Optional: $acknowledged $applied $handler $server
-stale-read = Server { $server } answered a read with stale data.
+stale-read = S{ $server } answered a read with stale data.
     .details = It had applied the log up to index { $applied }, but a client had already seen the result of entry { $acknowledged }.
     .step = It answers the read without entry { $acknowledged }.
     .mark = stale read
     .question = What must a server know before it answers a read?
 
-cause-read-by-follower = Server { $server } was not the leader.
+cause-read-by-follower = S{ $server } was not the leader.
     .question = Can a server that is not the leader know what is committed? What happens to waiting reads when a leader steps down?
 
 cause-read-from-old-term = It had accepted the read in term { $accepted }, before it was elected in term { $term }.
     .question = What happens to waiting reads when a leader steps down and is elected again?
 
-cause-read-old-replies = Server { $leader } had replaced it. While the read was waiting, it received a reply to a request from before the read.
+cause-read-old-replies = S{ $leader } had replaced it. While the read was waiting, it received a reply to a request from before the read.
     .question = A reply shows that the follower accepted this leader at some earlier time. How can you tell whether that was after the read arrived?
 
-cause-read-unconfirmed = Server { $leader } had replaced server { $server } as leader.
+cause-read-unconfirmed = S{ $leader } had replaced S{ $server } as leader.
     .question = A leader may have been replaced without knowing it. How can it find out before it answers?
 
-cause-read-minority = Server { $leader } had replaced it. Only { $confirmed } had confirmed its leadership since the read, but a majority is { $majority }.
+cause-read-minority = S{ $leader } had replaced it. Only { $confirmed } had confirmed its leadership since the read, but a majority is { $majority }.
     .question = Which followers does your code count for this read? Can one count twice, or count because of a reply from before the read?
 
 cause-read-higher-term = It answered in the same call in which it learned of term { $term }.
     .question = Does a reply with a higher term confirm this leader? What must your code check first?
 
 cause-read-not-applied =
-    Server { $server } had not been replaced when the read arrived, but { $is_new ->
+    S{ $server } had not been replaced when the read arrived, but { $is_new ->
         [true] it had not yet committed an entry from its own term
        *[other] it had not caught up yet
     }.
@@ -1014,7 +1014,7 @@ violation = The cluster violated a safety property.
     .question = Step back through the last calls of the server involved. Which change does Figure 2 not allow?
 
 # Optional: $handler $name $server $value
-wrong-start = Server { $server } started with the wrong `{ $name }`.
+wrong-start = S{ $server } started with the wrong `{ $name }`.
     .details = After `{ $handler }`, it was `{ $value }`. By Figure 2, a new server is a follower that has committed nothing.
     .step = It has the wrong `{ $name }`.
     .mark = wrong state
@@ -1026,17 +1026,17 @@ stuck-no-election = No leader was elected within { $seconds } seconds.
 stuck-no-successor = No new leader was elected within { $seconds } seconds.
 stuck-no-recovery = The cluster did not recover within { $seconds } seconds.
 stuck-unstable = No leader lasted: { $count } were elected in { $seconds } seconds.
-stuck-challenged = Server { $leader } could not stay leader, although nothing failed.
-stuck-follower = Server { $server } did not follow leader { $leader } within { $seconds } seconds.
+stuck-challenged = S{ $leader } could not stay leader, although nothing failed.
+stuck-follower = S{ $server } did not follow leader { $leader } within { $seconds } seconds.
 stuck-read = No read was answered within { $seconds } seconds.
-stuck-append = Server { $leader } appended no new command within { $seconds } seconds.
-stuck-replicate = Server { $server } did not catch up within { $seconds } seconds.
-stuck-commit = Server { $server } did not commit the latest command within { $seconds } seconds.
-stuck-apply = Server { $server } did not apply the latest command within { $seconds } seconds.
+stuck-append = S{ $leader } appended no new command within { $seconds } seconds.
+stuck-replicate = S{ $server } did not catch up within { $seconds } seconds.
+stuck-commit = S{ $server } did not commit the latest command within { $seconds } seconds.
+stuck-apply = S{ $server } did not apply the latest command within { $seconds } seconds.
 
 # Optional: $handler $role $server $term
 no-pattern = The calls show no single cause.
-    .details = After its last call, server { $server } was a { $role } in term { $term }.
+    .details = After its last call, S{ $server } was a { $role } in term { $term }.
     .step = It is a { $role } in term { $term }.
     .mark = no progress
     .question = Step back through the last calls. Which message or timer is each server waiting for, and which server should cause it?
@@ -1044,7 +1044,7 @@ no-pattern = The calls show no single cause.
 ## Stuck clusters: elections
 
 # Optional: $handler $server
-timer-never-set = Server { $server } started, but never set its election timer.
+timer-never-set = S{ $server } started, but never set its election timer.
     .details = `onStart` did not call `setTimer` for it, so the server kept waiting instead of starting an election.
     .step = It does not set its election timer.
     .mark = no timer
@@ -1054,41 +1054,41 @@ cause-heartbeat-timer = It set only its heartbeat timer.
     .question = Which timer should start an election? If it is the heartbeat timer, does `onHeartbeatTimeout` set it again each time, and ever reach the timeout?
 
 # Optional: $handler $server
-timer-not-reset = Server { $server } did not set its election timer again after it fired.
+timer-not-reset = S{ $server } did not set its election timer again after it fired.
     .details = A timer fires only once, so it never started another election.
     .step = It does not set its election timer again.
     .mark = no timer
     .question = If this election has no winner, what starts the next one?
 
 # Optional: $handler $server
-leader-timer-not-reset = Server { $server } had no election timer after it stepped down.
+leader-timer-not-reset = S{ $server } had no election timer after it stepped down.
     .details = The timer fired while it was the leader, and was never set again.
     .step = It is the leader, and does not set the timer again.
     .mark = no timer
     .question = A leader ignores its election timer, but may become a follower later. What starts the timer then?
 
 # Optional: $count $handler $server
-timer-restarted = Server { $server } stopped timing out: `{ $handler }` kept restarting its timer.
+timer-restarted = S{ $server } stopped timing out: `{ $handler }` kept restarting its timer.
     .details = That happened { $count } times.
     .step = It restarts its election timer.
     .mark = timer restarted
     .question = Does this call show that there is a working leader?
 
-cause-old-leader = The request shown is from server { $peer } in term { $old }, but the current term is { $term }.
+cause-old-leader = The request shown is from S{ $peer } in term { $old }, but the current term is { $term }.
     .question = The sender is no longer the leader. Do you check the request's term before or after you restart the timer?
 
 cause-refused-candidate = Each time, it refused to grant its vote.
     .question = Should a candidate that does not get this vote keep the server from starting its own election?
 
 # Optional: $delay $handler $server
-timeout-too-long = Server { $server } set its election timer to { $delay }.
+timeout-too-long = S{ $server } set its election timer to { $delay }.
     .details = That is far above `timing.electionMax`.
     .step = It sets its election timer to { $delay }.
     .mark = timeout too long
     .question = `setTimer` takes a delay in milliseconds. What are the smallest and largest values that your formula can give?
 
 # Optional: $delay $handler $server
-timeout-too-short = Server { $server } set its election timer to only { $delay }.
+timeout-too-short = S{ $server } set its election timer to only { $delay }.
     .details = That is below `timing.electionMin`, and leaves too little time for votes and heartbeats to arrive.
     .step = It sets its election timer to { $delay }.
     .mark = timeout too short
@@ -1106,21 +1106,21 @@ equal-timeouts = The servers kept timing out together and splitting the vote.
     .question = Each candidate votes for itself. What would let one server ask for votes before the others time out?
 
 # Optional: $handler $server $term
-no-new-election = Server { $server } timed out as a candidate, but started no new election.
+no-new-election = S{ $server } timed out as a candidate, but started no new election.
     .details = `{ $handler }` left it in term { $term }.
     .step = It stays in term { $term }.
     .mark = no new election
     .question = The servers may all have voted in this term. What does your handler do if the server is already a candidate?
 
 # Optional: $handler $server $term
-no-new-term = Server { $server } timed out, but started no new term.
+no-new-term = S{ $server } timed out, but started no new term.
     .details = After `{ $handler }`, its `currentTerm` was still { $term }.
     .step = It stays in term { $term }.
     .mark = no election
     .question = This follower has not heard from a leader. What must it do to become one itself?
 
 # Optional: $handler $role $server
-no-candidate = Server { $server } started a new term, but did not become a candidate.
+no-candidate = S{ $server } started a new term, but did not become a candidate.
     .details = After `{ $handler }`, its `role` was `"{ $role }"`.
     .step = It does not become a candidate.
     .mark = not a candidate
@@ -1128,7 +1128,7 @@ no-candidate = Server { $server } started a new term, but did not become a candi
 
 # Optional: $asked $count $handler $server $term
 votes-not-requested =
-    Server { $server } became a candidate, but { $count ->
+    S{ $server } became a candidate, but { $count ->
         [0] requested no votes
        *[other] asked only { $asked } for a vote
     }.
@@ -1138,7 +1138,7 @@ votes-not-requested =
     .question = How do the other servers learn of this election?
 
 # Optional: $count $handler $role $server $size $term
-votes-ignored = Server { $server } won { $count } of { $size } votes, but did not become leader.
+votes-ignored = S{ $server } won { $count } of { $size } votes, but did not become leader.
     .details = With its own vote, that is a majority in term { $term }. After `{ $handler }`, its `role` was `"{ $role }"`.
     .step = It has a majority, but does not become leader.
     .mark = { $count } of { $size } votes
@@ -1148,8 +1148,8 @@ cause-candidate-quit = `{ $handler }` had made it a follower within that term.
     .question = That call saw neither a higher term nor a request from a leader. Why did the candidate step down?
 
 # Optional: $candidate $handler $server $term
-vote-refused = Server { $server } refused a vote that it could have granted.
-    .details = It had not voted in term { $term }, and the log of server { $candidate } was not behind its own.
+vote-refused = S{ $server } refused a vote that it could have granted.
+    .details = It had not voted in term { $term }, and the log of S{ $candidate } was not behind its own.
     .step = It refuses to grant its vote.
     .mark = refused
     .question = Which condition in `{ $handler }` leads to this refusal? Check it against the request and the state.
@@ -1161,7 +1161,7 @@ cause-logs = Its own log { $own }, and the candidate's { $theirs }.
     .question = Which condition leads to this refusal? If it is the comparison of the logs, does that use the term of your last entry? Does it accept an equal log, and a shorter one that ends in a later term?
 
 # Optional: $handler $rpc $server
-no-campaign = Server { $server } timed out, but no election followed.
+no-campaign = S{ $server } timed out, but no election followed.
     .details = `{ $handler }` sent { $rpc }, and no server became a candidate afterwards.
     .step = It does not become a candidate.
     .mark = no election
@@ -1170,42 +1170,42 @@ no-campaign = Server { $server } timed out, but no election followed.
 ## Stuck clusters: heartbeats
 
 # Optional: $follower $gap $handler $server
-no-heartbeats = Server { $server } became leader, but sent no heartbeats.
-    .details = It sent server { $follower } no AppendEntries for { $gap }, and did not set its heartbeat timer.
+no-heartbeats = S{ $server } became leader, but sent no heartbeats.
+    .details = It sent S{ $follower } no AppendEntries for { $gap }, and did not set its heartbeat timer.
     .step = It becomes leader without setting its heartbeat timer.
     .mark = no heartbeats
     .question = The followers' election timers keep running. Once `role` has changed to leader, what sends the first heartbeats, and what schedules the next ones?
 
 # Optional: $follower $gap $handler $server
-heartbeat-timer-not-set = Server { $server } did not set its heartbeat timer as leader.
-    .details = After its last request, it sent server { $follower } nothing for { $gap }.
+heartbeat-timer-not-set = S{ $server } did not set its heartbeat timer as leader.
+    .details = After its last request, it sent S{ $follower } nothing for { $gap }.
     .step = It becomes leader without setting its heartbeat timer.
     .mark = no heartbeat timer
     .question = One heartbeat delays an election only briefly. What causes `onHeartbeatTimeout` to run?
 
 # Optional: $follower $gap $handler $server
-heartbeat-timer-not-reset = Server { $server } did not set its heartbeat timer again after it fired.
-    .details = It then sent server { $follower } nothing for { $gap }.
+heartbeat-timer-not-reset = S{ $server } did not set its heartbeat timer again after it fired.
+    .details = It then sent S{ $follower } nothing for { $gap }.
     .step = It does not set the timer again.
     .mark = no heartbeat timer
     .question = A timer fires only once. What causes the next heartbeat?
 
 # Optional: $follower $gap $handler $server
-heartbeat-not-sent = `{ $handler }` ran on leader { $server }, but sent server { $follower } nothing.
+heartbeat-not-sent = `{ $handler }` ran on leader { $server }, but sent S{ $follower } nothing.
     .details = The leader sent that follower no request for { $gap }.
-    .step = It sends no heartbeat to server { $follower }.
+    .step = It sends no heartbeat to S{ $follower }.
     .mark = no heartbeat
     .question = Does every peer get a request, even one that already has all entries?
 
 # Optional: $delay $follower $gap $handler $server
-heartbeat-too-late = Server { $server } sent its heartbeats too rarely.
-    .details = It set its heartbeat timer to { $delay }, and sent server { $follower } nothing for { $gap }.
+heartbeat-too-late = S{ $server } sent its heartbeats too rarely.
+    .details = It set its heartbeat timer to { $delay }, and sent S{ $follower } nothing for { $gap }.
     .step = It sets its heartbeat timer to { $delay }.
     .mark = heartbeat too late
     .question = Does the next heartbeat arrive well before the shortest election timeout ends?
 
 # Optional: $gap $handler $leader $server
-heartbeat-ignored = Server { $server } heard from leader { $leader }, but did not restart its election timer.
+heartbeat-ignored = S{ $server } heard from leader { $leader }, but did not restart its election timer.
     .details = It started an election only { $gap } later.
     .step = It does not restart its election timer.
     .mark = timer keeps running
@@ -1215,21 +1215,21 @@ cause-leader-refused = It refused the request, which was from the current term.
     .question = Which path through the handler does this request take? The sender is the leader even if the request is refused.
 
 # Optional: $handler $leader $role $server $term
-stays-candidate = Server { $server } heard from leader { $leader }, but remained a { $role }.
+stays-candidate = S{ $server } heard from leader { $leader }, but remained a { $role }.
     .details = Both were in term { $term }, so that election was over.
     .step = It remains a { $role }.
     .mark = not a follower
     .question = The request's term is equal to this server's, not higher. What happens to `role` in that case?
 
 # Optional: $handler $server $term
-leader-times-out = Server { $server } gave up its leadership when its own election timer fired.
+leader-times-out = S{ $server } gave up its leadership when its own election timer fired.
     .details = It was the leader of term { $term }, and had seen no higher term.
     .step = It gives up its leadership.
     .mark = timed out as leader
     .question = The timer from the election is still running when a candidate wins. What should `{ $handler }` do on a leader?
 
 # Optional: $handler $server $term
-leader-resigns = Server { $server } stepped down in `{ $handler }` without a reason.
+leader-resigns = S{ $server } stepped down in `{ $handler }` without a reason.
     .details = It was the leader of term { $term }, and saw no higher term in this call.
     .step = It gives up its leadership.
     .mark = stepped down
@@ -1245,15 +1245,15 @@ command-refused = Leader { $server } refused the client's command.
     .question = Where must a command be stored before the leader can replicate it, and how does the client learn that it was accepted?
 
 # Optional: $handler $index $leader $server $term
-append-refused = Server { $server } refused a request that matched its log.
-    .details = It came from the current leader, server { $leader }, with `prevLogIndex` { $index } and `prevLogTerm` { $term }.
+append-refused = S{ $server } refused a request that matched its log.
+    .details = It came from the current leader, S{ $leader }, with `prevLogIndex` { $index } and `prevLogTerm` { $term }.
     .step = It refuses.
     .mark = refused
     .question = Which condition in `{ $handler }` leads to this refusal? The log may end at `prevLogIndex`, or continue beyond it.
 
 # Optional: $count $follower $handler $index $server
 no-back-off = Leader { $server } never went back far enough in its log.
-    .details = Server { $follower } refused { $count } requests in a row, and none had a `prevLogIndex` below { $index }. The logs do not match there.
+    .details = S{ $follower } refused { $count } requests in a row, and none had a `prevLogIndex` below { $index }. The logs do not match there.
     .step = It never tries an earlier index.
     .mark = does not go back
     .question = The same request will be refused again. What should the leader change for this follower after a refusal?
@@ -1262,14 +1262,14 @@ cause-unacknowledged = The follower had never acknowledged entry { $index }.
     .question = Does each request start at `nextIndex` for that follower, and does `nextIndex` advance only after a success?
 
 # Optional: $count $follower $handler $index $server
-entry-not-sent = Leader { $server } had entry { $index }, but kept sending server { $follower } requests without it.
+entry-not-sent = Leader { $server } had entry { $index }, but kept sending S{ $follower } requests without it.
     .details = The last { $count } requests that the follower received all ended before that entry.
-    .step = It sends server { $follower } a request without entries.
+    .step = It sends S{ $follower } a request without entries.
     .mark = entry { $index } not sent
     .question = Which entries does a request contain? If a follower has missed an entry, what sends it again?
 
 # Optional: $acknowledged $count $follower $handler $index $server
-no-advance = Leader { $server } had entry { $index }, but kept sending server { $follower } requests without it.
+no-advance = Leader { $server } had entry { $index }, but kept sending S{ $follower } requests without it.
     .details = The follower acknowledged entry { $acknowledged }, but the last { $count } requests that it received all ended before entry { $index }.
     .step = It still does not send entry { $index }.
     .mark = entry { $index } not sent
@@ -1282,7 +1282,7 @@ not-committed = Leader { $server } knew that { $count } of { $size } servers had
     .mark = not committed
     .question = After an acknowledgment, does the leader count the servers that have each entry? Does it include itself, and its last entry?
 
-cause-match-behind = Its `matchIndex` for server { $follower } was only { $found }.
+cause-match-behind = Its `matchIndex` for S{ $follower } was only { $found }.
     .question = Up to which index does the acknowledgment prove that the follower has the log, and where do you record that?
 
 cause-old-entry-first = The first uncommitted entry, entry { $index }, is from an earlier term.
@@ -1300,7 +1300,7 @@ commit-ignored = It accepted a request with `leaderCommit` { $sent }.
         }
 
 # Optional: $follower $handler $index $sent $server
-commit-not-sent = Leader { $server } had committed entry { $index }, but did not tell server { $follower }.
+commit-not-sent = Leader { $server } had committed entry { $index }, but did not tell S{ $follower }.
     .details = Its request had `leaderCommit` { $sent }.
     .step = It sends `leaderCommit` { $sent }.
     .mark = commit not sent
@@ -1308,7 +1308,7 @@ commit-not-sent = Leader { $server } had committed entry { $index }, but did not
 
 # Optional: $covered $follower $handler $index $server
 commit-not-covered = Leader { $server } had committed entry { $index }, but its requests did not cover that entry.
-    .details = Server { $follower } may commit only as far as a request covers its log, and this one ended at index { $covered }.
+    .details = S{ $follower } may commit only as far as a request covers its log, and this one ended at index { $covered }.
     .step = It sends a request that ends at index { $covered }.
     .mark = request too short
     .question = Is a heartbeat's `prevLogIndex` computed from `nextIndex`, like that of any other request?
@@ -1321,7 +1321,7 @@ not-applied = It committed entry { $index }, but never applied it.
     .question = Does your code apply entries wherever `commitIndex` grows, up to and including that index?
 
 # Optional: $handler $lacks_entry $result $server
-read-refused = Server { $server } was the leader, but refused every read.
+read-refused = S{ $server } was the leader, but refused every read.
     .details = `{ $handler }` returned { $result }.
     .step = It refuses the read.
     .mark = refused

@@ -24,7 +24,7 @@ task-heartbeats = Heartbeats
 
 task-replication = Log replication
     .headline = Replicate the log.
-    .goal = Clients now send commands, and each must reach the log of every server. Requests and replies can arrive twice or out of order. In these runs, only server 1 becomes the leader.
+    .goal = Clients now send commands, and each must reach the log of every server. Requests and replies can arrive twice or out of order. In these runs, only S1 becomes the leader.
     .reset = For each peer, set nextIndex to your last index plus 1, and matchIndex to 0.
     .append = A leader appends an entry with its term and the command, and returns true. Any other server returns false.
     .send = Send each peer the entries from its nextIndex on. prevLogIndex and prevLogTerm describe the entry just before them.
@@ -33,7 +33,7 @@ task-replication = Log replication
 
 task-commit = Commit
     .headline = Commit and apply entries.
-    .goal = An entry is committed once a majority stores it. Make every server apply the committed commands, and no others. Server 1 is still the only leader.
+    .goal = An entry is committed once a majority stores it. Make every server apply the committed commands, and no others. S1 is still the only leader.
     .majority = Advance commitIndex to the highest index that a majority of all servers stores, counting yourself. Send it as leaderCommit in every AppendEntries.
     .apply = Whenever commitIndex advances, call apply(index, command) for each newly committed entry, once and in order. lastApplied is the index of the last applied entry.
     .follow = After a successful check, advance commitIndex to leaderCommit, but not beyond prevLogIndex plus the number of entries. Then apply entries as the leader does.

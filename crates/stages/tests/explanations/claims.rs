@@ -142,7 +142,7 @@ impl<'a> Claim<'a> {
                 return None;
             };
             return Some(self.holders(*index, *term) == ids);
-        } else if let Some(predicate) = self.pattern.strip_prefix("Server # ") {
+        } else if let Some(predicate) = self.pattern.strip_prefix("S# ") {
             let is_true = self
                 .trigger(call, predicate)
                 .or_else(|| self.outcome(call, after, predicate, &self.numbers[1..]));
@@ -211,7 +211,7 @@ impl<'a> Claim<'a> {
                     _ => None,
                 };
                 (!message.ends_with("(term #)") || numbers.pop() == term)
-                    && (!message.contains("from server #") || numbers.pop() == peer(call))
+                    && (!message.contains("from S#") || numbers.pop() == peer(call))
                     && (!message.contains("duplicate")
                         || earlier.any(|other| other.trigger == call.trigger))
                     && is_message(call, message, &numbers)
@@ -275,11 +275,11 @@ impl<'a> Claim<'a> {
             "starts term # without asking every peer" => {
                 campaigns(n[0]) && call.sent().count() + 1 < self.world().hosts().len()
             }
-            "votes for server # in term #" => {
+            "votes for S# in term #" => {
                 verdict == Some(true) && peer(call) == Some(n[0]) && after.term == n[1]
             }
             "votes for itself" => after.voted_for == Some(call.server),
-            "votes for server #" => verdict == Some(true) && peer(call) == Some(n[0]),
+            "votes for S#" => verdict == Some(true) && peer(call) == Some(n[0]),
             "grants its vote" | "accepts the request" | "accepts, although its entry # differs" => {
                 verdict == Some(true)
             }
@@ -348,20 +348,20 @@ impl<'a> Claim<'a> {
             }
             "keeps its own entry #" => !is_changed(n[0]),
             "sends AppendEntries" | "sends the wrong entry for index #" => appends().count() > 0,
-            "sends no heartbeat to server #" => appends().all(|(to, _)| to != n[0]),
+            "sends no heartbeat to S#" => appends().all(|(to, _)| to != n[0]),
             "retries with prevLogIndex #" => {
                 appends().any(|(to, sent)| Some(to) == peer(call) && sent.prev_log_index == n[0])
             }
-            "sends server # a request that ends at index #" => {
+            "sends S# a request that ends at index #" => {
                 appends().any(|(to, sent)| to == n[0] && sent.last_index() == n[1])
             }
             "sends a request that ends at index #" => {
                 appends().any(|(_, sent)| sent.last_index() == n[0])
             }
-            "sends server # a request without entries" => {
+            "sends S# a request without entries" => {
                 appends().any(|(to, sent)| to == n[0] && sent.entries.is_empty())
             }
-            "sends entry # to server # again" => appends()
+            "sends entry # to S# again" => appends()
                 .any(|(to, sent)| to == n[1] && sent.indexed_entries().any(|(at, _)| at == n[0])),
             "never tries an earlier index" => self
                 .later_requests(call)
@@ -479,7 +479,7 @@ impl<'a> Claim<'a> {
             "No leader was elected within # seconds" => elections.count() == 0,
             "No new leader was elected within # seconds" => recent == 0,
             "No leader lasted: # were elected in # seconds" => recent == n[0],
-            "Server # became leader with only # of # votes" => {
+            "S# became leader with only # of # votes" => {
                 [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] <= size
             }
             "In term #, it had only its own vote, but a majority is #" => call
@@ -493,7 +493,7 @@ impl<'a> Claim<'a> {
                     .filter(|other| other.before.role == Role::Follower)
                     .all(|other| other.sent().count() == 0)
             }
-            "Server # won # of # votes, but did not become leader" => {
+            "S# won # of # votes, but did not become leader" => {
                 [supporters("RequestVote", 0), size] == n[1..] && 2 * n[1] > size
             }
             "Leader # knew that # of # servers had entry #" => {
@@ -516,7 +516,7 @@ impl<'a> Claim<'a> {
             "It committed entry #, but never applied it" => own()
                 .flat_map(|other| &other.effects)
                 .all(|effect| !matches!(effect.kind, EffectKind::Apply(at, _) if at == n[0])),
-            "Server # refused # requests in a row, and none had a prevLogIndex below #" => {
+            "S# refused # requests in a row, and none had a prevLogIndex below #" => {
                 let requests = calls.iter().rev().filter(|other| {
                     other.server.0 == n[0] && other.trigger.handler() == "onAppendEntries"
                 });

@@ -16,7 +16,7 @@ page-operation = Operation
 page-key = Key
 page-expected-value = if currently{ " " }
 page-value = Value
-page-to-server = Send to server { $server }
+page-to-server = Send to S{ $server }
 page-send = Send
 page-cancel = Cancel
 page-share-moment = Share this run
@@ -227,7 +227,7 @@ command-partition = Partition
     .also = split brain network cut two leaders choose sides
 command-add-server = Add server
     .also = new node machine member join grow learner voter
-command-add-numbered-server = Add server { $server }
+command-add-numbered-server = Add S{ $server }
 command-reconnect = Heal
     .also = reconnect all network partition
 command-undo = Undo
@@ -374,7 +374,7 @@ command-stop-waiting = Stop waiting
     .also = give up abandon
 command-write-it = Write { $key } = { $value }
 command-read-it = Read { $key }
-command-to-server = { $command }: server { $server }
+command-to-server = { $command }: S{ $server }
 
 ## Command palette
 

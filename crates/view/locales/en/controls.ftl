@@ -378,7 +378,7 @@ option-limit-messages-per-second = Messages per second per peer
 
 members-server = Server
 members-new-role = New role
-members-server-new-role = New role of server { $server }
+members-server-new-role = New role of S{ $server }
 members-voters-elect = Election quorum{ " " }
 members-voters-commit = Commit quorum{ " " }
 members-majority = majority
@@ -390,7 +390,7 @@ members-undo-choice = Discard changes
 members-change-taken = The leader has appended the change to its log. The change takes effect immediately and becomes final once committed.
 members-add-server-title = Starts a new server, adds it as a learner and promotes it once it has caught up
 members-one-at-a-time = To promote, demote or remove a single server, click it in the cluster view.
-members-leader = Changes are sent to the leader, server { $leader }.
+members-leader = Changes are sent to the leader, S{ $leader }.
 members-no-leader = There is currently no leader.
 members-quorums = The election quorum is { $election } and the commit quorum is { $commit }. { $leader }
 members-joint = The cluster is in a joint configuration, so elections and commits also require a quorum of { $servers }. { $leader }

@@ -87,7 +87,7 @@ status-cannot-reach =
     }
 status-cannot-reach-each-other = { $servers } cannot reach each other.
 status-route-from = from { $from } to { $to }
-status-route-between = between server { $server } and { $others }
+status-route-between = between S{ $server } and { $others }
 status-route-all = between all members
 status-route-pairs = between { $pairs } pairs of servers
 status-links-cut = Links { $route } are cut.
@@ -104,15 +104,15 @@ status-disabled-rule = This rule is not enforced: “{ $rule }”
 
 ## Status: leaders and elections
 
-status-leads = Server { $leader } is the leader.
-status-single-voter = Server { $leader } is the leader and the only voter.
-status-leads-without-quorum = Server { $leader } leads without a quorum.
-status-transferring = Writes are blocked while server { $leader } transfers leadership to server { $target }.
-status-other-leader = Server { $leader } still considers itself the leader of term { $term }.
-status-locked-out-leader = Server { $leader } still considers itself the leader, although the forced configuration of server { $server } excludes it.
+status-leads = S{ $leader } is the leader.
+status-single-voter = S{ $leader } is the leader and the only voter.
+status-leads-without-quorum = S{ $leader } leads without a quorum.
+status-transferring = Writes are blocked while S{ $leader } transfers leadership to S{ $target }.
+status-other-leader = S{ $leader } still considers itself the leader of term { $term }.
+status-locked-out-leader = S{ $leader } still considers itself the leader, although the forced configuration of S{ $server } excludes it.
 status-no-leader = There is no leader.
 status-no-running-leader = No leader is running.
-status-unnoticed = The running members still regard server { $leader } as the leader.
+status-unnoticed = The running members still regard S{ $leader } as the leader.
 status-rivals = { $servers } are candidates in term { $term }.
 status-no-leader-for = No server has been leader for { $duration }.
 status-nothing-committed-for = Nothing has been committed for { $duration }.
@@ -126,9 +126,9 @@ status-all-available =
     }
 status-available =
     { $count ->
-        [0] None of the { $voters } voters is available to server { $leader }.
-        [one] One of { $voters } voters is available to server { $leader }.
-       *[other] { $available } of { $voters } voters are available to server { $leader }.
+        [0] None of the { $voters } voters is available to S{ $leader }.
+        [one] One of { $voters } voters is available to S{ $leader }.
+       *[other] { $available } of { $voters } voters are available to S{ $leader }.
     }
 status-commit-needs = A commit needs { $needed }.
 status-all-running =
@@ -155,11 +155,11 @@ status-learners =
 status-write = write { $write }
 status-read = read of { $key }
 status-your-request-waits = Your { $request } has been waiting since { $since }.
-status-uncommitted = Server { $server } has appended it as entry { $index } of term { $term }, and has not committed it.
-status-unapplied = Server { $server } has committed it as entry { $index } of term { $term }, and has not applied it.
-status-read-held = Server { $server } is holding the read.
+status-uncommitted = S{ $server } has appended it as entry { $index } of term { $term }, and has not committed it.
+status-unapplied = S{ $server } has committed it as entry { $index } of term { $term }, and has not applied it.
+status-read-held = S{ $server } is holding the read.
 status-in-flight = A message to or from your client is in flight.
-status-at-stopped-server = The request was sent to server { $server }, which is not running.
+status-at-stopped-server = The request was sent to S{ $server }, which is not running.
 status-leases-disabled = The request is a lease read, but leases are disabled.
 
 ## Status: buttons that undo a fault
@@ -191,19 +191,19 @@ repair-enable-rules =
 ## Significant events
 
 news-earlier = Earlier: { $event }
-news-elected = Server { $leader } won the election for term { $term }.
-news-deposed = Server { $leader } was deposed by a higher term from server { $from }.
-news-no-quorum = Server { $leader } stepped down: it did not hear from a quorum.
-news-no-longer-voter = Server { $leader } stepped down: it was no longer a voter.
-news-transfer-timed-out = Server { $leader }'s leadership transfer to server { $target } timed out.
-news-stepped-down = Server { $leader } stepped down as leader.
-news-pre-vote = Server { $server } timed out and asked for pre-votes.
-news-pre-vote-details = Server { $server } stayed in term { $term }, and server { $leader } remained the leader.
+news-elected = S{ $leader } won the election for term { $term }.
+news-deposed = S{ $leader } was deposed by a higher term from S{ $from }.
+news-no-quorum = S{ $leader } stepped down: it did not hear from a quorum.
+news-no-longer-voter = S{ $leader } stepped down: it was no longer a voter.
+news-transfer-timed-out = S{ $leader }'s leadership transfer to S{ $target } timed out.
+news-stepped-down = S{ $leader } stepped down as leader.
+news-pre-vote = S{ $server } timed out and asked for pre-votes.
+news-pre-vote-details = S{ $server } stayed in term { $term }, and S{ $leader } remained the leader.
 news-overwritten-entry = { $entries } on { $servers } was overwritten.
 news-overwritten-entries = { $entries } on { $servers } were overwritten.
-news-overwritten-details = The new entries came from server { $leader }.
-news-snapshot-started = Server { $leader } started sending a snapshot to server { $follower }.
-news-snapshot-installed = Server { $follower } installed a snapshot from server { $leader }.
+news-overwritten-details = The new entries came from S{ $leader }.
+news-snapshot-started = S{ $leader } started sending a snapshot to S{ $follower }.
+news-snapshot-installed = S{ $follower } installed a snapshot from S{ $leader }.
 news-snapshot-details = The snapshot covers the log up to { $entry }.
 news-dropped = { $message } was dropped.
 news-dropped-entry = It carried { $entry }.
@@ -212,13 +212,13 @@ news-client-retried = The client has since retried.
 news-later-message = A later message has since arrived.
 news-appended-again = Your request was resent and appended to the log again.
 news-appended-again-details = It was appended as { $first } on server { $first_leader }, then as { $entry } on server { $leader }.
-news-redirected = Server { $from } redirected your request to server { $to }.
+news-redirected = S{ $from } redirected your request to S{ $to }.
 news-redirected-details = Only the leader accepts writes.
 news-abandoned-applied = Your { $request } was applied, but never acknowledged.
 news-write-overwritten = Your { $request } was overwritten. It was never acknowledged.
 news-write-overwritten-details = It was { $entry }.
 news-stale-read = Your { $request } returned a stale value.
-news-stale-read-details = Server { $server } had not applied the { $write }, which was acknowledged before the read began.
+news-stale-read-details = S{ $server } had not applied the { $write }, which was acknowledged before the read began.
 news-wiped =
     { $count ->
         [one] The disk of { $servers } was wiped.
@@ -239,15 +239,15 @@ news-removed =
         [one] { $servers } was removed from the cluster.
        *[other] { $servers } were removed from the cluster.
     }
-news-started = Server { $server } started with an empty log.
+news-started = S{ $server } started with an empty log.
 news-started-details = A new server joins as a learner before it becomes a voter.
-news-learner = Server { $server } was added as a learner.
+news-learner = S{ $server } was added as a learner.
 news-learner-details = A learner receives log entries, but does not vote.
-news-caught-up = Server { $server } caught up with the leader.
+news-caught-up = S{ $server } caught up with the leader.
 news-caught-up-details = A learner is promoted only after it has caught up.
-news-voter = Server { $server } became a voter.
+news-voter = S{ $server } became a voter.
 news-voter-details = The quorum size changed to { $quorum } of { $voters } voters.
-news-refused = The leader refused to add server { $server }.
+news-refused = The leader refused to add S{ $server }.
 
 ## Health check before an action
 
@@ -264,9 +264,9 @@ health-behind =
 
 ## Report on the last action
 
-fate-sent = { $write } was sent to server { $server }.
+fate-sent = { $write } was sent to S{ $server }.
 fate-refused = { $write } was refused.
-fate-refused-details = Server { $server } was not the leader.
+fate-refused-details = S{ $server } was not the leader.
 fate-uncommitted = { $write } is not committed.
 fate-committed = { $write } is committed.
 fate-copies = { $write } is { $entry }, on { $copies } of { $servers } servers.
@@ -289,8 +289,8 @@ report-agree = agree
 report-diverged = { $servers } have applied different commands
 report-conflicting =
     { $count ->
-        [one] { $servers } differs from server { $reference }, starting at entry { $index }
-       *[other] { $servers } differ from server { $reference }, starting at entry { $index }
+        [one] { $servers } differs from S{ $reference }, starting at entry { $index }
+       *[other] { $servers } differ from S{ $reference }, starting at entry { $index }
     }
 report-behind =
     { $count ->
@@ -313,7 +313,7 @@ report-not-compared =
 why-question = Why did event { $event } happen?
 why-go = Go to this event
 why-no-cause = No earlier cause is recorded.
-why-timer-reset = Server { $server } resets its election timer for the last time before it expires.
+why-timer-reset = S{ $server } resets its election timer for the last time before it expires.
 
 ## Broken assumptions
 
@@ -342,144 +342,144 @@ counterexample-two-leaders = Two leaders in term { $term }.
 counterexample-leader-lacks = The new leader is missing committed entry { $index }.
 counterexample-disagree = Two servers disagree on the entry at index { $index }.
 counterexample-committed-removed = Committed entry { $index } was removed.
-counterexample-committed-early = Server { $server } commits an entry too early.
+counterexample-committed-early = S{ $server } commits an entry too early.
 counterexample-logs-differ = Two logs match at entry { $index } but differ before it.
-counterexample-leader-removed = Server { $leader } removes entries while it is the leader.
-counterexample-copy-missing = The leader assumes that server { $follower } has entries that it actually lacks.
-counterexample-loses-track = The leader loses track of server { $follower }'s progress.
+counterexample-leader-removed = S{ $leader } removes entries while it is the leader.
+counterexample-copy-missing = The leader assumes that S{ $follower } has entries that it actually lacks.
+counterexample-loses-track = The leader loses track of S{ $follower }'s progress.
 counterexample-stale-read = A client reads a stale value.
 counterexample-impossible = A client receives an impossible result.
 counterexample-twice = A request is applied twice.
 counterexample-rule-forbids = The disabled rule forbids this step ({ $section }).
 counterexample-no-longer-holds = { $property } ({ $source }) no longer holds after this step.
 counterexample-believed = Raft cannot detect that this information is false.
-counterexample-proven = Raft cannot detect that this information is false. However, server { $culprit } signed two contradictory messages, which proves that it equivocated.
+counterexample-proven = Raft cannot detect that this information is false. However, S{ $culprit } signed two contradictory messages, which proves that it equivocated.
 counterexample-is-violated = { $property } is violated
-counterexample-second-leader = Server { $server } also becomes leader in term { $term }.
-counterexample-applies-other = Server { $server } and the other servers apply different entries at index { $index }.
+counterexample-second-leader = S{ $server } also becomes leader in term { $term }.
+counterexample-applies-other = S{ $server } and the other servers apply different entries at index { $index }.
 counterexample-applies-again = Entry { $index } repeats a request that was already applied.
 counterexample-stall-persists = The problem persists until the end of the run.
 counterexample-heals-later = The network heals { $delay } later.
-counterexample-restarts-later = Server { $server } restarts { $delay } later.
+counterexample-restarts-later = S{ $server } restarts { $delay } later.
 counterexample-no-progress = No progress
 counterexample-leader = leader
 counterexample-lacks = missing entry { $index }
 counterexample-other-entry = entry { $index } differs
 counterexample-vote = vote
 counterexample-second-vote = second vote
-counterexample-fault-vote-up-to-date = Server { $server } votes for a candidate whose log is less up to date than its own.
+counterexample-fault-vote-up-to-date = S{ $server } votes for a candidate whose log is less up to date than its own.
     .mark = voted for an outdated log
-counterexample-fault-vote-by-last-term = Server { $server } votes for a candidate whose log is longer than its own but ends in an earlier term.
+counterexample-fault-vote-by-last-term = S{ $server } votes for a candidate whose log is longer than its own but ends in an earlier term.
     .mark = voted for an outdated log
-counterexample-fault-save-vote = Server { $server } grants its vote without persisting it.
+counterexample-fault-save-vote = S{ $server } grants its vote without persisting it.
     .mark = forgot its vote
-counterexample-fault-save-term = Server { $server } votes in a new term without persisting the term.
+counterexample-fault-save-term = S{ $server } votes in a new term without persisting the term.
     .mark = forgot its term
-counterexample-fault-vote-after-write = Server { $server } sends its vote before persisting it.
+counterexample-fault-vote-after-write = S{ $server } sends its vote before persisting it.
     .mark = forgot its vote
-counterexample-fault-one-vote = Server { $server } votes a second time in the same term.
+counterexample-fault-one-vote = S{ $server } votes a second time in the same term.
     .mark = voted twice
-counterexample-fault-vote-for-self = Server { $server } becomes a candidate without recording its vote for itself.
+counterexample-fault-vote-for-self = S{ $server } becomes a candidate without recording its vote for itself.
     .mark = voted twice
-counterexample-fault-keep-vote = Server { $server } clears its vote when it hears from the leader.
+counterexample-fault-keep-vote = S{ $server } clears its vote when it hears from the leader.
     .mark = voted twice
-counterexample-fault-votes-of-this-term = Server { $server } counts a vote from an earlier term.
+counterexample-fault-votes-of-this-term = S{ $server } counts a vote from an earlier term.
     .mark = counted a stale vote
-counterexample-fault-count-voters-once = Server { $server } counts the same vote twice.
+counterexample-fault-count-voters-once = S{ $server } counts the same vote twice.
     .mark = counted one vote twice
-counterexample-fault-strict-majority = Server { $server } wins the election without a majority of the votes.
+counterexample-fault-strict-majority = S{ $server } wins the election without a majority of the votes.
     .mark = won without a majority
-counterexample-fault-both-majorities = Server { $server } wins the election without a majority of the old configuration.
+counterexample-fault-both-majorities = S{ $server } wins the election without a majority of the old configuration.
     .mark = won without the old majority
-counterexample-fault-timer-after-grant = Server { $server } refuses a vote request, but still resets its election timer.
+counterexample-fault-timer-after-grant = S{ $server } refuses a vote request, but still resets its election timer.
     .mark = reset its timer
-counterexample-fault-timer-after-append = Server { $server } hears from the leader, but does not reset its election timer.
+counterexample-fault-timer-after-append = S{ $server } hears from the leader, but does not reset its election timer.
     .mark = did not reset its timer
-counterexample-fault-random-timeouts = Server { $server } times out at the same time as the other server.
+counterexample-fault-random-timeouts = S{ $server } times out at the same time as the other server.
     .mark = same election timeout
-counterexample-fault-terms-in-replies = Server { $server } ignores a higher term in a response.
+counterexample-fault-terms-in-replies = S{ $server } ignores a higher term in a response.
     .mark = still acts as leader
-counterexample-fault-match-previous = Server { $server } accepts an entry even though the preceding entry does not match the leader's.
+counterexample-fault-match-previous = S{ $server } accepts an entry even though the preceding entry does not match the leader's.
     .mark = log differs
-counterexample-fault-match-first = Server { $server } accepts entries even though its first entry does not match the leader's.
+counterexample-fault-match-first = S{ $server } accepts entries even though its first entry does not match the leader's.
     .mark = first entry differs
-counterexample-fault-keep-matching = Server { $server } receives a duplicate of an old message and truncates the entries that it appended after the original.
+counterexample-fault-keep-matching = S{ $server } receives a duplicate of an old message and truncates the entries that it appended after the original.
     .mark = truncated its log
-counterexample-fault-remove-tail = Server { $server } replaces a conflicting entry, but keeps the entries after it.
+counterexample-fault-remove-tail = S{ $server } replaces a conflicting entry, but keeps the entries after it.
     .mark = kept conflicting entries
-counterexample-fault-refuse-old-terms = Server { $server } accepts a request from an earlier term.
+counterexample-fault-refuse-old-terms = S{ $server } accepts a request from an earlier term.
     .mark = followed a stale leader
-counterexample-fault-ack-verified = Server { $server } acknowledges entries that were never checked against the leader's log.
+counterexample-fault-ack-verified = S{ $server } acknowledges entries that were never checked against the leader's log.
     .mark = acked unverified entries
-counterexample-fault-match-acknowledged = Server { $server } treats the response to one request as an acknowledgement of the next request too.
+counterexample-fault-match-acknowledged = S{ $server } treats the response to one request as an acknowledgement of the next request too.
     .mark = matchIndex too high
-counterexample-fault-acks-of-this-term = Server { $server } counts an acknowledgement from an earlier term.
+counterexample-fault-acks-of-this-term = S{ $server } counts an acknowledgement from an earlier term.
     .mark = matchIndex too high
-counterexample-fault-forget-match = Server { $server } reuses a matchIndex from an earlier term in which it was the leader.
+counterexample-fault-forget-match = S{ $server } reuses a matchIndex from an earlier term in which it was the leader.
     .mark = matchIndex too high
-counterexample-fault-ignore-old-refusals = Server { $server } acts on a stale refusal.
+counterexample-fault-ignore-old-refusals = S{ $server } acts on a stale refusal.
     .mark = used a stale response
-counterexample-fault-next-moves-back = Server { $server } receives a refusal, but retries without lowering nextIndex.
+counterexample-fault-next-moves-back = S{ $server } receives a refusal, but retries without lowering nextIndex.
     .mark = repeats the same request
-counterexample-fault-leader-appends = Server { $server } appends a new entry even though it is not the leader.
+counterexample-fault-leader-appends = S{ $server } appends a new entry even though it is not the leader.
     .mark = appended its own entry
-counterexample-fault-snapshot-matches = Server { $server } treats an entry covered by its snapshot as a conflict and truncates its log.
+counterexample-fault-snapshot-matches = S{ $server } treats an entry covered by its snapshot as a conflict and truncates its log.
     .mark = truncated its log
-counterexample-fault-keep-unwritten = Server { $server } fails to persist an entry and removes it from its log.
+counterexample-fault-keep-unwritten = S{ $server } fails to persist an entry and removes it from its log.
     .mark = removed an entry
-counterexample-fault-commit-own-term = Server { $server } commits an entry from an earlier term because a majority has stored it.
+counterexample-fault-commit-own-term = S{ $server } commits an entry from an earlier term because a majority has stored it.
     .mark = committed too early
-counterexample-fault-commit-majority = Server { $server } commits an entry before a majority has stored it.
+counterexample-fault-commit-majority = S{ $server } commits an entry before a majority has stored it.
     .mark = committed too early
-counterexample-fault-commit-verified = Server { $server } commits entries that were never checked against the leader's log.
+counterexample-fault-commit-verified = S{ $server } commits entries that were never checked against the leader's log.
     .mark = commit index too high
-counterexample-fault-refusal-is-no-match = Server { $server } treats a refusal as an acknowledgement.
+counterexample-fault-refusal-is-no-match = S{ $server } treats a refusal as an acknowledgement.
     .mark = counted a refusal
-counterexample-fault-apply-committed = Server { $server } applies an uncommitted entry.
+counterexample-fault-apply-committed = S{ $server } applies an uncommitted entry.
     .mark = applied too early
-counterexample-fault-ack-after-write = Server { $server } acknowledges an entry before persisting it.
+counterexample-fault-ack-after-write = S{ $server } acknowledges an entry before persisting it.
     .mark = acknowledged too early
-counterexample-fault-count-own-writes = Server { $server } counts itself toward the majority before it has persisted the entry.
+counterexample-fault-count-own-writes = S{ $server } counts itself toward the majority before it has persisted the entry.
     .mark = counted itself too early
-counterexample-fault-restart-uncommitted = Server { $server } restarts and treats its entire log as committed.
+counterexample-fault-restart-uncommitted = S{ $server } restarts and treats its entire log as committed.
     .mark = applied too early
-counterexample-fault-noop = Server { $server } becomes leader, but does not append a no-op entry.
+counterexample-fault-noop = S{ $server } becomes leader, but does not append a no-op entry.
     .mark = cannot commit
-counterexample-fault-detect-corruption = Server { $server } discards a corrupt entry on startup.
+counterexample-fault-detect-corruption = S{ $server } discards a corrupt entry on startup.
     .mark = lost an entry
-counterexample-fault-confirm-reads = Server { $server } serves a read without confirming that it is still the leader.
+counterexample-fault-confirm-reads = S{ $server } serves a read without confirming that it is still the leader.
     .mark = served a stale read
-counterexample-fault-read-own-term = Server { $server } accepts a read before it has committed an entry from its own term.
+counterexample-fault-read-own-term = S{ $server } accepts a read before it has committed an entry from its own term.
     .mark = served a read too early
-counterexample-fault-read-majority = Server { $server } considers its leadership confirmed by only two of five servers.
+counterexample-fault-read-majority = S{ $server } considers its leadership confirmed by only two of five servers.
     .mark = served a stale read
-counterexample-fault-lease-ends = Server { $server } serves a read after its lease has expired.
+counterexample-fault-lease-ends = S{ $server } serves a read after its lease has expired.
     .mark = served a stale read
-counterexample-fault-lease-ends-with-transfer = Server { $server } still relies on its lease after starting a leadership transfer.
+counterexample-fault-lease-ends-with-transfer = S{ $server } still relies on its lease after starting a leadership transfer.
     .mark = served a stale read
-counterexample-fault-lease-outlives-restart = Server { $server } votes right after a restart, while the leader's lease may still be valid.
+counterexample-fault-lease-outlives-restart = S{ $server } votes right after a restart, while the leader's lease may still be valid.
     .mark = voted during a lease
-counterexample-fault-apply-once = Server { $server } applies a request without recording it for duplicate detection.
+counterexample-fault-apply-once = S{ $server } applies a request without recording it for duplicate detection.
     .mark = applied a request twice
-counterexample-fault-sessions-in-snapshot = Server { $server } omits the client sessions from its snapshot.
+counterexample-fault-sessions-in-snapshot = S{ $server } omits the client sessions from its snapshot.
     .mark = lost the client sessions
-counterexample-fault-step-down-is-no-failure = Server { $server } reports a write as failed even though it may still commit.
+counterexample-fault-step-down-is-no-failure = S{ $server } reports a write as failed even though it may still commit.
     .mark = reported failure too early
-counterexample-fault-change-in-own-term = Server { $server } starts a membership change before it has committed an entry from its own term.
+counterexample-fault-change-in-own-term = S{ $server } starts a membership change before it has committed an entry from its own term.
     .mark = reconfigured too early
-counterexample-fault-one-change = Server { $server } starts a membership change before the previous change is committed.
+counterexample-fault-one-change = S{ $server } starts a membership change before the previous change is committed.
     .mark = reconfigured too early
-counterexample-fault-leave-committed = Server { $server } leaves joint consensus before the joint configuration is committed.
+counterexample-fault-leave-committed = S{ $server } leaves joint consensus before the joint configuration is committed.
     .mark = left joint consensus too early
-counterexample-fault-latest-configuration = Server { $server } uses the old configuration even though its log contains a newer one.
+counterexample-fault-latest-configuration = S{ $server } uses the old configuration even though its log contains a newer one.
     .mark = uses an old configuration
-counterexample-fault-configuration-in-snapshot = Server { $server } loses the configuration that its snapshot should contain.
+counterexample-fault-configuration-in-snapshot = S{ $server } loses the configuration that its snapshot should contain.
     .mark = lost the configuration
-counterexample-fault-snapshot-drops-configuration = Server { $server } replaces its log with a snapshot, but keeps the configuration from the discarded log.
+counterexample-fault-snapshot-drops-configuration = S{ $server } replaces its log with a snapshot, but keeps the configuration from the discarded log.
     .mark = uses an old configuration
-counterexample-fault-newer-snapshots = Server { $server } installs a snapshot that is older than its current state.
+counterexample-fault-newer-snapshots = S{ $server } installs a snapshot that is older than its current state.
     .mark = rolled back its state
-counterexample-fault-removed-campaigns = Server { $server } is being removed, so it does not start an election.
+counterexample-fault-removed-campaigns = S{ $server } is being removed, so it does not start an election.
     .mark = does not campaign
 # $lowercase_rule is the rule's sentence with a lowercase first letter.
 counterexample-disabled-rule = This rule is disabled: { $lowercase_rule }

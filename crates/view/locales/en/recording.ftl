@@ -1,19 +1,19 @@
 ## Servers that run another implementation
 
 external-start = Nothing has happened yet.
-external-election = Server { $server } starts an election for term { $term }.
-external-pre-election = Server { $server } requests pre-votes for term { $term }.
-external-elected = Server { $server } becomes leader of term { $term }.
-external-deposed = Server { $server } steps down as { $role } and moves to term { $term }.
-external-stepped-down = Server { $server } steps down as { $role }.
-external-removed = Server { $server } removes { $entries } from its log.
-external-commits = Server { $server } advances its commit index to { $index }.
-external-configuration = Server { $server } starts using the configuration in entry { $index }.
-external-installed = Server { $server } installs the snapshot up to index { $index }.
-external-restored = Server { $server } restores its state machine to index { $index }.
-external-written = Server { $server } completes a disk write.
-external-timer = Server { $server }'s timer fires.
-external-timer-sends = Server { $server }'s timer fires, and it sends { $count ->
+external-election = S{ $server } starts an election for term { $term }.
+external-pre-election = S{ $server } requests pre-votes for term { $term }.
+external-elected = S{ $server } becomes leader of term { $term }.
+external-deposed = S{ $server } steps down as { $role } and moves to term { $term }.
+external-stepped-down = S{ $server } steps down as { $role }.
+external-removed = S{ $server } removes { $entries } from its log.
+external-commits = S{ $server } advances its commit index to { $index }.
+external-configuration = S{ $server } starts using the configuration in entry { $index }.
+external-installed = S{ $server } installs the snapshot up to index { $index }.
+external-restored = S{ $server } restores its state machine to index { $index }.
+external-written = S{ $server } completes a disk write.
+external-timer = S{ $server }'s timer fires.
+external-timer-sends = S{ $server }'s timer fires, and it sends { $count ->
         [one] a message
        *[other] { $count } messages
     }.
@@ -23,7 +23,7 @@ external-heartbeat = A heartbeat
 external-vote = A vote
 external-pre-vote = A pre-vote
 external-refusal = A refusal of { $request }
-external-leads = Server { $server } is the leader of term { $term }.
+external-leads = S{ $server } is the leader of term { $term }.
 # Optional: $count
 external-leaders = { $servers } consider themselves leaders.
 external-no-roles = The servers do not report their roles.

@@ -102,14 +102,14 @@ mod tests {
     #[test]
     fn label_names_the_command_and_its_target() {
         for (actions, label) in [
-            ("take-over; crash 2", "Crash: server 2"),
-            ("cut 2 -> all; cut all -> 2", "Isolate: server 2"),
+            ("take-over; crash 2", "Crash: S2"),
+            ("cut 2 -> all; cut all -> 2", "Isolate: S2"),
             ("cut 1 -> 2; cut 2 -> 1", "Cut link: S1–S2"),
             ("cut 1 -> 2", "Cut one direction: S1–S2"),
-            ("abandon; write x=4 to 3", "Write x = 4: server 3"),
+            ("abandon; write x=4 to 3", "Write x = 4: S3"),
             ("abandon", "Stop waiting"),
             ("partition 1 2 | rest", "Partition"),
-            ("remove 4", "Remove: server 4"),
+            ("remove 4", "Remove: S4"),
             ("add server", "Add server"),
             ("settle", "Stop all faults on a quorum of servers"),
         ] {

@@ -97,9 +97,40 @@ pub fn event_with_terms(before: &ScenarioWorld, after: &ScenarioWorld) -> String
     };
     let with_terms = match main_note(event) {
         Some((server, note)) if !event.is_external => log_decision(*server, note, before, after),
-        _ => None,
+        _ => completed_write(event, before),
     };
     with_terms.unwrap_or_else(|| event_sentence(event).text)
+}
+
+/// Names the write whose success `event` reports to a client, if there is one.
+fn completed_write(event: &Event, before: &ScenarioWorld) -> Option<String> {
+    let EventKind::Delivered {
+        message: MessageId {
+            to: to @ Address::Client(client),
+            ..
+        },
+        packet: Some(Packet::Response(response)),
+    } = &event.kind
+    else {
+        return None;
+    };
+    let is_success = matches!(
+        response.body,
+        ResponseBody::Done {
+            outcome: CommandResult::Done,
+            ..
+        }
+    );
+    let mut pending = before.clients().get(client.0 as usize)?.in_flight().iter();
+    let operation = pending.find(|pending| pending.invocation.sequence() == response.sequence)?;
+    match &operation.invocation {
+        Invocation::Command(write) if is_success => Some(t!(
+            "event-named-write-done",
+            client = subject(*to),
+            write = command(write)
+        )),
+        _ => None,
+    }
 }
 
 /// Returns the most important decision in `event`, unless all are minor.
@@ -303,7 +334,8 @@ pub fn servers(ids: &[ServerId]) -> String {
         [] => t!("event-no-server").to_owned(),
         [one] => t!("event-one-server", server = one),
         [others @ .., last] => {
-            let others: Vec<String> = others.iter().map(ToString::to_string).collect();
+            let name = |server: &ServerId| t!("event-one-server", server);
+            let others: Vec<String> = others.iter().map(name).collect();
             t!("event-many-servers", others = others.join(", "), last)
         }
     }

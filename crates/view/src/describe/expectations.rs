@@ -177,22 +177,22 @@ mod tests {
             ),
             (
                 with_states(ActualServerState::Committed(Index(4))),
-                "at the end: server 1: committed 4; server 2: down",
+                "at the end: S1: committed 4; S2: down",
             ),
             (
                 with_states(ActualServerState::Log(position, Index(6))),
-                "at the end: server 1: log ends at entry 7 of term 3, applied 6; server 2: down",
+                "at the end: S1: log ends at entry 7 of term 3, applied 6; S2: down",
             ),
             (
                 with_states(ActualServerState::Terms(vec![Term(1), Term(3)])),
-                "at the end: server 1: log 1 3; server 2: down",
+                "at the end: S1: log 1 3; S2: down",
             ),
             (
                 with_states(ActualServerState::Voters(
                     vec![ServerId(1), ServerId(3)],
                     ConfigurationStatus::Joint,
                 )),
-                "at the end: server 1: voters 1 3, joint; server 2: down",
+                "at the end: S1: voters 1 3, joint; S2: down",
             ),
         ] {
             assert_eq!(expectation_failure(&failure), expected);
@@ -208,18 +208,18 @@ mod tests {
                     returns: Some(4),
                     roles: vec![(ServerId(2), Role::Candidate, Term(9))],
                 },
-                "no leader within 500ms (livelock: the cluster returned to the same state 4 times); server 2 is candidate in term 9",
+                "no leader within 500ms (livelock: the cluster returned to the same state 4 times); S2 is candidate in term 9",
             ),
             (
                 LivenessFailure::Convergence {
                     last: Index(8),
                     applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
                 },
-                "not every server has applied entry 8: server 1 applied 8, server 2 applied 5",
+                "not every server has applied entry 8: S1 applied 8, S2 applied 5",
             ),
             (
                 LivenessFailure::LeavesJoint(ServerId(3)),
-                "server 3 is still in joint consensus",
+                "S3 is still in joint consensus",
             ),
         ] {
             assert_eq!(liveness_failure(&failure), expected);

@@ -178,7 +178,7 @@ mod tests {
             ("settle", "Stop all faults on a quorum of servers;"),
             (
                 "partition 1 2 | rest",
-                "Partition the network: servers 1 and 2 on one side, the rest on another.",
+                "Partition the network: S1 and S2 on one side, the rest on another.",
             ),
             (
                 "set all -> all latency 5ms",
@@ -192,39 +192,30 @@ mod tests {
     #[test]
     fn titles_describe_faults_in_words() {
         for (lines, expected) in [
-            ("crash 3", "Crash server 3"),
-            (
-                "cut 2 -> 3; cut 3 -> 2",
-                "Cut the link between server 2 and server 3",
-            ),
-            (
-                "cut 2 -> 3; cut 3 -> 4",
-                "Cut the link from server 2 to server 3",
-            ),
+            ("crash 3", "Crash S3"),
+            ("cut 2 -> 3; cut 3 -> 2", "Cut the link between S2 and S3"),
+            ("cut 2 -> 3; cut 3 -> 4", "Cut the link from S2 to S3"),
             (
                 "cut 2 -> all; cut all -> 2",
-                "Isolate server 2 from the rest of the cluster",
+                "Isolate S2 from the rest of the cluster",
             ),
             (
                 "clog 1 -> 2; clog 2 -> 1",
-                "Clog the link between server 1 and server 2",
+                "Clog the link between S1 and S2",
             ),
             (
                 "set 1 -> 2 loss 30% bandwidth off",
-                "Change the link from server 1 to server 2 (loss 30%, unlimited bandwidth)",
+                "Change the link from S1 to S2 (loss 30%, unlimited bandwidth)",
             ),
             (
                 "disk 3 latency 20ms~80ms",
-                "Set the disk latency of server 3 to mostly 20 ms to 80 ms",
+                "Set the disk latency of S3 to mostly 20 ms to 80 ms",
             ),
             ("disk leader corrupt", "Corrupt the disk of the leader"),
-            (
-                "clock 3 rate 120%",
-                "Run the clock of server 3 at 120% speed",
-            ),
+            ("clock 3 rate 120%", "Run the clock of S3 at 120% speed"),
             (
                 "drop append 3 from 2 to 5 in term 4",
-                "Drop the AppendEntries from server 2 to server 5",
+                "Drop the AppendEntries from S2 to S5",
             ),
         ] {
             let actions = lines.split("; ").map(|line| parse_action(line).unwrap());

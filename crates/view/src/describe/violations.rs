@@ -7,6 +7,7 @@ use raftworks_check::{
 use raftworks_sim::AbortReason;
 
 use super::address;
+use super::events::client_name;
 use crate::t;
 
 /// Describes a violation: the property's name, followed by the details.
@@ -414,7 +415,10 @@ fn client_detail(detail: &ViolationDetail) -> String {
             client,
             missed,
             applied,
-        } => t!("violation-stale-read", client = client.0, applied, missed),
+        } => {
+            let client = client_name(client.0).to_ascii_lowercase();
+            t!("violation-stale-read", client, applied, missed)
+        }
         _ => String::new(),
     }
 }

@@ -182,7 +182,7 @@ mod tests {
         assert_eq!(action_report(&run), None, "nobody leads yet");
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
-        assert!(card.title.starts_with("Crash server "), "{}", card.title);
+        assert!(card.title.starts_with("Crash S"), "{}", card.title);
         let [stopped, caught_up, agree] = &card.fields[..] else {
             panic!("{card:?}");
         };
@@ -214,9 +214,9 @@ mod tests {
         };
         let (caught_up, replicas) = values_after("partition 1 2 | rest");
         assert_eq!(caught_up, "incomplete");
-        assert_eq!(replicas, "servers 1 and 2 lack committed entries");
+        assert_eq!(replicas, "S1 and S2 lack committed entries");
         let (_, replicas) = values_after("write x=1 to 1");
-        assert!(replicas.starts_with("servers 1 and 2 differ from server "));
+        assert!(replicas.starts_with("S1 and S2 differ from S"));
         assert!(replicas.ends_with(", starting at entry 2"), "{replicas}");
         let (caught_up, replicas) = values_after("heal");
         assert!(caught_up.starts_with("after "), "{caught_up}");
@@ -240,15 +240,12 @@ mod tests {
     #[test]
     fn report_is_titled_in_words() {
         for (lines, title) in [
-            (
-                "cut 3 -> 4; cut 4 -> 3",
-                "Cut the link between server 3 and server 4",
-            ),
-            ("disk 4 full", "Fill the disk of server 4"),
-            ("remove 5", "Remove server 5 from the cluster"),
-            ("remove 1", "Remove server 1 from the cluster"),
-            ("campaign 2", "Force server 2 to start an election"),
-            ("add server", "Add server 6 to the cluster"),
+            ("cut 3 -> 4; cut 4 -> 3", "Cut the link between S3 and S4"),
+            ("disk 4 full", "Fill the disk of S4"),
+            ("remove 5", "Remove S5 from the cluster"),
+            ("remove 1", "Remove S1 from the cluster"),
+            ("campaign 2", "Force S2 to start an election"),
+            ("add server", "Add S6 to the cluster"),
         ] {
             let mut run = run_of("servers 5\nat 10ms timeout 1\n", 1_000_000);
             for line in lines.split("; ") {
@@ -268,6 +265,6 @@ mod tests {
         }
         run.seek_time(Time(3_000_000));
         let card = action_report(&ActionReporter::default(), &run).unwrap();
-        assert!(card.title.starts_with("Crash server "), "{}", card.title);
+        assert!(card.title.starts_with("Crash S"), "{}", card.title);
     }
 }

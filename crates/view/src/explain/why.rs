@@ -121,7 +121,7 @@ mod tests {
             run.next_event_by(Time(2_000_000)).unwrap();
         }
         let texts = texts(&run);
-        let committed = "Server 5 commits entry 2 (term 2).";
+        let committed = "S5 commits entry 2 (term 2).";
         assert_eq!(texts[0], committed, "{texts:#?}");
         assert!(!texts.concat().contains("disk write"), "{texts:#?}");
     }

@@ -400,12 +400,12 @@ mod tests {
         run.seek(at);
         let first = &upcoming_events(&run, run.world().now().0).rows[0];
         assert!(
-            first.class == "plan" && first.text.contains("Crash server 2"),
+            first.class == "plan" && first.text.contains("Crash S2"),
             "{first:?}"
         );
         run.seek(at - 5);
         let rows = upcoming_events(&run, run.world().now().0).rows;
-        assert!(rows.iter().any(|row| row.text.contains("Crash server 2")));
+        assert!(rows.iter().any(|row| row.text.contains("Crash S2")));
     }
 
     /// Returns the text of every row that is listed during the first second of a scenario.
@@ -437,14 +437,10 @@ mod tests {
             "servers 2\nmembers 1 learners 2\nat 500ms cut 2 -> 1\nat 510ms read x index to 2\n",
         );
         assert!(
-            rows.iter().any(|row| row.starts_with("A read on server 2")),
+            rows.iter().any(|row| row.starts_with("A read on S2")),
             "{rows:?}"
         );
-        assert!(
-            !rows
-                .iter()
-                .any(|row| row.starts_with("Server 2's election"))
-        );
+        assert!(!rows.iter().any(|row| row.starts_with("S2's election")));
     }
 
     #[test]

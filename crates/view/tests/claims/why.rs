@@ -53,7 +53,8 @@ pub(crate) fn names_real_entries(
             "(last" if words[position + 1] == "term" => number(position + 2),
             _ => return true,
         };
-        let (Some(server), Some(index)) = (number(1), number(position - 1)) else {
+        let server = words[0].strip_prefix('S').and_then(|id| id.parse().ok());
+        let (Some(server), Some(index)) = (server, number(position - 1)) else {
             return false;
         };
         [before, after].iter().any(|world| {
@@ -297,6 +298,6 @@ fn detects_a_timeout_that_is_blamed_on_the_latest_fault() {
 fn detects_an_entry_that_is_identified_by_its_index_alone() {
     let run = timeout_after_a_cut();
     let is_true = |sentence| names_real_entries(sentence, run.world(), run.world());
-    assert!(is_true("Server 1 commits entry 1 (term 1)."));
-    assert!(!is_true("Server 1 commits entry 1 (term 2)."));
+    assert!(is_true("S1 commits entry 1 (term 1)."));
+    assert!(!is_true("S1 commits entry 1 (term 2)."));
 }

@@ -230,11 +230,7 @@ function onElectionTimeout() {
 
     comment_out(browser, "log[7]")?;
     browser.press(&["Ctrl+Enter"])?;
-    wait_for_text(
-        browser,
-        HEADLINE,
-        "onElectionTimeout did not return on server",
-    )?;
+    wait_for_text(browser, HEADLINE, "onElectionTimeout did not return on S")?;
     wait_for(browser, "[data-variable=role] td:last-child:empty")
 }
 

@@ -204,7 +204,7 @@ const JOBS: &[Job] = {
             max_clicks: 1,
             given: Some("crash"),
             steps: &[Command("undo", "u")],
-            result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]')?.title.includes(`Crash: server ${leader.id}`)",
+            result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]')?.title.includes(`Crash: S${leader.id}`)",
         },
     ]
 };

@@ -117,10 +117,10 @@ fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     browser.click("[data-command=use-my-cluster]")?;
     browser.click("[data-section=leader-placement]")?;
-    wait_for_caption(browser, "Server 3 should be the leader.")?;
+    wait_for_caption(browser, "S3 should be the leader.")?;
     wait_for_source(browser, "Example")?;
     browser.run("const field = document.querySelectorAll('.parameter input')[2]; field.value = 60; field.dispatchEvent(new Event('input', { bubbles: true }))")?;
-    wait_for_caption(browser, "Server 2 should be the leader.")?;
+    wait_for_caption(browser, "S2 should be the leader.")?;
     browser.wait(
         "the URL",
         "return location.hash.includes('tab=leader-placement&delays=0+0+60')",
@@ -129,7 +129,7 @@ fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let cards = "return location.hash.includes('tab=labs') && document.querySelectorAll('[data-lab] svg').length === 5";
     browser.wait("five cards", cards)?;
     browser.run("history.back()")?;
-    wait_for_caption(browser, "Server 2 should be the leader.")?;
+    wait_for_caption(browser, "S2 should be the leader.")?;
     wait_for_source(browser, "Example")?;
     browser.click("[data-nav=explore]")?;
     check_eq(

@@ -150,7 +150,7 @@ fn event_filter(browser: &Browser<'_>) -> TestResult {
     wait_for_text(browser, FILTER_STATUS, "0 events found")?;
     set_field(browser, "[data-filter=text]", "")?;
     set_field(browser, "[data-filter=server]", "2")?;
-    wait_for_rows("only the events of server 2", "text.includes('S2')")?;
+    wait_for_rows("only the events of S2", "text.includes('S2')")?;
     // The filter survives switching tabs.
     browser.click("[data-tab=logs]")?;
     browser.click("[data-tab=events]")?;
@@ -307,7 +307,7 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // The selection is shared with the other views.
     browser.click("[data-lane='1']")?;
     browser.click("[data-tab=values]")?;
-    wait_for_text(browser, "[data-part=about]", "Server 2")?;
+    wait_for_text(browser, "[data-part=about]", "S2")?;
     browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
     browser.click("[data-action=diagram-save]")?;
     browser.click("[data-action=save-svg]")?;
@@ -392,9 +392,9 @@ fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 5\nseed 3\nclient pause 100ms\n", 1_000)?;
     run_command(browser, "change membership")?;
     browser.click("[data-action=add-member]")?;
-    wait_for_text(browser, ".headline", "Server 6 started with an empty log.")?;
+    wait_for_text(browser, ".headline", "S6 started with an empty log.")?;
     browser.run("raftworks.seekTime(2000000)")?;
-    wait_for_text(browser, ".headline", "Server 6 became a voter.")?;
+    wait_for_text(browser, ".headline", "S6 became a voter.")?;
     browser.wait(
         "a sixth row",
         "return !!document.querySelector('[data-member=\"6\"]')",

@@ -127,7 +127,7 @@ fn exception(browser: &Browser<'_>) -> TestResult {
     seek(browser, 1_600_000)?;
     browser.click("[data-command=write]")?;
     browser.run("raftworks.play()")?;
-    let headline = "Server 5 threw a TypeError on line";
+    let headline = "S5 threw a TypeError on line";
     wait_for_text(browser, "[data-part=ending]", headline)?;
     browser.wait("the pause", "return !raftworks.state().playing")?;
     Ok(())

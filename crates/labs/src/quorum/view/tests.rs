@@ -93,7 +93,7 @@ fn clicking_a_link_cycles_through_hypothetical_cuts() {
     let both_ways = after_clicks(1, [(leader, a), (leader, b)]);
     assert_eq!(
         both_ways.headline,
-        format!("The cluster needs servers {a} and {b} to form a quorum.")
+        format!("The cluster needs S{a} and S{b} to form a quorum.")
     );
     for (times, links) in [(1, 4), (2, 2), (3, 2)] {
         let view = after_clicks(times, [(leader, a), (leader, b)]);
@@ -136,7 +136,7 @@ fn unsafe_sizes_show_disjoint_quorums() {
     let two = view(2, 2);
     assert!(
         two.explanation
-            .contains("servers 1 and 2, the other by servers 3 and 4"),
+            .contains("S1 and S2, the other by S3 and S4"),
         "{}",
         two.explanation
     );
@@ -176,11 +176,7 @@ fn primary_button_executes_the_plan_step_by_step() {
         }
         run.seek_time(raftworks_sim::Time(run.world().now().0 + 50_000));
     }
-    let steps = [
-        "Replicate the log to servers 4 and 5",
-        "Add server 4",
-        "Add server 5",
-    ];
+    let steps = ["Replicate the log to S4 and S5", "Add S4", "Add S5"];
     assert_eq!(done, steps);
 }
 
@@ -240,7 +236,7 @@ fn advice_offers_a_membership_change() {
     assert!(actions(&button)[0].to_string().starts_with("remove "));
     let (message, button) = advice_for("servers 5\nmembers 1 2 3\n").unwrap();
     assert!(
-        message.starts_with("With servers 4 and 5, the cluster tolerates two failures"),
+        message.starts_with("With S4 and S5, the cluster tolerates two failures"),
         "{message}"
     );
     assert!(matches!(
@@ -259,11 +255,11 @@ fn recommended_leader_depends_on_link_latency() {
                at 1ms timeout 1\n";
     let passive = format!("{far}server 2 campaign off\nserver 3 campaign off\n");
     let view = view_for(&run_of(&passive, 2_000_000), &leader(&[]));
-    assert_eq!(view.headline, "Server 1 is the only eligible leader.");
+    assert_eq!(view.headline, "S1 is the only eligible leader.");
     assert_eq!(view.primary, None);
     let view = view_for(&run_of(far, 2_000_000), &leader(&[]));
-    assert_eq!(view.headline, "Server 2 should be the leader.");
-    assert!(view.explanation.contains("Server 3 would be just as fast."));
+    assert_eq!(view.headline, "S2 should be the leader.");
+    assert!(view.explanation.contains("S3 would be just as fast."));
     assert_eq!(view.link_latencies[1], ["40", "", "2"]);
     let [Action::Transfer { to, .. }] = actions(view.primary.as_ref().unwrap()) else {
         panic!("{view:?}");
@@ -290,10 +286,7 @@ fn extra_delay_matters_only_for_the_leader_and_its_fastest_quorum() {
         2_000_000,
     );
     let far_follower = view_for(&run, &leader(&[0, 0, 40]));
-    assert_eq!(
-        far_follower.headline,
-        "Server 1 is a good choice of leader."
-    );
+    assert_eq!(far_follower.headline, "S1 is a good choice of leader.");
     let far_leader = view_for(&run, &leader(&[40]));
     assert!(
         far_leader.explanation.contains("5.0 ms, from 85 ms"),
@@ -306,14 +299,14 @@ fn extra_delay_matters_only_for_the_leader_and_its_fastest_quorum() {
 fn logs_are_named_and_shown_when_they_prevent_a_win() {
     let logs = "servers 5\nlog 1: 1\nlog 2: 1 1\nlog 3: 1 1\nlog 4: 1 1\nlog 5: 1\n";
     let view = view_with_cuts(&run_of(logs, 0), &[(3, 4), (4, 3)]);
-    let behind = "Servers 1 and 5 cannot win an election: their logs are behind.";
+    let behind = "S1 and S5 cannot win an election: their logs are behind.";
     assert_eq!(
         (&*view.explanation, view.overlay.shows_logs),
         (behind, true)
     );
 
     let view = view_with_cuts(&run_of("servers 3\n", 0), &[(1, 2), (1, 3)]);
-    let isolated = "Server 1 cannot win an election: it cannot reach enough running voters.";
+    let isolated = "S1 cannot win an election: it cannot reach enough running voters.";
     assert_eq!(
         (&*view.explanation, view.overlay.shows_logs),
         (isolated, false)
@@ -327,7 +320,7 @@ fn leader_that_cannot_receive_blocks_writes_without_check_quorum() {
         view_with_cuts(&run_of(&text, 1_000_000), links).headline
     };
     let (inbound, outbound) = ([(2, 1), (3, 1)], [(1, 2), (1, 3)]);
-    let replaced = "The cluster needs servers 2 and 3 to form a quorum.";
+    let replaced = "The cluster needs S2 and S3 to form a quorum.";
     assert_eq!(headline("", &inbound), "Writes cannot complete.");
     assert_eq!(headline("option check-quorum on", &inbound), replaced);
     assert_eq!(headline("", &outbound), replaced);
@@ -338,13 +331,10 @@ fn servers_that_may_not_campaign_do_not_replace_the_leader() {
     let text = "servers 3\nserver 2 campaign off\nserver 3 campaign off\n";
     assert_eq!(
         view_with_toggled(text, &[]).headline,
-        "The cluster needs server 1 to form a quorum."
+        "The cluster needs S1 to form a quorum."
     );
     let crashed = view_with_toggled(text, &[1]);
-    assert_eq!(
-        crashed.explanation,
-        "Servers 2 and 3 do not start elections."
-    );
+    assert_eq!(crashed.explanation, "S2 and S3 do not start elections.");
 }
 
 #[test]
@@ -360,7 +350,7 @@ fn plan_counts_a_crashed_voter() {
         panic!("no steps");
     };
     let add = (&*steps[1].description, &*steps[1].fault_tolerance);
-    assert_eq!(add, ("Add server 4", "tolerates no failures"));
+    assert_eq!(add, ("Add S4", "tolerates no failures"));
 }
 
 #[test]
@@ -383,7 +373,7 @@ fn quorum_sizes_account_for_eligibility_and_the_current_sizes() {
     );
     assert_eq!(
         view_for(&run, &majorities).headline,
-        "The cluster needs server 1 to form a quorum."
+        "The cluster needs S1 to form a quorum."
     );
     let run = run_of("servers 3\nmembers 1 2 3 quorums 3 1\n", 2_000_000);
     let view = view_for(&run, &majorities);

@@ -26,7 +26,7 @@ fn search_finds_adding_a_server_by_its_number() {
 fn label_that_parses_as_an_action_finds_its_command() {
     let all = palette_items("servers 3\nat 0s crash 2\n");
     let first = matching_commands(&all, "wipe disk").remove(0);
-    assert_eq!(first.name, "Wipe disk: server 2");
+    assert_eq!(first.name, "Wipe disk: S2");
 }
 
 #[test]

@@ -126,8 +126,12 @@ pub(super) fn key_events(
             break;
         };
         let always = event.number == decisive_event || event.number == failure;
-        let weight = if always { u8::MAX } else { focus.weight(event) };
+        let mut weight = if always { u8::MAX } else { focus.weight(event) };
         let now = faults(world);
+        // A wrong response is hard to follow without the cut that left its server behind.
+        if focus.client && now.contains(&Repair::Heal) && !before.contains(&Repair::Heal) {
+            weight = weight.max(5);
+        }
         for (_, key_event) in &mut chosen {
             key_event.note_repairs(event, &now);
         }

@@ -18,13 +18,30 @@ fn run_example(rule: Rule) -> Run {
     run
 }
 
+/// Reduces "S1", "server 1" and "servers 1" to the number.
+fn without_nouns(text: &str) -> String {
+    (1..=9).fold(text.to_owned(), |text, id| {
+        ["S", "server ", "servers "]
+            .iter()
+            .fold(text, |text, noun| {
+                text.replace(&format!("{noun}{id}"), &id.to_string())
+            })
+    })
+}
+
 /// The CLI and the JSON reports print the simulator's `Display` text, and the playground prints
-/// the catalog's.
+/// the catalog's, which calls the servers by their labels in the picture.
 #[test]
 fn described_violations_match_the_simulator() {
     for rule in Rule::all() {
         for violation in run_example(rule).world().violations() {
-            assert_eq!(crate::describe::violation(violation), violation.to_string());
+            let expected = violation
+                .to_string()
+                .replace("client 0 read", "your client read");
+            assert_eq!(
+                without_nouns(&crate::describe::violation(violation)),
+                without_nouns(&expected)
+            );
         }
     }
 }
@@ -197,7 +214,7 @@ fn steps_mention_the_restart_of_every_server_that_they_crash() {
                 );
                 // The decisive step describes the broken rule instead of its event.
                 let is_restart = !before.is_up() && after.is_up() && step.objection.is_none();
-                if is_restart || step.sentence.contains(&format!("Server {id} restarts")) {
+                if is_restart || step.sentence.contains(&format!("S{id} restarts")) {
                     believed_down.retain(|other| *other != id);
                     mentioned += usize::from(!after.is_up());
                 } else if before.is_up() && !after.is_up() {
@@ -309,8 +326,8 @@ fn lost_data_is_named_and_the_election_is_not_called_wrong() {
     let lying = "at 400ms disk 1 2 lying; at 400ms crash 3; at 500ms write x=1; at 1s crash 1 2; \
                  at 1100ms restart down";
     for (faults, expected) in [
-        (wiped, "The disks of servers 2 and 3 were wiped."),
-        (lying, "The disks of servers 1 and 2 ignored fsync."),
+        (wiped, "The disks of S2 and S3 were wiped."),
+        (lying, "The disks of S1 and S2 ignored fsync."),
     ] {
         let counterexample = counterexample_of(&format!("servers 3; at 10ms timeout 1; {faults}"));
         let texts = counterexample.assumptions.iter();
@@ -338,13 +355,30 @@ fn every_kind_of_broken_assumption_is_named() {
         assumptions.iter().map(BrokenAssumption::text).collect()
     };
     let expected = [
-        "Broken assumption: The clock of server 2 exceeded the drift bound of lease reads.",
+        "Broken assumption: The clock of S2 exceeded the drift bound of lease reads.",
         "Broken assumption: An attacker tampered with messages.",
-        "Broken assumption: A configuration was forced on server 3.",
+        "Broken assumption: A configuration was forced on S3.",
         "Disabled rule: one-vote.",
     ];
     assert_eq!(texts(text), expected);
     // Without leases, Raft assumes nothing about clocks.
     let without_leases = text.replace("option lease drift 1%\n", "");
     assert_eq!(texts(&without_leases), expected[1..]);
+}
+
+#[test]
+fn stale_read_shows_the_isolation_and_both_writes() {
+    let text = crate::scenarios::rule_examples::example(Rule::find("confirm-reads").unwrap());
+    let found = find_counterexample(&crate::run_of(text, 2_000_000)).unwrap();
+    let steps: Vec<&str> = found.steps.iter().map(|step| &*step.sentence).collect();
+    for expected in [
+        "write x = 1 succeeded",
+        "Isolate S1",
+        "write x = 2 succeeded",
+    ] {
+        assert!(
+            steps.iter().any(|step| step.contains(expected)),
+            "{steps:#?}"
+        );
+    }
 }
