@@ -2,12 +2,13 @@
 //!
 //! An **outage** is a period in which no leader makes progress with writes. A leader makes
 //! progress when it commits or applies a new entry of its own term or, if it has no entry to commit
-//! and room for one, when a quorum acknowledges a heartbeat.
+//! and room for one, when a quorum acknowledges a heartbeat. Commits do not count while its disk is stuck.
 //!
 //! - An outage starts when the serving leader crashes, is paused or deposed, loses its quorum or
 //!   stops accepting writes. A flapping link counts once it has been down for a heartbeat interval.
 //!   If the leader instead makes no progress for a maximum election timeout, for whatever reason,
-//!   the outage is backdated to its last progress.
+//!   the outage is backdated to its last progress. So it is if the leader is deposed after two
+//!   heartbeat intervals without progress.
 //! - A leader can keep committing the entries that were in flight. If that takes longer than a
 //!   heartbeat interval, the start of the outage follows those commits.
 //! - An outage ends when a leader makes progress and accepts writes.
@@ -33,7 +34,7 @@ use raftworks_core::{CommitReason, Index, Note, Round, ServerId, Term, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::host::host_index;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{Action, EventKind, Host, World};
+use raftworks_sim::{Action, DiskState, EventKind, Host, World};
 
 /// A period in which no leader completed writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -241,7 +242,15 @@ impl Downtime {
                 Index(u64::MAX)
             };
             let term = self.progress[host_index(leader.id())].term;
-            self.start_outage(now, (term, last));
+            // A leader that is deposed because its messages do not get through has stalled earlier.
+            let is_action = matches!(world.event().kind, EventKind::Acted { .. });
+            let has_stalled = now > last_progress.after_us(2 * config.heartbeat_interval_us);
+            let start = if has_stalled && !is_action {
+                last_progress
+            } else {
+                now
+            };
+            self.start_outage(start, (term, last));
         }
     }
 
@@ -265,8 +274,10 @@ impl Downtime {
 
         // Only an entry of the leader's own term shows that it can commit (§5.4.2).
         let has_applied = (new.term, new.applied) > (old.term, old.applied);
+        // Followers alone can form a quorum, but a leader whose own disk is stuck applies nothing.
         let has_committed = (new.term, new.committed) > (old.term, old.committed)
-            && node.log().term_at(new.committed) == Some(new.term);
+            && node.log().term_at(new.committed) == Some(new.term)
+            && leader.disk().state() != DiskState::Stuck;
         let has_progressed = has_committed
             || (has_applied && applied(leader).0 == new.term)
             || (new.is_idle && new.term == old.term && new.round > old.round);

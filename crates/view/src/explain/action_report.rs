@@ -40,7 +40,15 @@ pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
         return Some(t!("report-line-slow-request", duration));
     }
     if downtime_us > 0 {
-        return Some(t!("report-line-downtime", duration = duration(downtime_us)));
+        let outages = run.world().downtime()?.outages();
+        let count = outages
+            .filter(|outage| outage.end >= Some(report.at))
+            .count();
+        return Some(t!(
+            "report-line-downtime",
+            count,
+            duration = duration(downtime_us)
+        ));
     }
     match report.caught_up_us {
         Some(us @ 1..) if report.replicas.all_agree() => {
@@ -235,6 +243,32 @@ mod tests {
             downtime.ends_with(" ms of it after this action"),
             "{downtime}"
         );
+    }
+
+    #[test]
+    fn commits_do_not_end_the_outage_of_a_leader_with_a_stuck_disk() {
+        let text = "servers 3\nat 10ms timeout 1\nat 1s disk 1 stuck\nat 1s write x=7\n";
+        let mut run = run_of(text, 4_000_000);
+        run.act(Time(4_000_000), parse_action("disk 1 ok").unwrap());
+        run.seek_time(Time(6_000_000));
+        let line = report_line(&ActionReporter::default(), &run).unwrap();
+        assert!(
+            line.starts_with("Writes were unavailable for 3.0"),
+            "{line}"
+        );
+    }
+
+    #[test]
+    fn outage_starts_when_the_leader_stalls_and_not_when_it_is_deposed() {
+        let downtime_us = |loss: &str| {
+            let text = format!(
+                "servers 3\nat 10ms timeout 1\nat 1s set 1 -> all loss {loss}\nat 1s write x=7\n"
+            );
+            let run = run_of(&text, 1_400_000);
+            run.downtime().between(Time(1_000_000), Time(1_400_000))
+        };
+        assert!(downtime_us("100%") > 100_000);
+        assert_eq!(downtime_us("99%"), downtime_us("100%"));
     }
 
     #[test]
