@@ -26,7 +26,7 @@ fn lost_replies_are_an_outage() {
     );
     let phrases = [
         "Every message from S2 and S3 to S1 is lost.",
-        "Nothing has been committed for 5.0 s.",
+        "Nothing has been committed for at least 5.0 s.",
         "writes unavailable for 5000 ms; still unavailable at the end",
         "One of three voters is available to S1. A commit needs two.",
     ];

@@ -101,7 +101,7 @@ fn write_to_a_stale_leader_is_retried_and_overwritten() {
          at 4s heal",
     );
     let expected = [
-        "Servers 1 and 2 are partitioned from the rest. | Server 3 is the leader.",
+        "S1 and S2 are partitioned from the rest. S3 is the leader. | ",
         "Your write x = 1 has been waiting since 1.500 s. | S1 has appended it as entry 2 of \
          term 1, and has not committed it.",
         "Your write x = 1 has been waiting since 1.500 s. | S3 has appended it as entry 3 of \
@@ -211,7 +211,7 @@ fn redirect_is_reported_until_the_next_request() {
 #[test]
 fn duplicate_request_is_reported_with_both_entries() {
     let retry = "at 1010ms write x=1 to 1; then duplicate request to 1";
-    let entries = "| It was appended as entry 2 (term 1) on server 1, then as entry 3 (term 1) on \
+    let entries = "| It was last appended as entry 2 (term 1) on S1, then as entry 3 (term 1) on \
                    S1.";
     assert_story(&play(&mut cluster(retry), 500), &[entries]);
 }
@@ -294,4 +294,59 @@ fn old_leader_is_mentioned_after_a_forced_reconfiguration() {
                S5 excludes it.";
     assert!(caption(&run, true).contains(old), "{}", caption(&run, true));
     assert_story(&play(&mut run, 2_000), &[old]);
+}
+
+#[test]
+fn violation_is_the_headline_of_a_cluster_that_looks_healthy() {
+    let mut run = cluster(
+        "at 1s isolate 4; at 1s isolate 5; at 1s write x=7; at 1100ms wipe 3; \
+         at 1110ms crash 1 2; at 1110ms restart 3; at 1110ms heal; at 2s restart 1 2",
+    );
+    run.seek_time(Time(4_000_000));
+    let shown = caption(&run, true);
+    let (headline, _) = shown.split_once(" | ").unwrap();
+    assert!(headline.ends_with(" is violated."), "{shown}");
+}
+
+#[test]
+fn leader_that_hands_over_is_not_called_deposed() {
+    let captions = play(&mut cluster("at 1100ms transfer 2"), 500);
+    assert_story(&captions, &["S2 won the election for term 2."]);
+    assert!(!captions.concat().contains("deposed"), "{captions:#?}");
+}
+
+#[test]
+fn removal_that_cannot_commit_is_announced() {
+    let captions = play(
+        &mut cluster("at 1100ms crash 4 5; at 1200ms remove 3"),
+        1_000,
+    );
+    assert_story(
+        &captions,
+        &["S1 has not committed the membership change in entry 2."],
+    );
+}
+
+#[test]
+fn wiped_server_is_unavailable_before_the_leader_notices() {
+    let mut run = cluster("");
+    for action in ["wipe 2", "restart 2"] {
+        run.act(Time(1_000_000), parse_action(action).unwrap());
+    }
+    let shown = caption(&run, true);
+    assert!(
+        shown.contains("Four of five voters are available"),
+        "{shown}"
+    );
+}
+
+#[test]
+fn voters_are_not_counted_across_a_partition() {
+    let mut run = cluster("at 1100ms crash 1; at 1100ms partition 2 3 | rest");
+    run.seek_time(Time(2_000_000));
+    let shown = caption(&run, true);
+    assert!(
+        shown.contains("no leader") && !shown.contains("An election needs"),
+        "{shown}"
+    );
 }

@@ -171,3 +171,18 @@ fn reported_fates_are_true() {
     }
     assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
 }
+
+#[test]
+fn the_fate_of_a_write_is_reported_even_after_another_fault() {
+    let mut run = new_cluster(5).run;
+    act(&mut run, "partition 1 2 | rest drop-in-flight");
+    wait(&mut run, 1_000);
+    press(&mut run, 0);
+    wait(&mut run, 100);
+    act(&mut run, "pause 2");
+    assert!(!headline(&run).contains("x = 4 is"), "{}", headline(&run));
+    act(&mut run, "resume 2");
+    act(&mut run, "heal");
+    wait(&mut run, 2_000);
+    assert_eq!(headline(&run), "x = 4 is lost.");
+}

@@ -148,7 +148,7 @@ const CASES: &[Case] = &[
          snapshot 1",
         2200,
         "S2 is down. There is no leader.",
-        "No server has been leader for 1.2 s. Two of three voters are running. An election \
+        "No server has been leader for at least 1.2 s. Two of three voters are running. An election \
          needs two. The running members still regard S2 as the leader. S1 and S3 are \
          not allowed to campaign.",
         Some("Restart S2"),
@@ -173,7 +173,7 @@ const CASES: &[Case] = &[
         "servers 5; at 1s partition 1 2 | 3 4 | 5",
         1800,
         "The network is split into three partitions. S2 leads without a quorum.",
-        "Nothing has been committed for 1.5 s. Two of five voters are available to server 2. A \
+        "Nothing has been committed for at least 1.5 s. Two of five voters are available to S2. A \
          commit needs three.",
         Some("Heal the network"),
     ),
@@ -232,14 +232,14 @@ const CASES: &[Case] = &[
         "servers 5; option apply 30ms; at 1s disk leader stuck",
         1001,
         "S2 has a stuck disk. S2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
+        "",
         Some("Repair the disk of S2"),
     ),
     (
         "servers 5; at 1s disk leader full",
         1001,
         "S2 has a full disk. S2 is the leader.",
-        "Four of five voters are available to server 2. A commit needs three.",
+        "",
         Some("Repair the disk of S2"),
     ),
     (
@@ -359,7 +359,7 @@ const CASES: &[Case] = &[
         "servers 5; client pause 20ms; at 1s crash followers",
         1700,
         "S1, S3, S4 and S5 are down. S2 leads without a quorum.",
-        "Nothing has been committed for 0.7 s. One of five voters is available to server 2. A \
+        "Nothing has been committed for at least 0.7 s. One of five voters is available to S2. A \
          commit needs three.",
         Some("Restart S1, S3, S4 and S5"),
     ),

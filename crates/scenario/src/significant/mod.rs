@@ -242,6 +242,8 @@ pub(crate) struct SignificantEvents {
     pub(crate) side_clients: SideClients,
     /// The last entry of each server's log before the latest event.
     log_ends: Vec<Position>,
+    /// The leader and the target of the leadership transfer that was in progress before the latest event.
+    transfer: Option<(ServerId, ServerId)>,
     /// The index and the members of the latest configuration to be committed or forced.
     members: (Index, Vec<ServerId>),
 }
@@ -340,6 +342,8 @@ impl SignificantEvents {
         }
         // A round can also end without a leader's message, for example in a crash.
         self.refused.retain(|&id| is_pre_candidate(world, id));
+        let transfer_of = |host: &Host| Some((host.id(), host.node().transfer_target()?));
+        self.transfer = world.hosts().iter().find_map(transfer_of);
         self.remember_log_ends(world);
     }
 
@@ -457,6 +461,9 @@ impl SignificantEvents {
             Note::SteppedDown { was, reason } => match (was, reason) {
                 // The removal says it all, and should still be known after the next election.
                 (Role::Leader, StepDownReason::Removed { .. }) if self.was_removed(server) => {}
+                // A leader that hands over is not deposed. The target's election is the news.
+                (Role::Leader, StepDownReason::HigherTerm { from, .. })
+                    if self.transfer == Some((server, from)) => {}
                 (Role::Leader, _) => {
                     let leader = server;
                     self.push(SignificantEvent::SteppedDown { leader, reason });

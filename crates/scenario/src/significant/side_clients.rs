@@ -34,7 +34,7 @@ pub struct SingleWrite {
     pub value: String,
     /// The server to which it was sent.
     pub server: ServerId,
-    /// What has become of it.
+    /// The outcome so far.
     pub fate: WriteFate,
     /// Whether the client is waiting for a response.
     pub is_pending: bool,
@@ -46,7 +46,7 @@ pub struct SingleWrite {
     entries: Vec<Position>,
 }
 
-/// What has become of a [`SingleWrite`].
+/// The outcome of a [`SingleWrite`] so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WriteFate {
     /// No leader has appended it.

@@ -114,8 +114,8 @@ status-no-leader = There is no leader.
 status-no-running-leader = No leader is running.
 status-unnoticed = The running members still regard S{ $leader } as the leader.
 status-rivals = { $servers } are candidates in term { $term }.
-status-no-leader-for = No server has been leader for { $duration }.
-status-nothing-committed-for = Nothing has been committed for { $duration }.
+status-no-leader-for = No server has been leader for at least { $duration }.
+status-nothing-committed-for = Nothing has been committed for at least { $duration }.
 
 ## Status: quorums and members
 
@@ -144,6 +144,7 @@ status-running =
     }
 status-election-needs = An election needs { $needed }.
 status-joint = The cluster is in joint consensus. Every decision needs a quorum of { $old } and a quorum of { $new }.
+status-change-uncommitted = S{ $leader } has not committed the membership change in entry { $index }.
 status-learners =
     { $count ->
         [one] { $servers } is a learner and does not vote.
@@ -211,7 +212,7 @@ news-entry-resent = The leader resent { $entry }, and it was delivered.
 news-client-retried = The client has since retried.
 news-later-message = A later message has since arrived.
 news-appended-again = Your request was resent and appended to the log again.
-news-appended-again-details = It was appended as { $first } on server { $first_leader }, then as { $entry } on server { $leader }.
+news-appended-again-details = It was last appended as { $first } on S{ $first_leader }, then as { $entry } on S{ $leader }.
 news-redirected = S{ $from } redirected your request to S{ $to }.
 news-redirected-details = Only the leader accepts writes.
 news-abandoned-applied = Your { $request } was applied, but never acknowledged.
@@ -272,7 +273,11 @@ fate-committed = { $write } is committed.
 fate-copies = { $write } is { $entry }, on { $copies } of { $servers } servers.
 fate-lost = { $write } is lost.
 fate-lost-details = A different entry is committed at index { $index }. { $write } was never committed or acknowledged.
-report-line-downtime = Writes were unavailable for { $duration }.
+report-line-downtime =
+    { $count ->
+        [one] Writes were unavailable for { $duration }.
+       *[other] Writes were unavailable { $count } times, for { $duration } in total.
+    }
 report-line-slow-request = A request waited { $duration } for its response.
 report-line-caught-up = The running servers agreed { $duration } after your action.
 report-title = After “{ $action }”

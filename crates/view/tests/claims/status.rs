@@ -197,6 +197,12 @@ impl Oracle<'_> {
                 outgoing.is_some_and(|members| members.voters() == old)
                     && configuration.voters() == new
             }),
+            Claim::ChangeUncommitted(leader, index) => {
+                let entry = node(leader).log().get(*index);
+                leads(leader)
+                    && entry.is_some_and(|entry| matches!(entry.payload, Payload::Configuration(_)))
+                    && node(leader).commit_index() < *index
+            }
             Claim::Learners(ids) => for_members(&|configuration| {
                 ids.iter()
                     .all(|&id| configuration.contains(id) && !configuration.is_voter(id))
@@ -316,9 +322,10 @@ fn available_voters(world: &ScenarioWorld, leader: ServerId) -> Vec<ServerId> {
         is_connected(world, leader, id)
             && host(world, id).disk().state() != DiskState::Full
             && host(world, id).node().term() <= node.term()
-            && node
-                .follower(id)
-                .is_none_or(|progress| progress.mode != Mode::Regressed)
+            && node.follower(id).is_none_or(|progress| {
+                let last = host(world, id).node().log().last();
+                progress.mode != Mode::Regressed && progress.match_index <= last.index
+            })
     });
     voters
 }

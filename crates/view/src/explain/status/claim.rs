@@ -1,7 +1,7 @@
 //! The statements that a cluster's status consists of, and their text.
 
 use raftworks_diagnose::analysis::faults::{LinkFault, ServerFault};
-use raftworks_sim::{Invocation, Position, Rule, ServerId, Term, Time};
+use raftworks_sim::{Index, Invocation, Position, Rule, ServerId, Term, Time};
 
 use super::faults::{Route, link_fault_text, server_fault_text};
 use super::request::describe_request;
@@ -81,6 +81,8 @@ pub enum Claim {
     },
     /// The cluster is in joint consensus between these old voters and these new ones.
     Joint(Vec<ServerId>, Vec<ServerId>),
+    /// This leader has appended the configuration in this entry, and has not committed it.
+    ChangeUncommitted(ServerId, Index),
     /// These servers are learners.
     Learners(Vec<ServerId>),
 
@@ -190,6 +192,9 @@ impl Claim {
                 old = servers_or_count(old),
                 new = servers_or_count(new)
             ),
+            Claim::ChangeUncommitted(leader, index) => {
+                t!("status-change-uncommitted", leader, index)
+            }
             Claim::Learners(ids) => about_servers!(ids, "status-learners"),
             Claim::Waiting(request, since) => t!(
                 "status-your-request-waits",

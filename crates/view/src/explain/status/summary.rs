@@ -22,6 +22,16 @@ pub(super) struct Summary {
 }
 
 pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
+    let mut summary = summarize_service(world, faults);
+    // A cluster that has lost an acknowledged write can look healthy, so a violation comes first.
+    if let Some(violation) = world.violations().first() {
+        summary.details.splice(..0, summary.headline);
+        summary.headline = vec![Claim::Violated(violation.property.name())];
+    }
+    summary
+}
+
+fn summarize_service(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
     let cluster = Cluster::new(world, faults);
     let serving = cluster.serving_leader();
     let overdue = serving.and_then(|leader| overdue_request(world, leader));
@@ -31,10 +41,6 @@ pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summar
         is_serving: serving.is_some() && overdue.is_none(),
     };
 
-    if let Some(violation) = world.violations().first() {
-        let property = violation.property.name();
-        summary.details.push(Claim::Violated(property));
-    }
     let fault_claims = faults.iter().map(|fault| fault_claim(world, fault));
     if let Some(overdue) = overdue {
         summary.headline.push(overdue.waiting);
@@ -59,6 +65,7 @@ pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summar
     }
     details.extend(cluster.outage_length());
     details.extend(cluster.quorum_arithmetic());
+    details.extend(cluster.uncommitted_change());
     details.extend(cluster.other_leaders());
     if cluster.leader.is_none() {
         details.extend(cluster.unnoticed_failure());
@@ -189,11 +196,14 @@ impl<'a> Cluster<'a> {
             return None;
         }
         let available = voters.iter().filter(|&&id| self.is_available(leader, id));
-        Some(Claim::Available {
+        let (available, needed) = (available.count(), members.quorums().commit);
+        // A quorum of followers does not help a leader whose own disk takes no entries.
+        let is_misleading = available >= needed && !self.is_available(leader, leader.id());
+        (!is_misleading).then_some(Claim::Available {
             leader: leader.id(),
-            available: available.count(),
+            available,
             voters: voters.len(),
-            needed: members.quorums().commit,
+            needed,
         })
     }
 
@@ -204,7 +214,22 @@ impl<'a> Cluster<'a> {
             .can_contribute(leader.id(), id, Contribution::Store);
         // A server in a later term rejects the leader's entries (§5.1).
         let accepts_leader = |host: &Host| host.node().term() <= leader.node().term();
-        can_store && self.world.host(id).is_some_and(accepts_leader)
+        // The leader notices a loss of entries only at the follower's next reply.
+        let progress = leader.node().follower(id);
+        let has_kept_entries = |host: &Host| {
+            progress.is_none_or(|progress| progress.match_index <= host.node().log().last().index)
+        };
+        let host = self.world.host(id);
+        can_store && host.is_some_and(|host| accepts_leader(host) && has_kept_entries(host))
+    }
+
+    fn uncommitted_change(&self) -> Option<Claim> {
+        let leader = self.leader?;
+        let (node, index) = (leader.node(), leader.node().configuration_index());
+        // A configuration from an earlier term may have been committed by another leader.
+        let is_own = node.log().term_at(index) == Some(node.term());
+        (is_own && index > node.commit_index())
+            .then_some(Claim::ChangeUncommitted(leader.id(), index))
     }
 
     /// Names the running leaders other than `self.leader`, and any leader that a forced
