@@ -44,7 +44,7 @@ impl Attempt {
     }
 
     fn view(&self) -> ChallengeView {
-        challenges::view(&self.run).unwrap()
+        challenges::view(&self.run, self.now).unwrap()
     }
 
     fn actions_of(&self, step: &str) -> Vec<Action> {
@@ -170,4 +170,13 @@ fn no_five_cuts_stop_the_cluster() {
         }
         assert!(attempt.run.world().leader().is_some(), "{set:#b}");
     }
+}
+
+#[test]
+fn the_player_is_told_when_running_changes_nothing() {
+    let mut attempt = Attempt::new(0, 1);
+    attempt.perform("2 Start election");
+    assert!(!attempt.view().status.contains("Nothing changes"));
+    let status = attempt.play([]).view().status;
+    assert!(status.ends_with("make a move or undo one."), "{status}");
 }

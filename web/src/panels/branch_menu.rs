@@ -30,7 +30,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     html! {
         <details class="menu branches on" data-part="branches">
             <summary data-action="branches" title={t!("branch-title")}>
-                <span class="clipped">{ app::branches::menu_label(&name, list.len()) }</span>
+                <span class="clipped">{ t!("branch-menu", name) }</span>
             </summary>
             <div class="menu-body branch-list">
                 <h2>{ t!("branch-title") }</h2>

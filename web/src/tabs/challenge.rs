@@ -1,6 +1,7 @@
 //! A challenge, in place of Explore's caption and panels: its goals, the logs, the score and the
 //! button that lets time pass.
 
+use raftworks_sim::Time;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::scenarios::challenges::{self, ChallengeView};
 use raftworks_view::scenarios::chapter_file;
@@ -29,7 +30,12 @@ fn Challenge(ui: &UiContext) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| (challenges::view(run), player.notice()),
+        |player, run, playhead| {
+            (
+                challenges::view(run, Time(playhead.time_us)),
+                player.notice(),
+            )
+        },
     );
     let (shows_hint, is_copied) = (use_state_eq(|| false), use_state_eq(|| false));
     let (Some(view), notice) = &*state else {
@@ -149,7 +155,7 @@ fn while_playing(ui: &UiContext, view: &ChallengeView, shows_hint: &UseStateHand
     }
 }
 
-/// Renders the ways to go on from a built-in challenge: to the next one, or by sharing its start.
+/// Renders the buttons that open the next built-in challenge and copy a link to this one.
 fn after_solving(ui: &UiContext, key: Option<&str>, is_copied: &UseStateHandle<bool>) -> Html {
     let next = key
         .and_then(challenges::position)

@@ -61,6 +61,12 @@ impl Run {
         deadline
     }
 
+    /// Returns whether [`Run::next_change`] would let 200 ms pass without any change.
+    pub fn is_settled(&self, now: Time) -> bool {
+        leaderless_period_us(self.world()).is_none()
+            && self.next_change(now) == now.after_us(MAX_WAIT_US)
+    }
+
     /// Moves the playhead forward to where the user takes over a challenge: after the scenario's last
     /// step. Does nothing in any other scenario.
     pub fn seek_challenge_start(&mut self) {

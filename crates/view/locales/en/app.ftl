@@ -209,6 +209,7 @@ challenge-solved-above-par =
         [one] Solved in 1 move. Par is { $par }.
        *[other] Solved in { $count } moves. Par is { $par }.
     }
+challenge-settled = Nothing changes in the next 200 ms, so make a move or undo one.
 challenge-void = This run contains an action that the challenge does not permit. Undo it, or start over.
 challenge-not-permitted = This challenge does not permit that action.
 challenge-goal-met = Done:
@@ -415,8 +416,7 @@ branch-current = Current
 branch-play = Switch
 branch-play-title = Switch to this branch at the current time
 branch-delete-title = Delete this branch
-branch-count = Branch: { $name } ({ $count })
-branch-only = Branch: { $name }
+branch-menu = Branch: { $name }
 branch-forked = branched from “{ $name }” at { $time }
 branch-without = without { $action }
 branch-healed = recovery check

@@ -1,6 +1,7 @@
 //! The built-in challenges, and the view model that shows the progress in any challenge.
 
 use raftworks_scenario::{EventFlags, Run};
+use raftworks_sim::Time;
 
 use super::{ScenarioCategory, ScenarioFile};
 use crate::{describe, t};
@@ -66,8 +67,8 @@ pub struct ChallengeView {
     pub is_solved: bool,
 }
 
-/// Returns the state of the challenge in `run`, or `None` if it is not one.
-pub fn view(run: &Run) -> Option<ChallengeView> {
+/// Returns the state of the challenge in `run`, whose playhead is at `now`, or `None` if it is not one.
+pub fn view(run: &Run, now: Time) -> Option<ChallengeView> {
     let (scenario, progress) = (run.scenario(), run.world().challenge_progress()?);
     let (challenge, count) = (&scenario.challenge, progress.moves);
     let is_solved = progress.goals_met == challenge.goals.len();
@@ -83,8 +84,11 @@ pub fn view(run: &Run) -> Option<ChallengeView> {
     } else if progress.is_void {
         t!("challenge-void").to_owned()
     } else {
-        latest_change(run)
-            .unwrap_or_else(|| [&scenario.description, " ", t!("challenge-instructions")].concat())
+        match latest_change(run) {
+            None => [&scenario.description, " ", t!("challenge-instructions")].concat(),
+            Some(change) if run.is_settled(now) => [&change, " ", t!("challenge-settled")].concat(),
+            Some(change) => change,
+        }
     };
     let goals = challenge.goals.iter().enumerate();
     let goals = goals.map(|(number, goal)| (goal.text.clone(), number < progress.goals_met));

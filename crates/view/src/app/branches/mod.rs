@@ -206,16 +206,6 @@ impl<R> BranchTree<R> {
     }
 }
 
-/// Returns the label of the branch menu: the current branch's name, and the number of branches if
-/// there are several.
-pub fn menu_label(name: &str, count: usize) -> String {
-    if count > 1 {
-        t!("branch-count", name, count)
-    } else {
-        t!("branch-only", name)
-    }
-}
-
 /// Returns a label saying that a branch forked from the branch `name` at `time_us`.
 pub fn fork_label(name: &str, time_us: u64) -> String {
     t!("branch-forked", name, time = time(time_us))

@@ -140,13 +140,14 @@ const MAX_RESULTS: usize = 60;
 /// the last if it refers to a server by name.
 pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
     let needle = query.trim().to_ascii_lowercase();
+    let words = search_words(&needle);
+    // Only a form can take an amount, as in "loss 50%".
+    let has_amount = needle.split_whitespace().any(is_amount);
+    let is_form = |item: &CommandItem| matches!(item.command, UiCommand::Ui(_));
     let is_match = |item: &CommandItem| {
         let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
-        // In a query such as "loss 50%", the amount is entered afterwards.
-        let mut parts = needle
-            .split_whitespace()
-            .filter(|word| !word.ends_with('%'));
-        parts.all(|word| haystacks.iter().any(|text| text.contains(word)))
+        let is_found = |word: &&str| haystacks.iter().any(|text| text.contains(word));
+        words.iter().all(is_found) && (is_form(item) || !has_amount)
     };
     // Rules are too numerous to list for an empty query.
     let listed = |item: &CommandItem| !needle.is_empty() || item.category != CommandCategory::Rule;
@@ -187,7 +188,21 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     results
 }
 
-/// Appends the target server to a command's label, as in "Crash: server 2".
+/// Returns whether `word` is a number with a unit, such as `50%` or `90ms`.
+fn is_amount(word: &str) -> bool {
+    let unit = word.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
+    unit.len() < word.len() && matches!(unit, "%" | "us" | "ms" | "s")
+}
+
+/// Returns the words of `query` that a label must contain. Labels say "S2" for "server 2".
+fn search_words(query: &str) -> Vec<&str> {
+    let mut words: Vec<&str> = query.split_whitespace().collect();
+    let has_number = words.iter().any(|word| word.parse::<u64>().is_ok());
+    words.retain(|word| !(is_amount(word) || (has_number && *word == "server")));
+    words
+}
+
+/// Appends the target server to a command's label, as in "Crash: S2".
 fn label_with_server(name: &str, id: ServerId) -> String {
     t!("command-to-server", command = name, server = id)
 }

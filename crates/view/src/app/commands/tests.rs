@@ -44,10 +44,13 @@ fn search_matches_common_terms_and_symptoms() {
         ("seed", command_name!("command-other-timing")),
         ("prevote", command_name!("command-options")),
         ("packet loss 50%", command_name!("command-links")),
+        ("loss 50%", command_name!("command-links")),
+        ("latency 90ms", command_name!("command-links")),
     ] {
         assert_eq!(first(query).as_deref(), Some(expected.name), "{query}");
     }
-    assert_eq!(first("slow disk 1").unwrap(), "Write latency: server 1");
+    assert_eq!(first("slow disk 1").unwrap(), "Write latency: S1");
+    assert_eq!(first("slow disk server 3").unwrap(), "Write latency: S3");
     let restart = matching_commands(&all, "restart 2");
     let is_restart = |item: &CommandItem| matches!(&item.command, UiCommand::Act(actions) if actions[0].to_string() == "restart 2");
     assert!(restart.iter().any(is_restart), "{restart:?}");
