@@ -30,7 +30,7 @@ performance-stalled =
         [one] One setting is excluded
        *[other] { $count } settings are excluded
     }, because too many runs commit nothing, never trigger their faults or end without a leader.
-performance-runner-up = The difference from { $name } is within sampling error.
+performance-tie = Showing results for { $name }. The difference from { $other } is within sampling error.
 performance-lower = That is lower than the baseline.
 performance-higher = That is higher than the baseline.
 performance-same = There is no significant difference from the baseline.

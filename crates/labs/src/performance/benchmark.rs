@@ -274,11 +274,7 @@ impl BenchmarkReport {
 
     fn describe_best(&self, best: usize, runner_up: Option<usize>) -> String {
         let name = |index: usize| labels::settings(&self.benchmark.variants[index].name);
-        let text = t!(
-            "performance-best-of",
-            name = name(best),
-            count = self.samples.len() - self.stalled.len()
-        );
+        let count = self.samples.len() - self.stalled.len();
         let is_close = |other: &usize| {
             let statistic = self.benchmark.metric.statistic();
             !self.samples[best]
@@ -286,8 +282,8 @@ impl BenchmarkReport {
                 .is_significant()
         };
         match runner_up.filter(is_close) {
-            Some(other) => [text, t!("performance-runner-up", name = name(other))].join(" "),
-            None => text,
+            Some(other) => t!("performance-tie", name = name(best), other = name(other)),
+            None => t!("performance-best-of", name = name(best), count),
         }
     }
 

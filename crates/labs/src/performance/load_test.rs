@@ -215,8 +215,11 @@ fn next_rate(levels: &[LoadLevel]) -> Option<u64> {
     if saturated.rate - sustained > sustained / 10 {
         return Some(sustained.midpoint(saturated.rate));
     }
-    // The chart shows a knee only if it continues well beyond the limit.
-    doubled.filter(|_| highest.rate < 2 * sustained)
+    // The chart shows a knee only if it continues well beyond the limit, in small steps.
+    let mut steps = levels.windows(2).map(|pair| (pair[0].rate, pair[1].rate));
+    let wide = steps.find(|&(low, high)| low >= saturated.rate && 3 * high > 4 * low);
+    let next = wide.map(|(low, high)| low.midpoint(high));
+    next.or(doubled.filter(|_| highest.rate < 2 * sustained))
 }
 
 /// Returns the levels below the lowest one that was not sustained.
@@ -408,6 +411,12 @@ mod tests {
         assert!(
             (1_100..=1_234).contains(&report.max_sustained_rate().unwrap()),
             "{report:?}"
+        );
+        let beyond = report.levels.iter().filter(|level| !level.is_sustained());
+        let rates: Vec<u64> = beyond.map(|level| level.rate).collect();
+        assert!(
+            rates.windows(2).all(|pair| 3 * pair[1] <= 4 * pair[0]),
+            "{rates:?}"
         );
         let report = saturating_above(u64::MAX);
         assert_eq!(report.levels.last().unwrap().rate, MAX_RATE);

@@ -292,7 +292,12 @@ impl<'a> CdfPlot<'a> {
         } else {
             (Anchor::End, -12.0, on_curve.x - self.left)
         };
-        let text = ellipsize(&curve.name, LABEL_FONT, space - 12.0);
+        // Half a number says nothing, so "current: 150 ms" is shortened to "current".
+        let name = match curve.name.split_once(':') {
+            Some((short, _)) if text_width(&curve.name, LABEL_FONT) > space - 12.0 => short,
+            _ => &curve.name,
+        };
+        let text = ellipsize(name, LABEL_FONT, space - 12.0);
         let (at, width) = (on_curve.offset(offset, 5.0), text_width(&text, LABEL_FONT));
         let left = if is_right { at.x } else { at.x - width };
         CurveLabel {

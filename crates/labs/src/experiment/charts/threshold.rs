@@ -86,7 +86,9 @@ pub fn threshold_chart(
 fn draw_key(drawing: &mut Drawing, bands: &[Band], width: f64) -> f64 {
     let mut at = TITLE_POSITION.offset(0.0, LINE_HEIGHT);
     for (index, band) in bands.iter().enumerate() {
-        let entry_width = SWATCH_WIDTH + 6.0 + text_width(&band.label, TICK_FONT);
+        // The first entry is bold.
+        let weight = if index == 0 { 1.18 } else { 1.0 };
+        let entry_width = SWATCH_WIDTH + 6.0 + weight * text_width(&band.label, TICK_FONT);
         if index > 0 && at.x + entry_width > width {
             at = Point {
                 x: TITLE_POSITION.x,
