@@ -18,6 +18,8 @@ use crate::t;
 
 /// Multiple of the cluster's configured latency from which a link counts as slow.
 const SLOW_FACTOR: u64 = 2;
+/// Probability of loss from which a link is drawn as lossy even if all links are, in parts per million.
+const NOTABLE_LOSS_PPM: u32 = 50_000;
 /// Maximum number of faulty links that are labelled.
 const MAX_LABELS: usize = 6;
 
@@ -29,7 +31,7 @@ pub(super) struct LinkView {
     pub(super) is_cut: (bool, bool),
     pub(super) is_flapping: (bool, bool),
     /// Probability of loss, in parts per million, in each direction that loses more messages than
-    /// the cluster's setting.
+    /// the cluster's setting, or at least [`NOTABLE_LOSS_PPM`].
     pub(super) loss_ppm: (Option<u32>, Option<u32>),
     /// Typical latency in each direction that is slow.
     pub(super) slow_us: (Option<u64>, Option<u64>),
@@ -110,7 +112,7 @@ impl LinkView {
             let latency_us = typical_us(link.settings.latency);
             (latency_us >= threshold_us.max(1)).then_some(latency_us)
         };
-        let usual_loss_ppm = world.settings().link.loss_ppm;
+        let usual_loss_ppm = world.settings().link.loss_ppm.min(NOTABLE_LOSS_PPM - 1);
         let loss_ppm =
             |link: &Link| Some(link.settings.loss_ppm).filter(|ppm| *ppm > usual_loss_ppm);
         let is_flapping = |link: &Link| link.flaps.is_some();
@@ -191,8 +193,9 @@ impl LinkView {
         let size = (12.0 * layout.scale).max(11.0);
         let width = text_width(&text, size) + size;
         if let Some(arc) = layout.arc(self.ends.0, self.ends.1) {
-            let centre = on_arc(arc, 0.5).offset(0.0, -1.6 * size);
-            return (centre.x >= width / 2.0 && !layout.narrow).then_some(LinkLabel {
+            let mut centre = on_arc(arc, 0.48).offset(0.0, -1.2 * size);
+            centre.x = centre.x.max(width / 2.0 + 4.0);
+            return (!layout.narrow).then_some(LinkLabel {
                 text,
                 centre,
                 width,

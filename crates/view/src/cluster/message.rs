@@ -126,7 +126,7 @@ impl MessageMarker {
             }
         }
         self.draw_body(&mut drawing, size, (13.0 * k).max(11.0));
-        if self.has_note && !layout.narrow {
+        if self.has_note && (self.forged || !layout.narrow) {
             // Extend the note back over the trail, so that the receiver never covers it.
             let dx = layout.endpoint(self.id.to).0.x - layout.endpoint(self.id.from).0.x;
             let (x, anchor) = if dx < 0.0 {
@@ -138,7 +138,11 @@ impl MessageMarker {
                 x,
                 y: -size - 9.0 * k,
             };
-            let note = t!("drawing-in-flight");
+            let note = if self.forged {
+                t!("drawing-attacker")
+            } else {
+                t!("drawing-in-flight")
+            };
             drawing.text("note", note_at, (14.0 * k).max(13.0), anchor, note);
         }
         SvgPart {
@@ -234,6 +238,11 @@ pub(super) fn messages(
         .map(|in_flight| in_flight.id);
     let annotated = annotated
         .filter(|_| options.topic == Some(CaptionTopic::Writes) && !layout.shows_commands());
+    // The attacker has no place in the picture, so one of its messages says where it comes from.
+    let mut forged = world
+        .in_flight_messages()
+        .filter(|message| message.tampering.is_some());
+    let annotated = forged.next().map(|message| message.id).or(annotated);
     let messages = world.in_flight_messages();
     let messages = messages.filter(|in_flight| is_drawn(world, layout, in_flight));
     let view = |in_flight: &InFlightMessage| MessageMarker {

@@ -1,6 +1,6 @@
 //! Draws a network partition as a zigzag line.
 //!
-//! The line runs from the centre of the ring outward, between each two neighbours that are on
+//! The line runs from inside the ring outward, between each two neighbours that are on
 //! different sides. Among aligned logs, it runs between their rows.
 
 use raftworks_scenario::ScenarioWorld;
@@ -65,6 +65,7 @@ pub(super) fn partition(
 pub(super) fn draw_boundaries(layout: &ClusterLayout, sides: &[usize]) -> Option<SvgPart> {
     let mut bands = String::new();
     let mut zigzags = String::new();
+    let start = boundary_start(layout, sides);
     for position in 0..sides.len() {
         let next = (position + 1) % sides.len();
         if sides[position] == sides[next] {
@@ -72,9 +73,9 @@ pub(super) fn draw_boundaries(layout: &ClusterLayout, sides: &[usize]) -> Option
         }
         let (server, neighbour) = (server_at(position), server_at(next));
         if layout.rows.is_none() {
-            let end = boundary_end(layout, server, neighbour);
-            bands += &polyline([layout.centre, end], false);
-            zigzags += &zigzag(layout.centre, end, layout.scale);
+            let end = boundary_end(layout, start, server, neighbour);
+            bands += &polyline([start, end], false);
+            zigzags += &zigzag(start, end, layout.scale);
         } else if next > 0 {
             // Most of the space between two rows belongs to the upper one's overwritten entries.
             let y = layout
@@ -103,20 +104,51 @@ fn server_at(position: usize) -> ServerId {
     ServerId(position as u64 + 1)
 }
 
+/// Returns the point at which the boundaries meet. This is the centre of the ring, unless a small
+/// group of neighbours is cut off: the link that passes by that group must not cross the boundary.
+fn boundary_start(layout: &ClusterLayout, sides: &[usize]) -> Point {
+    let count = sides.len();
+    let at = |position: usize| layout.server(server_at(position % count)).0;
+    let is_last_of_group = |position: &usize| sides[*position] != sides[(position + 1) % count];
+    let [one, other] = (0..count).filter(is_last_of_group).collect::<Vec<_>>()[..] else {
+        return layout.centre;
+    };
+    let (before, last) = if 2 * (other - one) < count {
+        (one, other)
+    } else {
+        (other, one + count)
+    };
+    if 2 * (last + 1 - before) > count {
+        return layout.centre;
+    }
+    let on_link = at(before).lerp(at(last + 1), 0.5);
+    let start = on_link.lerp(at(before + 1).lerp(at(last), 0.5), 0.25);
+    // In a large ring, there is no room between the link and a single server.
+    if (0..count).any(|position| start.distance(at(position)) < 1.5 * layout.radius) {
+        return layout.centre;
+    }
+    start
+}
+
 /// Returns the outer end of the boundary between a server and its clockwise neighbour. The boundary
-/// passes between the two, and then continues until it would touch a label or leave the picture.
-fn boundary_end(layout: &ClusterLayout, server: ServerId, neighbour: ServerId) -> Point {
+/// leaves `start`, passes between the two, and then continues until it would touch a label or leave the picture.
+fn boundary_end(
+    layout: &ClusterLayout,
+    start: Point,
+    server: ServerId,
+    neighbour: ServerId,
+) -> Point {
     let (one, other) = (layout.server(server).0, layout.server(neighbour).0);
     let between = one.lerp(other, 0.5);
     // In a ring of two, the centre lies between the servers and gives no direction.
-    let outward = if between.distance(layout.centre) < 1.0 {
+    let outward = if between.distance(start) < 1.0 {
         between.offset(other.y - one.y, one.x - other.x)
     } else {
         between
     };
-    let fraction = TOOTH_LENGTH * layout.scale / layout.centre.distance(outward).max(1.0);
-    let dx = (outward.x - layout.centre.x) * fraction;
-    let dy = (outward.y - layout.centre.y) * fraction;
+    let fraction = TOOTH_LENGTH * layout.scale / start.distance(outward).max(1.0);
+    let dx = (outward.x - start.x) * fraction;
+    let dy = (outward.y - start.y) * fraction;
     let max_steps =
         (layout.viewport.width + layout.viewport.height) / (TOOTH_LENGTH * layout.scale);
     let clearance = BAND_WIDTH * layout.scale / 2.0;
@@ -150,6 +182,33 @@ mod tests {
     use crate::cluster::Viewport;
 
     #[test]
+    fn boundary_of_an_isolated_server_avoids_the_working_links() {
+        let viewport = Viewport {
+            width: 816.0,
+            height: 656.0,
+            ..Viewport::default()
+        };
+        for count in 3..=7 {
+            let layout = ClusterLayout::new(viewport, count, 0..1);
+            let at = |position: usize| layout.server(server_at(position % count)).0;
+            for isolated in 0..count {
+                let sides: Vec<usize> = (0..count)
+                    .map(|other| usize::from(other == isolated))
+                    .collect();
+                let (from, to) = (at(isolated + 1), at(isolated + count - 1));
+                let is_left_of_link = |point: Point| {
+                    (to.x - from.x) * (point.y - from.y) > (to.y - from.y) * (point.x - from.x)
+                };
+                assert_eq!(
+                    is_left_of_link(boundary_start(&layout, &sides)),
+                    is_left_of_link(at(isolated)),
+                    "{isolated} of {count}"
+                );
+            }
+        }
+    }
+
+    #[test]
     fn boundary_passes_between_its_two_servers() {
         for (width, height) in [(816.0, 656.0), (736.0, 400.0), (328.0, 330.0)] {
             let viewport = Viewport {
@@ -162,7 +221,7 @@ mod tests {
                 let at = |position: usize| layout.server(server_at(position % count)).0;
                 for position in 0..count {
                     let next = server_at((position + 1) % count);
-                    let end = boundary_end(&layout, server_at(position), next);
+                    let end = boundary_end(&layout, layout.centre, server_at(position), next);
                     let distance = |point: Point| point.distance_to_segment(layout.centre, end);
                     assert!(distance(at(position).lerp(at(position + 1), 0.5)) < 1.0);
                     assert!(end.distance(layout.centre) > layout.radius / 2.0);

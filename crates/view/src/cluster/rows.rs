@@ -21,7 +21,7 @@ const MAX_ROW_PITCH: f64 = 204.0;
 /// Width of the roles between the servers and their logs.
 const ROLE_WIDTH: f64 = 112.0;
 /// Height that buttons take at the bottom of the viewport.
-const BUTTONS_HEIGHT: f64 = 40.0;
+const BUTTONS_HEIGHT: f64 = 46.0;
 
 /// The geometry of the rows, in CSS pixels.
 #[derive(Clone, PartialEq, Debug)]
@@ -151,6 +151,11 @@ impl Rows {
         self.roles_left.is_none() && !self.is_triangle
     }
 
+    /// Returns whether the text of a row fits. Many rows in a narrow viewport leave no room for it.
+    pub(super) fn has_room_for_text(&self) -> bool {
+        !self.has_text_below_log() || self.pitch >= self.cell.height + 17.0
+    }
+
     /// Returns the height of an overwritten entry.
     pub(super) fn overwritten_height(&self) -> f64 {
         (0.68 * self.cell.height).max(15.0)
@@ -184,7 +189,7 @@ fn cells((width, row_pitch): (f64, f64), entries: u64, details: Details) -> (Cel
     let (min_pitch, max_pitch, min_columns) = if has_commands {
         (40.0, 64.0, 6)
     } else {
-        (24.0, 160.0, 3)
+        (20.0, 160.0, 3)
     };
     let fitting = ((width / min_pitch) as u64).max(1);
     let columns = entries.max(min_columns).min(fitting);

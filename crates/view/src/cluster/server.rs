@@ -341,7 +341,7 @@ impl ServerDrawer<'_> {
             return Some(labels.map_or(String::new(), |(_, labels)| labels.clone()));
         }
         if !self.is_up() {
-            return Some(t!("drawing-crashed").to_owned());
+            return Some(t!("cluster-down").to_owned());
         }
         if host.is_paused() {
             return Some(t!("drawing-paused").to_owned());
@@ -455,7 +455,7 @@ impl ServerDrawer<'_> {
         if self.shows(Details::LOGS) && !(is_contested && is_about_progress) {
             self.draw_overwritten(drawing, rows, label.log, &overwritten);
         }
-        if is_contested && !is_about_progress {
+        if (is_contested && !is_about_progress) || !rows.has_room_for_text() {
             return;
         }
         if self.is_candidate() {
@@ -590,6 +590,12 @@ impl ServerDrawer<'_> {
             at.x = at.x.min(self.layout.viewport.width - margin).max(margin);
             return drawing.text("value", at, size, anchor, text);
         }
+        // Between a server and its row of cells, the width is fixed.
+        let size = if self.layout.is_in_rows() {
+            size.min(14.0)
+        } else {
+            size
+        };
         let above = at.offset(0.0, -1.15 * size);
         drawing.text("value", above, size, anchor, format!("nextIndex {next}"));
         drawing.text("value", at, size, anchor, format!("matchIndex {matched}"));

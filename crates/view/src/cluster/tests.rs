@@ -156,7 +156,7 @@ fn crashed_server_still_shows_its_log() {
         .unwrap();
     let cells = down.markup.matches("\"cell t1").count();
     assert!(cells >= 4, "{}", down.markup);
-    assert!(down.markup.contains(">crashed<"));
+    assert!(down.markup.contains(">down<"));
 }
 
 #[test]
@@ -660,4 +660,30 @@ fn candidate_in_the_largest_cluster_has_a_body() {
     let parts = draw_scenario(text, 10_001, &DrawOptions::default());
     let draws = |markup: &str| parts.iter().any(|part| part.markup.contains(markup));
     assert!(draws(" r=\"") && !draws(" r=\"-"));
+}
+
+#[test]
+fn heavy_loss_shows_even_if_every_link_has_it() {
+    let parts = draw_scenario("servers 5\nloss 30%\n", 0, &DrawOptions::default());
+    let lossy = parts.iter().filter(|part| part.class.contains("lossy"));
+    assert_eq!(lossy.count(), 10);
+}
+
+#[test]
+fn client_shows_only_the_outcome_of_its_last_request() {
+    let label = |steps: &str| {
+        let text = format!(
+            "servers 3\nat 10ms timeout 1\nat 100ms write x=1\nat 200ms isolate 1\n{steps}"
+        );
+        let parts = draw_scenario(&text, 260_000, &DrawOptions::default());
+        let client = parts.iter().find(|part| part.key == "client-0").unwrap();
+        client.accessible_name.clone()
+    };
+    assert_eq!(label(""), "you: wrote x = 1");
+    assert_eq!(label("at 210ms write x=2 to 1\nat 250ms abandon\n"), "you");
+    let once = label("at 210ms write x=2 to 1 from client 0\nat 250ms abandon\n");
+    assert!(
+        once.contains("x = 2") && once.ends_with("committed"),
+        "{once}"
+    );
 }

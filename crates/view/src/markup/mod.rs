@@ -2,12 +2,14 @@
 //!
 //! - `emphasis`: bold terms in a scenario's text.
 //! - `escape`: escaping of untrusted text.
+//! - `line_breaks`: phrases that stay on one line.
 //! - `svg`: a minimal SVG writer.
 //! - `number`: fixed-precision numbers.
 //! - `term_colours`: the CSS class for each term.
 
 pub mod emphasis;
 pub mod escape;
+pub mod line_breaks;
 pub mod number;
 pub mod svg;
 pub mod term_colours;

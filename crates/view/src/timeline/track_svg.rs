@@ -13,6 +13,8 @@ const BAND_HEIGHT: f64 = 20.0;
 const MIN_WIDTH_FOR_LABELS: f64 = 420.0;
 /// Upper estimate of the average character width in a label.
 const CHAR_WIDTH: f64 = 6.7;
+/// Upper estimate of the width of a digit in a label.
+const DIGIT_WIDTH: f64 = 7.7;
 
 /// A step of a counterexample, shown as a numbered marker on the timeline.
 #[derive(Clone, PartialEq, Debug)]
@@ -154,7 +156,7 @@ fn draw_label(drawing: &mut Drawing, (x, label_x): (f64, f64), parts: &[(&str, b
             drawing.text(class, at, 12.0, Anchor::Start, text);
             // A space is about half as wide as a digit.
             let spaces = text.matches(' ').count() as f64;
-            at.x += (text.len() as f64 - spaces / 2.0 + 0.7) * CHAR_WIDTH;
+            at.x += (text.len() as f64 - spaces / 2.0 + 0.7) * DIGIT_WIDTH;
         }
     });
 }
