@@ -13,6 +13,7 @@ use raftworks_view::explain::narration::{
     split_at_cells, what_to_watch,
 };
 use raftworks_view::markup::emphasis;
+use raftworks_view::markup::line_breaks::split_at_phrases;
 use raftworks_view::{command_name, describe, i18n, scenarios, t};
 use yew::prelude::*;
 
@@ -303,7 +304,7 @@ fn caption(narration: &Narration) -> Html {
 
 /// Renders the headline of a caption.
 pub fn headline(text: &str) -> Html {
-    html! { <h1 class={headline_class(text)}>{ text }</h1> }
+    html! { <h1 class={headline_class(text)}>{ prose(text) }</h1> }
 }
 
 fn headline_class(text: &str) -> Classes {
@@ -327,9 +328,21 @@ pub fn emphasized(text: &str) -> Html {
 pub fn with_cells(text: &str, cells: &[InlineCell]) -> Html {
     let piece = |(text, class): (&str, Option<String>)| match class {
         Some(class) => html! { <span class={classes!("inline-cell", class)}>{ text }</span> },
-        None => html! { { text } },
+        None => prose(text),
     };
     split_at_cells(text, cells).into_iter().map(piece).collect()
+}
+
+/// Renders `text` so that no line break separates a number from its unit or its noun.
+pub fn prose(text: &str) -> Html {
+    let piece = |(text, is_phrase): (&str, bool)| {
+        if is_phrase {
+            html! { <span class="phrase">{ text }</span> }
+        } else {
+            html! { { text } }
+        }
+    };
+    split_at_phrases(text).into_iter().map(piece).collect()
 }
 
 /// Renders an icon that shows how the preceding word is drawn in the cluster view.

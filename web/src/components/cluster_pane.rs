@@ -11,7 +11,6 @@ use yew::prelude::*;
 
 use super::bets_and_invitations::{InvitationButtons, choose_server};
 use super::cluster_svg::{ClusterSvg, DisplayOptions, LogsPlace};
-use super::icons::{Icon, icon};
 use super::menu::{item, noted_item, use_context_commands};
 use super::{UiContext, use_view_model};
 use crate::player::UpdateRate;
@@ -39,13 +38,14 @@ pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let is_guided = matches!(state.tab.in_header(), Tab::Learn | Tab::Labs);
     let is_sandbox = !is_guided && !state.is_presenting && !state.is_embed();
     let is_challenge = ui.player.is_challenge();
+    let is_operated = (is_sandbox && state.tab != Tab::BreakIt) || is_challenge;
     let write = ui
         .player
         .with(|run, _| client_buttons(run.world()).remove(0).command);
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),
-        has_user_client: (is_sandbox || is_challenge) && ui.offers(&write),
+        has_user_client: is_operated && ui.offers(&write),
         logs: if props.is_beside_logs {
             LogsPlace::Elsewhere
         } else {
@@ -141,7 +141,7 @@ fn PropertyChip(ui: &UiContext) -> Html {
             let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
             html! {
                 <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
-                    { icon(Icon::Cross) }{ t!("player-is-violated", property = name) }
+                    { t!("player-is-violated", property = name) }
                 </button>
             }
         }

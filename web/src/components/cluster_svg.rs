@@ -34,6 +34,8 @@ const MOUSE_TOLERANCE_PX: f64 = 8.0;
 const UNPLACED_OVERLAYS: &str = "[data-at]:not([data-placed])";
 /// Minimum distance between an overlay and the edge of the view, in CSS pixels.
 const OVERLAY_MARGIN_PX: f64 = 8.0;
+/// Approximate width and height of a server's menu.
+const MENU_SIZE_PX: (f64, f64) = (184.0, 250.0);
 /// Maximum number of events between two frames for which a forced timeout is animated. More than
 /// that is a jump in time.
 const MAX_ANIMATED_EVENTS: u64 = 16;
@@ -184,18 +186,11 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
             }
         })
     };
-    let onfocusin = {
+    // Links and messages are outside the Tab order. Their shortcuts focus and select them at once.
+    let onselect = {
         let (surface, select) = (Rc::clone(&surface), props.select.clone());
-        Callback::from(move |event: FocusEvent| {
-            // Elements outside the Tab order are reached by shortcut. Select them as soon as they
-            // get the focus.
-            let is_shortcut_target =
-                |element: &Element| element.matches("[tabindex='-1']:focus-visible") == Ok(true);
-            if event
-                .target_dyn_into::<Element>()
-                .is_some_and(|element| is_shortcut_target(&element))
-                && let Some(selection) = surface.focused(&event)
-            {
+        Callback::from(move |event: Event| {
+            if let Some(selection) = surface.focused(&event) {
                 select.emit(selection);
             }
         })
@@ -219,7 +214,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
                 aria-label={label}
                 {onclick}
                 {onkeydown}
-                {onfocusin}
+                {onselect}
             >
             </svg>
             { props.children.clone() }
@@ -333,6 +328,7 @@ impl ClusterSurface {
             }
             let _ =
                 svg.toggle_attribute_with_force("data-client-buttons", layout.has_client_buttons());
+            let _ = svg.toggle_attribute_with_force("data-rows", layout.is_in_rows());
             self.patcher.borrow_mut().patch(&svg, parts);
         }
         *self.layout.borrow_mut() = Some(layout);
@@ -399,11 +395,17 @@ impl ClusterSurface {
                 (_, Some(id)) => Selection::Client(id),
                 (None, None) => selection,
             };
-            if let Some((mut at, side)) = anchor(world, layout, at, frame) {
-                if let Some(id) = server.filter(|_| element.tag_name() == "BUTTON") {
-                    at.y = button_top(layout, ServerId(id), at.y);
+            if let Some((mut point, mut side)) = anchor(world, layout, at, frame) {
+                match at {
+                    Selection::Server(id) if server.is_none() => {
+                        (point, side) = menu_anchor(layout, id, world.hosts().len(), (point, side));
+                    }
+                    Selection::Server(id) if element.tag_name() == "BUTTON" => {
+                        point.y = button_top(layout, id, point.y);
+                    }
+                    _ => {}
                 }
-                position_overlay(&element, layout, at, side);
+                position_overlay(&element, layout, point, side);
                 set_attribute(&element, "data-placed", "");
             }
         }
@@ -486,6 +488,59 @@ fn anchor(
     }
 }
 
+/// Returns an anchor at which the menu of server `id` covers none of the `count` servers: the `usual`
+/// one if possible, or else one on another side.
+fn menu_anchor(
+    layout: &ClusterLayout,
+    id: ServerId,
+    count: usize,
+    usual: (Point, LabelSide),
+) -> (Point, LabelSide) {
+    let (at, gap) = (layout.server(id).0, layout.radius + 16.0);
+    let (width, height) = MENU_SIZE_PX;
+    let covers_no_server = |(point, side): &(Point, LabelSide)| {
+        let (left, above) = overhang_percent(*side);
+        let start = |at: f64, percent: u32, size: f64, extent: f64| {
+            let wanted = at - size * f64::from(percent) / 100.0;
+            wanted
+                .min(extent - OVERLAY_MARGIN_PX - size)
+                .max(OVERLAY_MARGIN_PX)
+        };
+        let x = start(point.x, left, width, layout.viewport.width);
+        let y = start(point.y, above, height, layout.viewport.height);
+        (1..=count as u64).all(|id| {
+            let server = layout.server(ServerId(id)).0;
+            let nearest = Point {
+                x: server.x.clamp(x, x + width),
+                y: server.y.clamp(y, y + height),
+            };
+            nearest.distance(server) >= layout.radius
+        })
+    };
+    let candidates = [
+        usual,
+        (at.offset(0.0, gap), LabelSide::Below),
+        (at.offset(0.0, -gap), LabelSide::Above),
+        (at.offset(gap, -height / 2.0), LabelSide::Right),
+        (at.offset(-gap, -height / 2.0), LabelSide::Left),
+        (layout.centre.offset(0.0, -height / 2.0), LabelSide::Below),
+    ];
+    candidates
+        .into_iter()
+        .find(covers_no_server)
+        .unwrap_or(usual)
+}
+
+/// Returns how much of an overlay is to the left of its anchor, and how much is above it.
+fn overhang_percent(side: LabelSide) -> (u32, u32) {
+    match side {
+        LabelSide::Right => (0, 0),
+        LabelSide::Left => (100, 0),
+        LabelSide::Above => (50, 100),
+        LabelSide::Below => (50, 0),
+    }
+}
+
 /// Returns the top of a server's button: `below` its log, or above its label if that would leave
 /// the view.
 fn button_top(layout: &ClusterLayout, id: ServerId, below: f64) -> f64 {
@@ -504,12 +559,7 @@ fn button_top(layout: &ClusterLayout, id: ServerId, below: f64) -> f64 {
 /// CSS percentages account for the element's own size, because measuring it would force a layout in
 /// mid-frame.
 fn position_overlay(element: &HtmlElement, layout: &ClusterLayout, at: Point, side: LabelSide) {
-    let (left, above) = match side {
-        LabelSide::Right => (0, 0),
-        LabelSide::Left => (100, 0),
-        LabelSide::Above => (50, 100),
-        LabelSide::Below => (50, 0),
-    };
+    let (left, above) = overhang_percent(side);
     let clamp = |at: f64, percent: u32, extent: f64| {
         let (at, max) = (at.floor(), (extent - OVERLAY_MARGIN_PX).floor());
         format!("max({OVERLAY_MARGIN_PX}px, min({at}px - {percent}%, {max}px - 100%))")

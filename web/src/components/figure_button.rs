@@ -22,6 +22,10 @@ pub(crate) fn FigureButton(ui: &UiContext) -> Html {
         (text.unwrap_or_default(), is_outcome, playhead.playing)
     });
     let (text, is_outcome, is_playing) = &*view;
+    let title = player.with(|run, _| match run.scenario().title.as_str() {
+        "" => t!("player-own-scenario").to_owned(),
+        title => title.to_owned(),
+    });
     let (player, starts_over) = (player.clone(), *is_outcome);
     let onclick = Callback::from(move |_: MouseEvent| {
         if starts_over {
@@ -33,6 +37,7 @@ pub(crate) fn FigureButton(ui: &UiContext) -> Html {
     });
     html! {
         <section class="narration">
+            <h1 class="hidden">{ title }</h1>
             <div class="narration-text">
                 <button
                     type="button"

@@ -16,6 +16,7 @@ use super::cluster_source::{ClusterSource, use_cluster_source};
 use super::export::SaveMenu;
 use super::trial_scheduler::use_experiment;
 use crate::components::caption::headline;
+use crate::components::caption::prose;
 use crate::components::{UiContext, use_size, use_view_model};
 use crate::player::{Player, UpdateRate};
 
@@ -105,7 +106,7 @@ where
                     aria-busy={(!status.is_finished).to_string()}
                 >
                     { headline(&summary.headline) }
-                    <p class="more">{ &summary.details }</p>
+                    <p class="more">{ prose(&summary.details) }</p>
                 </div>
                 <LabNotice ..ui.clone() />
             </section>

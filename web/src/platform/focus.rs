@@ -64,7 +64,8 @@ pub fn blur_focused_button() {
     }
 }
 
-/// Focuses the next element that matches `selector`, or the previous one if `back` is set.
+/// Focuses the next element that matches `selector`, or the previous one if `back` is set, and
+/// fires a `select` event at it.
 ///
 /// Wraps around. If no matching element has the focus, starts at the first or the last one.
 pub fn cycle_focus(selector: &str, back: bool) {
@@ -84,6 +85,11 @@ pub fn cycle_focus(selector: &str, back: bool) {
     };
     if let Some(element) = next.checked_rem(count).and_then(item) {
         focus(&element);
+        let options = web_sys::EventInit::new();
+        options.set_bubbles(true);
+        if let Ok(event) = web_sys::Event::new_with_event_init_dict("select", &options) {
+            let _ = element.dispatch_event(&event);
+        }
     }
 }
 
