@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 pub(crate) use crate::device::DeviceProfile;
 use crate::driver::{BrowserKind, WebDriver};
 pub(crate) use crate::error::TestResult;
+use crate::server::TestServer;
 use crate::session::WebDriverSession;
 
 /// Timeout for [`Browser::wait`]. Tests poll for a condition instead of sleeping.
@@ -51,8 +52,8 @@ impl<'a> Browser<'a> {
     }
 
     /// Resets the window for another test. The service worker's offline cache is kept.
-    pub(crate) fn reset(&self) -> TestResult {
-        self.session.reset()
+    pub(crate) fn reset(&self, server: &TestServer) -> TestResult {
+        self.session.reset(server)
     }
 
     pub(crate) fn kind(&self) -> BrowserKind {

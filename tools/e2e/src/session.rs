@@ -15,6 +15,7 @@ use url::Url;
 use crate::device::DeviceProfile;
 use crate::driver::{BrowserKind, WebDriver};
 use crate::error::TestResult;
+use crate::server::TestServer;
 
 /// Approximate minimum width of a window with toolbars, in CSS pixels.
 const MIN_WINDOW_WIDTH: u32 = 500;
@@ -85,9 +86,12 @@ impl<'a> WebDriverSession<'a> {
 
     /// Prepares for the next test: releases all keys and pointers, clears local storage and loads a
     /// blank page.
-    pub(crate) fn reset(&self) -> TestResult {
+    pub(crate) fn reset(&self, server: &TestServer) -> TestResult {
         self.call(Client::release_actions)?;
         self.switch_to_frame(&Value::Null)?;
+        // The last page may be reloading, or may be an error page, which has no storage.
+        let blank = server.url("blank/host.html");
+        self.call(|client| client.goto(&blank))?;
         self.call(|client| client.execute("localStorage.clear()", Vec::new()))?;
         self.call(|client| client.goto("about:blank"))?;
         match self.kind() {

@@ -313,6 +313,21 @@ pub(crate) const VIEWS: &[PageView] = &[
         "open('servers 3\\nlog 1: 1 2\\nlog 2: 2 2\\n', 100000); await there('[data-part=violation]')",
     ),
     view(
+        "long-violation",
+        EXPLORE,
+        "open('servers 5\\nat 10ms timeout 1\\nat 500ms disk 1 lying\\nthen disk 2 lying\\nthen disk 3 lying\\nthen crash 4 5\\nthen write x=7\\nat 600ms crash 1 2 3\\nat 610ms restart all\\n', 1600000); await press('[data-part=violation]'); await there('.cause-steps')",
+    ),
+    view(
+        "nine-servers",
+        EXPLORE,
+        "open('servers 9\\nat 10ms timeout 6\\n', 800000); await there('[data-key=server-9]')",
+    ),
+    view(
+        "nine-rows",
+        EXPLORE,
+        "open('layout rows\\nservers 9\\nat 10ms timeout 6\\n', 800000); await there('[data-key=server-9]')",
+    ),
+    view(
         "break-it",
         RUN,
         "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause()",

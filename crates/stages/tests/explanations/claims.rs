@@ -367,9 +367,7 @@ impl<'a> Claim<'a> {
                 .later_requests(call)
                 .all(|(previous, _)| Some(previous) >= request_field(call, "prevLogIndex")),
             "still does not send entry #" => self.later_requests(call).all(|(_, last)| last < n[0]),
-            "ends with matchIndex # for server #" => {
-                after.match_index.contains(&(ServerId(n[1]), n[0]))
-            }
+            "ends with matchIndex # for S#" => after.match_index.contains(&(ServerId(n[1]), n[0])),
             "commits entry #" | "commits up to entry #" => commits(n[0]),
             "does not commit entry #" => after.commit_index < n[0],
             "leaves commitIndex at #" | "ends with commitIndex #" => after.commit_index == n[0],

@@ -246,7 +246,7 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let link = link.as_str().unwrap_or_default();
     check("the link names the failing run", link.contains("&trial="))?;
 
-    browser.reset()?;
+    browser.reset(server)?;
     browser.navigate(&server.url(BUILD))?;
     prepend(browser, "// teacher")?;
     let own = storage(browser)?;

@@ -295,7 +295,8 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             player.width = width;
             await until(() => inside(player, "html").clientWidth === width);
             await until(() => allInside(player, ".logs-view .server").length === 7);
-            await until(() => allInside(player, ".logs-view .index").length >= 10);
+            await until(() => /^(index )?1$/.test(inside(player, ".logs-view .index")?.textContent));
+            await until(() => allInside(player, ".logs-view .index").length >= 12);
             await until(() => isUnclipped(inside(player, ".narration-text")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
             await until(() => allInside(player, ".lane-names button").every((button) => button.offsetHeight >= 30));

@@ -215,7 +215,7 @@ fn run_worker(
         // Reuse the window, except in Chromium, which opens a new one quickly.
         let browser = match window.take() {
             Some((device, browser)) if kind != BrowserKind::Chromium && device == test.device => {
-                browser.reset().map(|()| browser)
+                browser.reset(server).map(|()| browser)
             }
             other => {
                 // Firefox's and WebKit's drivers allow only one session at a time.

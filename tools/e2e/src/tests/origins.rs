@@ -6,6 +6,7 @@ use serde_json::json;
 use super::element::{HOST, script};
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::driver::BrowserKind;
 use crate::server::TestServer;
 
 const BLANK: &str = "blank/host.html";
@@ -15,7 +16,13 @@ pub(super) const TESTS: &[BrowserTest] = &[
     test("element_distrusts_players_on_other_origins", BLANK, foreign),
     test("element_explains_why_the_player_is_missing", HOST, missing),
     test("element_survives_hostile_attribute_values", BLANK, hostile),
-    test("element_downloads_each_module_once", BLANK, cached),
+    BrowserTest {
+        skip_in: &[(
+            BrowserKind::Webkit,
+            "an automated session has no HTTP cache",
+        )],
+        ..test("element_downloads_each_module_once", BLANK, cached)
+    },
     test(
         "element_downloads_only_modules_for_a_frame",
         BLANK,

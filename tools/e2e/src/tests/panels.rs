@@ -22,6 +22,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
         events,
     ),
     test("the_context_menu_appears_in_place", RUN, menu_in_place),
+    chromium_only(test(
+        "the_context_menu_covers_no_server",
+        RUN,
+        menu_is_clear,
+    )),
+    chromium_only(test(
+        "an_answer_closes_when_its_event_is_rewritten",
+        RUN,
+        outdated_answer,
+    )),
     chromium_only(test("a_long_run_is_filtered_in_slices", RUN, long_search)),
     chromium_only(test(
         "pending_messages_can_be_delivered_held_and_released",
@@ -494,6 +504,34 @@ fn menu_in_place(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("Yew has yielded", was_late, json!(true))?;
     let positions = browser.run("return menu.positions.size")?;
     check_eq("the number of positions", positions, json!(1))
+}
+
+fn menu_is_clear(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    for id in 1..=5 {
+        browser.click(&format!("[data-key=server-{id}] .body"))?;
+        let script = format!(
+            "const menu = document.querySelector('[data-part=verbs][data-placed]');
+            const isFree = body => {{
+                const {{ x, y, width, height }} = body.getBoundingClientRect();
+                const isOnMenu = dx => menu.contains(document.elementFromPoint(x + dx * width, y + height / 2));
+                return ![0.1, 0.5, 0.9].some(isOnMenu);
+            }};
+            return !!menu && !!document.querySelector('[data-key=server-{id}].chosen')
+                && [...document.querySelectorAll('.server .body')].every(isFree)"
+        );
+        browser.wait(&format!("the menu of S{id}, clear of all servers"), &script)?;
+    }
+    Ok(())
+}
+
+fn outdated_answer(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let answer = "document.querySelector('[data-part=answer]')";
+    browser.click("[data-part=why] > button")?;
+    browser.wait("the answer", &format!("return !!{answer}"))?;
+    browser.run("raftworks.seekTime(300000); raftworks.act('crash 1')")?;
+    browser
+        .wait("the answer to close", &format!("return !{answer}"))
+        .map(drop)
 }
 
 const SERVERS_UP: &str = "return raftworks.state().servers.filter(server => server.up).length";

@@ -65,6 +65,8 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("the recorded run", digest(browser)?, recorded)?;
 
     browser.click("[data-tab=steps]")?;
+    // The panel scrolls to the current step after it has rendered.
+    browser.wait_for_render()?;
     browser.click("[data-step]")?;
     browser.wait("the first step", "return raftworks.state().violations.length === 0 && !!document.querySelector('li:first-child > [aria-current=step]')")?;
     browser.click("[data-command=close-recording]")?;
