@@ -202,7 +202,7 @@ fn pre_vote_is_not_credited_for_a_round_that_a_crash_ended() {
 #[test]
 fn redirect_is_reported_until_the_next_request() {
     let mut run = cluster("at 1010ms write x=1 to 4");
-    let redirected = "S4 redirected your request to S1. | Only the leader accepts";
+    let redirected = "S4 redirected your request to S1. | Only the leader can serve";
     assert_story(&play(&mut run, 500), &[redirected]);
     run.act(run.world().now(), parse_action("write x=2").unwrap());
     assert!(!play(&mut run, 500).concat().contains("redirected"));

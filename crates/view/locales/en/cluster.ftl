@@ -98,7 +98,7 @@ drawing-reads = read { $key }
 drawing-read-result = got { $key } = { $value }
 drawing-read-unset = { $key } not found
 drawing-wrote = wrote { $key } = { $value }
-drawing-done = wrote { $key }
+drawing-mismatch = { $key } did not match
 
 ## Accessible names in the cluster view and the logs
 

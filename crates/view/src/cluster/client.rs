@@ -2,7 +2,9 @@
 
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Directive, ScenarioWorld};
-use raftworks_sim::{Action, Client, ClientId, CommandKind, Invocation, ResponseBody};
+use raftworks_sim::{
+    Action, Client, ClientId, CommandKind, CommandResult, Invocation, ResponseBody,
+};
 
 use super::layout::ClusterLayout;
 use super::{DrawOptions, Motion, SvgPart};
@@ -139,38 +141,47 @@ fn status_text(client: &Client) -> String {
     // The result of an earlier request would read as that of the last one.
     let result = client.last_completed();
     let result = result.filter(|(invocation, _)| invocation.sequence() == client.sequence);
-    match (client.current(), result) {
-        (Some(operation), _) => match &operation.invocation {
-            Invocation::Command(command) => match command.kind() {
-                CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
-                    t!(
-                        "drawing-writes",
-                        key = short(command.key()),
-                        value = short(value)
-                    )
-                }
-                CommandKind::Get => t!("drawing-reads", key = short(command.key())),
-            },
-            Invocation::Read { key, .. } => t!("drawing-reads", key = short(key)),
+    if let Some(operation) = client.current() {
+        let key = short(operation.invocation.key());
+        return match written_value(&operation.invocation) {
+            Some(value) => t!("drawing-writes", key, value = short(value)),
+            None => t!("drawing-reads", key),
+        };
+    }
+    let Some((invocation, response)) = result else {
+        return String::new();
+    };
+    let key = short(invocation.key());
+    match response {
+        ResponseBody::Value { value, .. }
+        | ResponseBody::Done {
+            outcome: CommandResult::Value { value },
+            ..
+        } => match value {
+            Some(value) => t!("drawing-read-result", key, value = short(value)),
+            None => t!("drawing-read-unset", key),
         },
-        (None, Some((invocation, ResponseBody::Value { value, .. }))) => match value {
-            Some(value) => t!(
-                "drawing-read-result",
-                key = short(invocation.key()),
-                value = short(value)
-            ),
-            None => t!("drawing-read-unset", key = short(invocation.key())),
-        },
-        (None, Some((invocation, _))) => {
-            let key = short(invocation.key());
-            if let Invocation::Command(command) = invocation
-                && let CommandKind::Set { value } = command.kind()
-            {
-                t!("drawing-wrote", key, value = short(value))
-            } else {
-                t!("drawing-done", key)
-            }
-        }
-        (None, None) => String::new(),
+        ResponseBody::Done {
+            outcome: CommandResult::Mismatch { .. },
+            ..
+        } => t!("drawing-mismatch", key),
+        ResponseBody::Done {
+            outcome: CommandResult::Done,
+            ..
+        } => written_value(invocation).map_or(String::new(), |value| {
+            t!("drawing-wrote", key, value = short(value))
+        }),
+        _ => String::new(),
+    }
+}
+
+/// Returns the value that `invocation` sets, or `None` if it is a read.
+fn written_value(invocation: &Invocation) -> Option<&str> {
+    let Invocation::Command(command) = invocation else {
+        return None;
+    };
+    match command.kind() {
+        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => Some(value),
+        CommandKind::Get => None,
     }
 }

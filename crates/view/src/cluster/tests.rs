@@ -687,3 +687,18 @@ fn client_shows_only_the_outcome_of_its_last_request() {
         "{once}"
     );
 }
+
+#[test]
+fn client_shows_the_result_of_each_kind_of_command() {
+    for (request, expected) in [
+        ("cas x 1 2", "you: wrote x = 2"),
+        ("cas x 5 2", "you: x did not match"),
+        ("read x log", "you: got x = 1"),
+    ] {
+        let text =
+            format!("servers 3\nat 10ms timeout 1\nat 100ms write x=1\nat 200ms {request}\n");
+        let parts = draw_scenario(&text, 400_000, &DrawOptions::default());
+        let client = parts.iter().find(|part| part.key == "client-0").unwrap();
+        assert_eq!(client.accessible_name, expected);
+    }
+}

@@ -97,12 +97,20 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
                 StepDownReason::Removed { index } => t!("note-removed", index),
                 StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
             };
-            sentence!(
+            let mut sentence = sentence!(
                 "note-stepped-down",
                 server,
                 role = role_name(*was),
                 reason = cause
-            )
+            );
+            // The paper's rule covers only these two reasons.
+            if !matches!(
+                reason,
+                StepDownReason::HigherTerm { .. } | StepDownReason::LeaderExists { .. }
+            ) {
+                (sentence.paper, sentence.section) = ("", "");
+            }
+            sentence
         }
         Note::EntriesAppended { first, last } => {
             sentence!(

@@ -3,10 +3,11 @@
 
 use std::cell::RefCell;
 
+use raftworks_check::downtime::Downtime;
 use raftworks_diagnose::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_diagnose::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
-use raftworks_sim::{Action, Event, EventKind};
+use raftworks_sim::{Action, Event, EventKind, Time};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -40,10 +41,7 @@ pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
         return Some(t!("report-line-slow-request", duration));
     }
     if downtime_us > 0 {
-        let outages = run.world().downtime()?.outages();
-        let count = outages
-            .filter(|outage| outage.end >= Some(report.at))
-            .count();
+        let count = separate_outages(run.world().downtime()?, report.at);
         return Some(t!(
             "report-line-downtime",
             count,
@@ -58,16 +56,24 @@ pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
     }
 }
 
+/// Counts the outages that lasted until `since` or later. Those with no time between them are one.
+fn separate_outages(downtime: &Downtime, since: Time) -> usize {
+    let mut previous_end = None;
+    let recent = downtime
+        .outages()
+        .filter(|outage| outage.end >= Some(since));
+    recent
+        .filter(|outage| std::mem::replace(&mut previous_end, outage.end) != Some(outage.start))
+        .count()
+}
+
 /// Returns the name of the last action, and what was measured since.
 fn measure(reporter: &ActionReporter, run: &Run) -> Option<(String, ImpactReport)> {
     let (world, actions) = (run.world(), run.actions());
-    let is_intervention = |action: &RunAction| {
-        !action.action.is_request()
-            && action.action != Action::TakeOver
-            && action.number < run.moment()
-    };
+    let is_past_intervention =
+        |action: &RunAction| is_intervention(&action.action) && action.number < run.moment();
     // The report measures outages, whose end an external leader does not report.
-    let last = actions.iter().rposition(is_intervention);
+    let last = actions.iter().rposition(is_past_intervention);
     let last = last.filter(|_| world.capabilities().is_none())?;
     let prefix = actions.get(..=last)?;
     let mut cache = reporter.0.borrow_mut();
@@ -87,6 +93,10 @@ fn measure(reporter: &ActionReporter, run: &Run) -> Option<(String, ImpactReport
     Some((title(event, prefix)?, report))
 }
 
+fn is_intervention(action: &Action) -> bool {
+    !action.is_request() && *action != Action::TakeOver
+}
+
 /// Names the action of `event`, together with its reverse if `actions` has one at the same time.
 fn title(event: &Event, actions: &[RunAction]) -> Option<String> {
     let EventKind::Acted { action, groups, .. } = &event.kind else {
@@ -97,7 +107,16 @@ fn title(event: &Event, actions: &[RunAction]) -> Option<String> {
         return Some(action_title(&[action.clone(), back.action.clone()]));
     }
     // The event's own sentence would describe how a server reacted to the action.
-    Some(without_effect(&action_sentence(action, groups, None).text).to_owned())
+    let sentence = action_sentence(action, groups, None).text;
+    let action = without_effect(&sentence);
+    // The report covers all simultaneous actions, so it must not be attributed to the first alone.
+    let is_further =
+        |other: &RunAction| other.number > event.number && is_intervention(&other.action);
+    Some(if actions.iter().any(is_further) {
+        t!("report-and-others", action)
+    } else {
+        action.to_owned()
+    })
 }
 
 /// Returns the first event that was not skipped among the simultaneous actions that end `actions`.
@@ -174,7 +193,6 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
 #[cfg(test)]
 mod tests {
     use raftworks_scenario::parse_action;
-    use raftworks_sim::Time;
 
     use super::*;
     use crate::run_of;
@@ -272,9 +290,22 @@ mod tests {
     }
 
     #[test]
+    fn outages_are_counted_only_if_writes_resumed_between_them() {
+        let count = |steps: &str| {
+            let run = run_of(&format!("servers 5\nat 10ms timeout 4\n{steps}"), 4_000_000);
+            separate_outages(run.downtime(), Time(1_000_000))
+        };
+        assert_eq!(count("at 1s crash leader\nat 2s crash leader\n"), 2);
+        let late_commit =
+            "at 1s reconfigure 1 2 3 stay\nat 1100ms crash 2 3\nat 1900ms leave\nthen restart 3\n";
+        assert_eq!(count(late_commit), 1);
+    }
+
+    #[test]
     fn report_is_titled_in_words() {
         for (lines, title) in [
             ("cut 3 -> 4; cut 4 -> 3", "Cut the link between S3 and S4"),
+            ("crash 2; crash 1", "Crash S2, among other actions"),
             ("disk 4 full", "Fill the disk of S4"),
             ("remove 5", "Remove S5 from the cluster"),
             ("remove 1", "Remove S1 from the cluster"),

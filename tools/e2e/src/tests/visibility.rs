@@ -101,7 +101,7 @@ fn every_chapter(browser: &Browser<'_>, _: &TestServer) -> TestResult {
           do { document.querySelector('.step-next').click(); await frames(); } while (raftworks.state().playing);
           return ['[data-part=where]', '[data-part=step]'].map(part => document.querySelector(part).innerText).join(', ');
         })()";
-    const IS_OVER: &str = "return document.querySelector('[data-part=where]').innerText.includes('11 of 11') && !!document.querySelector('[data-part=chapter-end]')";
+    const IS_OVER: &str = "return document.querySelector('[data-part=where]').textContent.includes('11 of 11') && !!document.querySelector('[data-part=chapter-end]')";
     browser.click("[data-command=start-course]")?;
     browser.wait(
         "the course",
