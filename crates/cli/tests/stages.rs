@@ -503,6 +503,8 @@ fn go_failures_have_their_line_names_and_output() {
         ("_ = r.Log[9]", "index out of range"),
         ("r.Send(peer, struct{ term int }{})", "capital letter"),
         ("r.SetTimer(\"vote\", 5)", "SetTimer"),
+        // This file is newer than the program, which `go run` takes from its cache.
+        ("_ = r.Log[9]", "index out of range"),
     ] {
         let source = GO_SOLUTION.replace("import ", "import \"fmt\"\nimport ");
         let new = format!("\n\tfmt.Println(\"asked by\", peer)\n\t{statement}");

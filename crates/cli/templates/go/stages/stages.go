@@ -20,6 +20,7 @@ import (
 	"math/rand"
 	"os"
 	"path"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -163,7 +164,9 @@ func hello(file string) object {
 	program, _ := os.Executable()
 	built, errBuilt := os.Stat(program)
 	edited, errEdited := os.Stat(file)
-	if errBuilt == nil && errEdited == nil && !edited.ModTime().After(built.ModTime()) {
+	// `go run` finds a program in its cache by content, so that one is current whatever its age.
+	isCached := strings.HasSuffix(filepath.Dir(program), "-d")
+	if isCached || (errBuilt == nil && errEdited == nil && !edited.ModTime().After(built.ModTime())) {
 		if source, err := os.ReadFile(file); err == nil && len(source) <= maxSourceBytes {
 			reply["source"] = string(source)
 		}
