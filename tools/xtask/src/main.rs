@@ -45,6 +45,10 @@ enum Command {
     Mutants(measure::mutants::MutantsArguments),
     /// Take screenshots of every view into shots/, at three widths in both themes
     Shots(build::screenshots::ShotsArguments),
+    /// Publish the crates whose current version is not in the registry yet
+    Publish,
+    /// Print the licenses of the third-party software in the CLI
+    Notices,
 }
 
 /// Result of a task. The error message says what to do next.
@@ -63,6 +67,8 @@ fn main() -> ExitCode {
         Command::ModelCheck(arguments) => measure::model_check::run(&arguments),
         Command::Mutants(arguments) => measure::mutants::run(&arguments),
         Command::Shots(arguments) => build::screenshots::run(&arguments),
+        Command::Publish => ci::publish::run(),
+        Command::Notices => ci::publish::print_notices(),
     });
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

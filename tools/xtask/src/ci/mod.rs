@@ -6,11 +6,13 @@
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
 //! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
+//! - [`publish`]: uploads the crates, and collects the licenses for the binaries.
 
 pub(crate) mod adapters;
 pub(crate) mod embedding_guide;
 pub(crate) mod fuzz_deployment;
 mod layers;
+pub(crate) mod publish;
 pub(crate) mod release;
 pub(crate) mod reproducible;
 pub(crate) mod static_checks;

@@ -49,6 +49,12 @@ pub(crate) fn check_packages() -> TaskResult {
     published.try_for_each(check_self_contained)
 }
 
+/// Returns the names of the crates that a release publishes.
+pub(super) fn published_crates() -> TaskResult<Vec<String>> {
+    let published = members()?.into_iter().filter(|member| member.is_published);
+    Ok(published.map(|member| member.name).collect())
+}
+
 /// A crate of the workspace.
 struct Member {
     name: String,

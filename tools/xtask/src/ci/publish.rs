@@ -1,0 +1,195 @@
+//! `cargo xtask publish` and `cargo xtask notices`: the parts of a release that are too involved for
+//! a workflow file.
+
+use std::path::Path;
+use std::time::Duration;
+
+use serde_json::Value;
+
+use super::release::published_crates;
+use crate::TaskResult;
+use crate::process::{cargo, files_in, format_command, output};
+
+/// After a burst of five, the registry accepts one new crate from an account in this time.
+const NEW_CRATE_INTERVAL: Duration = Duration::from_secs(600);
+
+/// The operations on a package registry that publishing needs.
+trait Registry {
+    /// Returns whether the current version of the crate `name` is there.
+    fn has(&self, name: &str) -> bool;
+    /// Publishes crates in the order of their dependencies. The error is Cargo's output.
+    fn publish(&mut self, names: &[&str]) -> TaskResult;
+    /// Waits until the registry accepts another new crate.
+    fn wait(&mut self);
+}
+
+/// Cargo's default registry.
+struct DefaultRegistry;
+
+impl Registry for DefaultRegistry {
+    fn has(&self, name: &str) -> bool {
+        let version = format!("{name}@{}", env!("CARGO_PKG_VERSION"));
+        // Inside the workspace, Cargo would describe the local crate.
+        output(cargo(&["info", &version]).current_dir(std::env::temp_dir())).is_some()
+    }
+
+    fn publish(&mut self, names: &[&str]) -> TaskResult {
+        // `cargo xtask test --full` has already built every crate from its package.
+        let mut command = cargo(&["publish", "--locked", "--no-verify"]);
+        command.args(names.iter().flat_map(|name| ["--package", name]));
+        println!("$ {}", format_command(&command));
+        let result = command.output().map_err(|error| error.to_string())?;
+        let messages = String::from_utf8_lossy(&result.stderr).into_owned();
+        if !result.status.success() {
+            return Err(messages);
+        }
+        print!("{messages}");
+        Ok(())
+    }
+
+    fn wait(&mut self) {
+        println!("The registry limits the rate of new crates. Waiting for ten minutes.");
+        std::thread::sleep(NEW_CRATE_INTERVAL);
+    }
+}
+
+/// Publishes the crates that the registry does not have yet, so that it can be run again after a failure.
+pub(crate) fn run() -> TaskResult {
+    publish_missing(&mut DefaultRegistry, &published_crates()?)
+}
+
+fn publish_missing(registry: &mut impl Registry, crates: &[String]) -> TaskResult {
+    // Each wait admits at least one crate.
+    for _ in 0..=crates.len() {
+        let names = crates.iter().map(String::as_str);
+        let missing: Vec<&str> = names.filter(|name| !registry.has(name)).collect();
+        if missing.is_empty() {
+            return Ok(());
+        }
+        match registry.publish(&missing) {
+            Err(messages) if messages.contains("429 Too Many Requests") => registry.wait(),
+            outcome => return outcome,
+        }
+    }
+    Err("the registry keeps refusing new crates; run this command again later".to_owned())
+}
+
+/// Prints the licenses of everything that is linked into the CLI, including bundled C libraries.
+pub(crate) fn print_notices() -> TaskResult {
+    let mut tree = cargo(&[
+        "tree",
+        "--locked",
+        "--package",
+        "raftworks",
+        "--target",
+        "all",
+    ]);
+    tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]);
+    let linked = output(&mut tree).ok_or("cargo tree failed")?;
+    let mut metadata = cargo(&["metadata", "--locked", "--format-version", "1"]);
+    let metadata = output(&mut metadata).ok_or("cargo metadata failed")?;
+    let metadata: Value = serde_json::from_str(&metadata).map_err(|error| error.to_string())?;
+
+    println!("The raftworks program includes the following third-party software.");
+    for package in metadata["packages"].as_array().into_iter().flatten() {
+        let field = |name: &str| package[name].as_str().unwrap_or_default();
+        let id = [field("name"), &format!("v{}", field("version"))].join(" ");
+        let is_linked = linked
+            .lines()
+            .any(|line| line.split(" (").next() == Some(&id));
+        if !is_linked || package["source"].is_null() {
+            continue;
+        }
+        println!("\n==== {id} ({})", field("license"));
+        let folder = Path::new(field("manifest_path")).with_file_name("");
+        for file in files_in(&folder)?.iter().filter(|file| is_license(file)) {
+            let text =
+                std::fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
+            let name = file.strip_prefix(&folder).unwrap_or(file).display();
+            println!(
+                "\n---- {name}\n\n{}",
+                String::from_utf8_lossy(&text).trim_end()
+            );
+        }
+    }
+    Ok(())
+}
+
+fn is_license(file: &Path) -> bool {
+    let name = file
+        .file_name()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_uppercase();
+    ["LICENSE", "COPYING", "COPYRIGHT", "NOTICE"]
+        .iter()
+        .any(|prefix| name.starts_with(prefix))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A registry that accepts `allowance` crates, and then one after each wait.
+    #[derive(Default)]
+    struct LimitedRegistry {
+        crates: Vec<String>,
+        allowance: usize,
+        waits: usize,
+        broken: Option<&'static str>,
+    }
+
+    impl Registry for LimitedRegistry {
+        fn has(&self, name: &str) -> bool {
+            self.crates.iter().any(|other| other == name)
+        }
+
+        fn publish(&mut self, names: &[&str]) -> TaskResult {
+            if names.iter().any(|name| self.has(name)) {
+                return Err("already exists".to_owned());
+            }
+            for name in names {
+                if self.broken == Some(name) {
+                    return Err("status 500".to_owned());
+                }
+                let left = self.allowance.checked_sub(1);
+                self.allowance = left.ok_or("status 429 Too Many Requests")?;
+                self.crates.push((*name).to_owned());
+            }
+            Ok(())
+        }
+
+        fn wait(&mut self) {
+            self.allowance += 1;
+            self.waits += 1;
+        }
+    }
+
+    fn names() -> Vec<String> {
+        (1..=13).map(|number| format!("crate-{number}")).collect()
+    }
+
+    #[test]
+    fn waits_for_the_rate_limit() {
+        let mut registry = LimitedRegistry {
+            allowance: 5,
+            ..LimitedRegistry::default()
+        };
+        assert_eq!(publish_missing(&mut registry, &names()), Ok(()));
+        assert_eq!((registry.crates, registry.waits), (names(), 8));
+    }
+
+    #[test]
+    fn stops_at_another_error_and_resumes_there() {
+        let mut registry = LimitedRegistry {
+            allowance: 13,
+            broken: Some("crate-4"),
+            ..LimitedRegistry::default()
+        };
+        let outcome = publish_missing(&mut registry, &names());
+        assert_eq!((outcome, registry.waits), (Err("status 500".to_owned()), 0));
+        registry.broken = None;
+        assert_eq!(publish_missing(&mut registry, &names()), Ok(()));
+        assert_eq!(registry.crates, names());
+    }
+}
