@@ -1,7 +1,9 @@
 name: Deploy the site
 
 on:
-  push:
+  workflow_run:
+    workflows: [Test]
+    types: [completed]
     branches: [main]
   workflow_dispatch:
 
@@ -13,6 +15,10 @@ concurrency:
 
 jobs:
   build:
+    # A pull request from a fork can also have a branch named main.
+    if: >-
+      github.event_name == 'workflow_dispatch'
+      || (github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push')
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:
@@ -20,6 +26,8 @@ jobs:
       pages: read
     steps:
       - uses: actions/checkout@v6
+        with:
+          ref: ${{ github.event.workflow_run.head_sha || github.sha }}
       - uses: actions/cache@v5
         with:
           path: ~/.cache/raftworks

@@ -4,6 +4,8 @@ name: Release
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]
+  # A manual run builds and tests everything, and publishes nothing.
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -18,38 +20,32 @@ jobs:
     with:
       full: true
 
-  binaries:
-    strategy:
-      matrix:
-        include:
-          # An older Ubuntu, so that the binaries run with an older glibc.
-          - { os: ubuntu-22.04, platform: linux-x86_64 }
-          - { os: ubuntu-22.04-arm, platform: linux-aarch64 }
-          - { os: macos-latest, platform: macos-aarch64 }
-          - { os: windows-latest, platform: windows-x86_64, suffix: .exe }
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
-    env:
-      BINARY: target/dist/raftworks${{ matrix.suffix }}
-      NAME: raftworks-${{ github.ref_name }}-${{ matrix.platform }}
+  archives:
+    needs: test
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
-      - run: cargo build --locked --profile dist --package raftworks
-      - name: Check that the version matches the tag
-        run: test "$("$BINARY" --version | cut -d ' ' -f 2)" = "${GITHUB_REF_NAME#v}"
-      - name: Smoke test
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: binary-*
+          path: target/binaries
+      - run: cargo xtask notices > target/THIRD-PARTY-NOTICES.txt
+      - name: Create the archives
         run: |
-          "$BINARY" run scenarios/leader-crash.raft
-          "$BINARY" fuzz --seeds 0..100
-      - name: Create the archive
-        run: |
-          mkdir "$NAME"
-          cp "$BINARY" crates/cli/README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$NAME"
-          tar -czf "$NAME.tar.gz" "$NAME"
+          chmod +x target/binaries/*/*
+          version=$(target/binaries/binary-linux-x86_64/raftworks --version | cut -d ' ' -f 2)
+          test "$GITHUB_REF_TYPE" != tag || test "v$version" = "$GITHUB_REF_NAME"
+          for folder in target/binaries/*; do
+            name="raftworks-v$version-${folder##*/binary-}"
+            mv "$folder" "$name"
+            cp crates/cli/README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT target/THIRD-PARTY-NOTICES.txt "$name"
+            tar -czf "$name.tar.gz" "$name"
+          done
       - uses: actions/upload-artifact@v6
         with:
-          name: ${{ matrix.platform }}
-          path: ${{ env.NAME }}.tar.gz
+          name: release-archives
+          path: raftworks-*.tar.gz
           if-no-files-found: error
 
   npm-tarball:
@@ -69,34 +65,39 @@ jobs:
         env:
           BASE_URL: ${{ steps.pages.outputs.base_url }}/
       - name: Check that the version matches the tag
+        if: github.ref_type == 'tag'
         run: test -f "dist/raft-playground-${GITHUB_REF_NAME#v}.tgz"
       - uses: actions/upload-artifact@v6
         with:
-          name: npm
+          name: release-npm
           path: dist/raft-playground-*.tgz
 
-  # Nothing is published until everything has been built and tested. Each destination has its
-  # own job, so that a failed one can be run again.
+  # Nothing is published until everything has been built and tested. Each of these jobs skips
+  # what is already published, so that a failed one can be run again.
   publish-crates:
-    needs: [test, binaries, npm-tarball]
+    if: github.event_name == 'push'
+    needs: [archives, npm-tarball]
     runs-on: ubuntu-latest
+    # The first release waits ten minutes for each crate after the fifth.
+    timeout-minutes: 180
     environment: release
     steps:
       - uses: actions/checkout@v6
-      - run: cargo publish --locked --workspace
+      - run: cargo xtask publish
         env:
           CARGO_REGISTRY_TOKEN: ${{ secrets.CARGO_REGISTRY_TOKEN }}
 
   publish-npm:
-    needs: [test, binaries, npm-tarball]
+    needs: publish-crates
     runs-on: ubuntu-latest
     environment: release
     steps:
       - uses: actions/download-artifact@v7
         with:
-          name: npm
+          name: release-npm
       - name: Publish to npm's default registry
         run: |
+          if [ -n "$(npm view "raft-playground@${GITHUB_REF_NAME#v}" version)" ]; then exit 0; fi
           registry=$(npm config get registry)
           npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
           npm publish "./raft-playground-${GITHUB_REF_NAME#v}.tgz"
@@ -104,16 +105,20 @@ jobs:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   github-release:
-    needs: [test, binaries, npm-tarball]
+    needs: publish-crates
     runs-on: ubuntu-latest
     permissions:
       contents: write
     steps:
       - uses: actions/download-artifact@v7
         with:
+          pattern: release-*
           merge-multiple: true
       - run: sha256sum -- *.tar.gz *.tgz > SHA256SUMS
-      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." ./*
+      - name: Create the release
+        run: |
+          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md."
+          gh release upload "$GITHUB_REF_NAME" --clobber ./*
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

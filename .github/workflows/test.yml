@@ -32,6 +32,8 @@ jobs:
       CARGO_INCREMENTAL: "0"
     steps:
       - uses: actions/checkout@v6
+      - name: Take over the home directory, because Firefox refuses to run as root in another user's
+        run: chown root "$HOME"
       - name: Let Git read the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install Python's venv module
@@ -48,3 +50,33 @@ jobs:
         run: cargo xtask test
       - if: ${{ inputs.full }}
         run: cargo xtask test --full
+
+  # The CLI is built and run on every platform of a release, long before a tag.
+  binaries:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-24.04, platform: linux-x86_64 }
+          - { os: ubuntu-24.04-arm, platform: linux-aarch64 }
+          - { os: macos-latest, platform: macos-aarch64 }
+          - { os: windows-latest, platform: windows-x86_64, suffix: .exe }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: bash
+    env:
+      BINARY: target/dist/raftworks${{ matrix.suffix }}
+    steps:
+      - uses: actions/checkout@v6
+      - run: cargo build --locked --profile dist --package raftworks
+      - name: Smoke test
+        run: |
+          "$BINARY" run scenarios/leader-crash.raft
+          "$BINARY" fuzz --seeds 0..100
+      - uses: actions/upload-artifact@v6
+        with:
+          name: binary-${{ matrix.platform }}
+          path: ${{ env.BINARY }}
+          if-no-files-found: error
