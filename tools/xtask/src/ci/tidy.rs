@@ -69,9 +69,38 @@ fn is_unregistered_test(file: &Path) -> bool {
     lacks("all.rs", format!("mod {name};")) && lacks("../Cargo.toml", format!("name = \"{name}\""))
 }
 
+/// Checks that each code block after a comment `<!-- Copy of PATH -->` equals the end of that file.
+///
+/// The book has copies because a code host would show mdBook's includes as they are written.
+fn check_copies(text: &str, report: &mut impl FnMut(usize, String)) {
+    let mut lines = text.lines().zip(1..);
+    while let Some((line, number)) = lines.next() {
+        if line.starts_with("{{#include") {
+            report(
+                number,
+                "a code host cannot show an include; copy the file".to_owned(),
+            );
+        }
+        let path = line.strip_prefix("<!-- Copy of ");
+        let Some(path) = path.and_then(|rest| rest.strip_suffix(" -->")) else {
+            continue;
+        };
+        let rest = lines.by_ref().map(|(line, _)| line);
+        let block = rest.skip_while(|line| !line.starts_with("```")).skip(1);
+        let copy: Vec<&str> = block.take_while(|line| *line != "```").collect();
+        let original = std::fs::read_to_string(path).unwrap_or_default();
+        if copy.is_empty() || !original.lines().collect::<Vec<_>>().ends_with(&copy) {
+            report(number, format!("the code block differs from {path}"));
+        }
+    }
+}
+
 fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
     let mut report =
         |line: usize, message: String| problems.push(format!("{file}:{line}: {message}"));
+    if file.starts_with("docs/") {
+        check_copies(text, &mut report);
+    }
     let is_rust = Path::new(file)
         .extension()
         .is_some_and(|extension| extension == "rs");
@@ -127,6 +156,25 @@ fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn detects_stale_copies_and_includes() {
+        let lines_with_problems = |text: &str| {
+            let mut lines = Vec::new();
+            check_copies(text, &mut |line, _| lines.push(line));
+            lines
+        };
+        let original = std::fs::read_to_string("Cargo.toml").unwrap();
+        let page =
+            |code: &str| format!("Text\n<!-- Copy of Cargo.toml -->\n\n```toml\n{code}```\n");
+        assert_eq!(lines_with_problems(&page(&original)), [0; 0]);
+        assert_eq!(
+            lines_with_problems(&page(&original.replace("name", "title"))),
+            [2]
+        );
+        assert_eq!(lines_with_problems(&page("")), [2]);
+        assert_eq!(lines_with_problems("```\n{{#include a.rs}}\n```\n"), [2]);
+    }
 
     #[test]
     fn detects_unregistered_tests() {
