@@ -3,13 +3,17 @@
 //!
 //! [`compile`] reads `locales/en/*.ftl` and writes `$OUT_DIR/messages.rs`, which the crate
 //! includes in a module that has `raftworks_view::i18n::{Catalog, Signature}` in scope. That file
-//! defines `CATALOG` and `SIGNATURES`.
+//! defines `catalog` and `SIGNATURES`.
+//!
+//! Each file becomes a catalog of its own. With code splitting, a file whose messages only a lazy
+//! module uses is therefore downloaded with that module.
 //!
 //! A caller must pass exactly the variables of a message. If a message and its attributes are
 //! formatted with the same arguments, a comment declares those that some of them do not use:
 //! `# Optional: $count`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
@@ -26,12 +30,26 @@ use fluent_syntax::{parser, serializer};
 pub fn compile() -> Result<(), String> {
     println!("cargo::rerun-if-changed=locales");
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
-    let messages = Messages::read(Path::new("locales/en"))?;
-    write(&out_dir.join("messages.ftl"), &messages.minify())?;
-    write(&out_dir.join("messages.rs"), &generate(&messages))
+    let catalogs = read_catalogs(Path::new("locales/en"))?;
+    for (file, messages) in catalogs.iter().enumerate() {
+        write(&out_dir.join(format!("{file}.ftl")), &messages.minify())?;
+    }
+    write(&out_dir.join("messages.rs"), &generate(&catalogs)?)
 }
 
-/// The merged catalogs of a crate, by key (`message` or `message.attribute`).
+fn read_catalogs(folder: &Path) -> Result<Vec<Messages>, String> {
+    let mut catalogs = Vec::new();
+    for path in sorted_entries(folder)? {
+        if path.extension().is_some_and(|extension| extension == "ftl") {
+            let source = fs::read_to_string(&path).map_err(|error| error.to_string());
+            let messages = source.and_then(|source| Messages::new(parse(&source)?));
+            catalogs.push(messages.map_err(|error| format!("{}: {error}", path.display()))?);
+        }
+    }
+    Ok(catalogs)
+}
+
+/// The messages of one file, by key (`message` or `message.attribute`).
 struct Messages(BTreeMap<String, Template>);
 
 /// The value of a message or attribute.
@@ -42,18 +60,6 @@ struct Template {
 }
 
 impl Messages {
-    fn read(folder: &Path) -> Result<Messages, String> {
-        let mut messages = Vec::new();
-        for path in sorted_entries(folder)? {
-            if path.extension().is_some_and(|extension| extension == "ftl") {
-                let source = fs::read_to_string(&path).map_err(|error| error.to_string());
-                let parsed = source.and_then(|source| parse(&source));
-                messages.extend(parsed.map_err(|error| format!("{}: {error}", path.display()))?);
-            }
-        }
-        Messages::new(messages).map_err(|error| format!("{}: {error}", folder.display()))
-    }
-
     fn new(messages: Vec<Message<String>>) -> Result<Messages, String> {
         let mut templates = BTreeMap::new();
         for message in messages {
@@ -159,21 +165,45 @@ fn collect_inline(
 }
 
 /// Returns the source of `messages.rs`.
-fn generate(messages: &Messages) -> String {
-    let signatures = messages.0.iter().map(|(key, template)| {
-        let names: Vec<&String> = template.used.union(&template.optional).collect();
-        format!("    Signature {{ key: {key:?}, variables: &{names:?} }},\n")
-    });
-    let signatures: String = signatures.collect();
-    format!(
-        r#"/// The messages of this crate.
-pub static CATALOG: Catalog = Catalog::new(include_str!("messages.ftl"));
+fn generate(catalogs: &[Messages]) -> Result<String, String> {
+    let mut signatures = BTreeMap::new();
+    let mut statics = String::new();
+    let mut arms = String::new();
+    for (file, messages) in catalogs.iter().enumerate() {
+        let source = format!("include_str!(\"{file}.ftl\")");
+        let _ = writeln!(
+            statics,
+            "static FILE_{file}: Catalog = Catalog::new({source});"
+        );
+        let _ = writeln!(arms, "        {file} => &FILE_{file},");
+        for (index, (key, template)) in messages.0.iter().enumerate() {
+            let names: Vec<&String> = template.used.union(&template.optional).collect();
+            let fields =
+                format!("key: {key:?}, variables: &{names:?}, file: {file}, index: {index}");
+            if signatures
+                .insert(key, format!("    Signature {{ {fields} }},\n"))
+                .is_some()
+            {
+                return Err(format!("{key} is defined in two files"));
+            }
+        }
+    }
+    let signatures: String = signatures.into_values().collect();
+    Ok(format!(
+        r#"{statics}
+/// Returns the messages of one file. It is a constant, so that a caller refers to no other file.
+#[doc(hidden)]
+pub fn catalog<const FILE: usize>() -> &'static Catalog {{
+    match FILE {{
+{arms}        _ => unreachable!("the signatures name only existing files"),
+    }}
+}}
 
 /// The signatures of all messages, sorted by key. Used only at compile time.
 pub const SIGNATURES: &[Signature] = &[
 {signatures}];
 "#
-    )
+    ))
 }
 
 fn sorted_entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
@@ -211,15 +241,21 @@ mod tests {
     }
 
     #[test]
+    fn a_key_belongs_to_one_file() {
+        let files = ["a = 1\n", "a = 2\n"].map(|source| messages(source).unwrap());
+        assert_eq!(generate(&files).unwrap_err(), "a is defined in two files");
+    }
+
+    #[test]
     fn variables_inside_selectors_count() {
         let source = "a = { $count ->\n [one] { $x }\n *[other] many\n }\n";
-        let code = generate(&messages(source).unwrap());
+        let code = generate(&[messages(source).unwrap()]).unwrap();
         assert!(code.contains(r#"variables: &["count", "x"]"#), "{code}");
     }
 
     #[test]
     fn optional_variables_are_part_of_the_signature() {
-        let code = generate(&messages("# Optional: $x $y\na = { $x }\n").unwrap());
+        let code = generate(&[messages("# Optional: $x $y\na = { $x }\n").unwrap()]).unwrap();
         assert!(code.contains(r#"variables: &["x", "y"]"#), "{code}");
     }
 

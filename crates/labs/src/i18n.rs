@@ -9,6 +9,6 @@ include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 #[macro_export]
 macro_rules! t {
     ($($input:tt)+) => {
-        raftworks_view::translate!($crate::i18n::CATALOG, $crate::i18n::SIGNATURES, $($input)+)
+        raftworks_view::translate!($crate, $($input)+)
     };
 }

@@ -8,6 +8,7 @@ use std::fmt::Display;
 use raftworks_check::Property;
 use raftworks_sim::{ServerId, Time};
 use raftworks_view::describe::{capitalize, servers};
+use raftworks_view::i18n::Catalog;
 
 use super::history::{History, Record};
 use super::source::{SourceLanguage, argument_line};
@@ -16,7 +17,6 @@ use super::{
     narrate,
 };
 use crate::api::{Entry, Trigger};
-use crate::i18n::CATALOG;
 use crate::t;
 
 /// The number of steps including the folded ones.
@@ -29,19 +29,19 @@ const MAX_STEPS: usize = 10;
 macro_rules! story {
     ($call:expr, $id:literal, $rule:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
         const NAMES: &[&str] = &["server", "handler" $(, stringify!($name))*];
-        const fn resolve(key: &str) -> usize {
+        const fn resolve(key: &str) -> &'static raftworks_view::i18n::Signature {
             raftworks_view::i18n::Signature::resolve($crate::i18n::SIGNATURES, key, NAMES)
         }
         const PARTS: [usize; 5] = [
-            resolve($id),
-            resolve(concat!($id, ".details")),
-            resolve(concat!($id, ".step")),
-            resolve(concat!($id, ".mark")),
-            resolve(concat!($id, ".question")),
+            resolve($id).index,
+            resolve(concat!($id, ".details")).index,
+            resolve(concat!($id, ".step")).index,
+            resolve(concat!($id, ".mark")).index,
+            resolve(concat!($id, ".question")).index,
         ];
         $crate::explain::story::Story::new(
             $call,
-            PARTS,
+            ($crate::i18n::catalog::<{ resolve($id).file }>(), PARTS),
             $crate::t!($rule),
             NAMES,
             &[$(&raftworks_view::translate!(@value $name $($value)?)),*],
@@ -123,7 +123,7 @@ impl Story {
     /// Use [`story!`] instead of calling this.
     pub(super) fn new(
         call: &Record,
-        parts: [usize; 5],
+        (catalog, parts): (&Catalog, [usize; 5]),
         rule: &'static str,
         names: &[&str],
         values: &[&dyn Display],
@@ -131,7 +131,7 @@ impl Story {
         let implicit: [&dyn Display; 2] = [&call.server, &call.handler()];
         let values = [&implicit[..], values].concat();
         let [headline, details, step, mark, question] =
-            parts.map(|index| CATALOG.format(index, names, &values));
+            parts.map(|index| catalog.format(index, names, &values));
         Story {
             call: Some(call.position),
             headline,

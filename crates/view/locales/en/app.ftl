@@ -420,3 +420,7 @@ branch-menu = Branch: { $name }
 branch-forked = branched from “{ $name }” at { $time }
 branch-without = without { $action }
 branch-healed = recovery check
+controls-cluster = Entire cluster
+inspector-link-title = Link between S{ $a } and S{ $b }
+inspector-server = S{ $server }
+recap-title = Recap: Raft on one page

@@ -241,7 +241,6 @@ controls-topic-disk = Disk, speed and elections
 controls-topic-clock = Clock
 controls-topic-timers = Election timeouts
 controls-topic-setup = Setup: changes start a new branch with the same seed
-controls-cluster = Entire cluster
 controls-differs = mixed
 controls-scope = Apply sliders to
 controls-both-ways = both directions

@@ -1,6 +1,5 @@
 ### The recap at the end of the course.
 
-recap-title = Recap: Raft on one page
 recap-complete = You have completed the course.
 recap-introduction = The Raft paper condenses the algorithm into Figure 2, and its guarantees into Figure 3. Each line links to the chapter that explains it.
 recap-chapter = Chapter { $chapter }

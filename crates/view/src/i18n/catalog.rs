@@ -9,7 +9,7 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
 use fluent_syntax::ast::{Entry, Pattern};
 
-/// The messages of one crate, which are parsed on first use.
+/// The messages of one file, which are parsed on first use.
 pub struct Catalog {
     source: &'static str,
     parsed: OnceLock<ParsedMessages>,
@@ -97,16 +97,24 @@ pub struct Signature {
     pub key: &'static str,
     /// Names of the variables, without `$`.
     pub variables: &'static [&'static str],
+    /// The position of the message's file among those of its crate.
+    pub file: usize,
+    /// The position of the message in the [`Catalog`] of that file.
+    pub index: usize,
 }
 
 impl Signature {
-    /// Returns the index of the message `key`. `signatures` must be sorted by key.
+    /// Returns the signature of the message `key`. `signatures` must be sorted by key.
     ///
     /// # Panics
     ///
     /// Panics if there is no such message, or if `arguments` are not exactly its variables.
     /// [`t!`](crate::t) calls this in a constant, which turns the panic into a compile error.
-    pub const fn resolve(signatures: &[Signature], key: &str, arguments: &[&str]) -> usize {
+    pub const fn resolve(
+        signatures: &'static [Signature],
+        key: &str,
+        arguments: &[&str],
+    ) -> &'static Signature {
         let (mut low, mut high) = (0, signatures.len());
         loop {
             assert!(low < high, "no such message in locales/en");
@@ -120,7 +128,7 @@ impl Signature {
                         signature.accepts(arguments),
                         "the arguments differ from the variables of the message"
                     );
-                    return middle;
+                    return signature;
                 }
             }
         }
@@ -189,6 +197,8 @@ mod tests {
     #[test]
     fn arguments_must_match_the_variables_in_any_order() {
         let signature = Signature {
+            file: 0,
+            index: 0,
             key: "a",
             variables: &["x", "y"],
         };

@@ -41,33 +41,31 @@ include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 #[macro_export]
 macro_rules! t {
     ($($input:tt)+) => {
-        $crate::translate!($crate::i18n::CATALOG, $crate::i18n::SIGNATURES, $($input)+)
+        $crate::translate!($crate, $($input)+)
     };
 }
 
 /// Like [`t!`](crate::t), for the catalogs of any crate.
 ///
 /// Such a crate calls `raftworks_i18n_build::compile` in its build script, includes the
-/// generated `messages.rs`, and defines a `t!` that passes its own `CATALOG` and `SIGNATURES`.
+/// generated `messages.rs` in its module `i18n`, and defines a `t!` that passes its own `$crate`.
 #[macro_export]
 macro_rules! translate {
     (@value $name:ident) => { $name };
     (@value $name:ident $value:expr) => { $value };
-    ($catalog:path, $signatures:path, $key:expr $(,)?) => {
-        $catalog.text({
-            const INDEX: usize = $crate::i18n::Signature::resolve($signatures, $key, &[]);
-            INDEX
-        })
+    (@signature $owner:tt, $key:expr $(, $name:ident)*) => {
+        $crate::i18n::Signature::resolve($owner::i18n::SIGNATURES, $key, &[$(stringify!($name)),*])
     };
-    ($catalog:path, $signatures:path, $key:expr, $($name:ident $(= $value:expr)?),+ $(,)?) => {
-        $catalog.format(
-            {
-                const INDEX: usize =
-                    $crate::i18n::Signature::resolve($signatures, $key, &[$(stringify!($name)),+]);
-                INDEX
-            },
-            &[$(stringify!($name)),+],
-            &[$(&$crate::translate!(@value $name $($value)?)),+],
-        )
+    ($owner:tt, $key:expr $(,)?) => {
+        $owner::i18n::catalog::<{ $crate::translate!(@signature $owner, $key).file }>()
+            .text(const { $crate::translate!(@signature $owner, $key).index })
+    };
+    ($owner:tt, $key:expr, $($name:ident $(= $value:expr)?),+ $(,)?) => {
+        $owner::i18n::catalog::<{ $crate::translate!(@signature $owner, $key $(, $name)+).file }>()
+            .format(
+                const { $crate::translate!(@signature $owner, $key $(, $name)+).index },
+                &[$(stringify!($name)),+],
+                &[$(&$crate::translate!(@value $name $($value)?)),+],
+            )
     };
 }
