@@ -7,8 +7,8 @@
 //! - An outage starts when the serving leader crashes, is paused or deposed, loses its quorum or
 //!   stops accepting writes. A flapping link counts once it has been down for a heartbeat interval.
 //!   If the leader instead makes no progress for a maximum election timeout, for whatever reason,
-//!   the outage is backdated to its last progress. So it is if the leader is deposed after two
-//!   heartbeat intervals without progress.
+//!   the outage is backdated to its last progress. It is also backdated if the leader is deposed
+//!   after two heartbeat intervals without progress.
 //! - A leader can keep committing the entries that were in flight. If that takes longer than a
 //!   heartbeat interval, the start of the outage follows those commits.
 //! - An outage ends when a leader makes progress and accepts writes.

@@ -42,6 +42,8 @@ impl Player {
         if !actions.iter().all(is_permitted) {
             return self.notify(t!("challenge-not-permitted").to_owned());
         }
+        // A notice about an earlier action would seem to concern this one.
+        self.dismiss_notice();
         self.enter_challenge();
         self.fork_if_in_past(first.to_string());
         self.clear_redo();

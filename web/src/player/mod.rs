@@ -284,7 +284,7 @@ impl Player {
         self.0.notice.borrow().clone()
     }
 
-    /// Shows a notice until it is dismissed or another run is opened.
+    /// Shows a notice until it is dismissed, the user acts or another run is opened.
     pub fn notify(&self, notice: String) {
         *self.0.notice.borrow_mut() = Some(notice);
         self.mark_changed();

@@ -70,6 +70,9 @@ event-named-write-done = { $client } learns that its write { $write } succeeded.
 event-write-done = { $client } learns that its write succeeded.
     .paper = the leader replies when the entry is applied
     .section = §5.3
+event-late-response = { $client } ignores a response to a request that it is no longer waiting for.
+    .paper = a retried request can be answered twice
+    .section = §8
 event-redirected = { $client } is redirected to S{ $leader }.
     .paper = clients send requests to the leader
     .section = §8
@@ -153,7 +156,7 @@ note-stepped-down = S{ $server } steps down as { $role }: { $reason }.
     .paper = a server steps down when it discovers a higher term or the current leader
     .section = §5.1
 note-higher-term = S{ $server } is in term { $term }
-note-leader-exists = S{ $leader } won the election
+note-leader-exists = it has heard from the leader, S{ $leader }
 note-no-quorum = it has lost contact with a quorum
 note-removed = its removal in entry { $index } is committed
 note-others-can-lead = it was only an interim leader, and another server can now take over
@@ -315,6 +318,7 @@ action-settle = Stop all faults on { $servers }; faults elsewhere remain.
 action-settle-all = Stop all faults on all servers.
 action-take-over = You take over: the rest of the scenario is skipped.
 action-write = You write { $key } = { $value }.
+action-write-queued = You queue the write { $key } = { $value } behind your pending request.
 action-write-to = You write { $key } = { $value } via { $servers }.
 action-compare-and-set = You set { $key } to { $value } if its current value is { $expected }.
 action-client-writes = Client { $client } writes { $key } = { $value } via { $servers }.
@@ -819,3 +823,8 @@ rule-newer-snapshots = A follower ignores a snapshot that ends at or before its 
 rule-removed-campaigns = A server that is being removed can still start elections until its removal is committed.
     .section = dissertation 4.2.2
     .also = stuck, no leader, remove a server, membership change
+verdict-done = ok
+verdict-not-set = comparison failed: the current value is { $value }
+verdict-outdated = outdated request
+sequence-you = you
+sequence-client = client { $client }

@@ -276,10 +276,10 @@ fate-lost-details = A different entry is committed at index { $index }. { $write
 report-line-downtime =
     { $count ->
         [one] Writes were unavailable for { $duration }.
-       *[other] Writes were unavailable { $count } times, for { $duration } in total.
+       *[other] Writes were unavailable for { $duration } in total.
     }
 report-line-slow-request = A request waited { $duration } for its response.
-report-line-caught-up = The running servers agreed { $duration } after your action.
+report-line-caught-up = The running servers had caught up { $duration } after your action.
 report-title = After “{ $action }”
 report-and-others = { $action }, among other actions
 report-downtime = Write downtime

@@ -69,7 +69,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
         }
         Note::VoteRefused {
             candidate, reason, ..
-        } => vote_refused(&t!("note-refuses-vote", server, candidate), reason),
+        } => vote_refused(server, &t!("note-refuses-vote", server, candidate), reason),
         Note::VoteCounted {
             voter,
             granted,
@@ -197,7 +197,7 @@ pub(super) fn entry_range(first: u64, last: u64) -> String {
     }
 }
 
-pub(super) fn vote_refused(prefix: &str, reason: &VoteRefusal) -> Sentence {
+fn vote_refused(server: ServerId, prefix: &str, reason: &VoteRefusal) -> Sentence {
     match reason {
         VoteRefusal::StaleTerm { current } => {
             sentence!("note-stale-term", refusal = prefix, current)
@@ -224,6 +224,9 @@ pub(super) fn vote_refused(prefix: &str, reason: &VoteRefusal) -> Sentence {
             )
         }
         VoteRefusal::Leading => sentence!("note-leading", refusal = prefix),
+        VoteRefusal::LeaderAlive { leader, .. } if *leader == server => {
+            sentence!("note-leading", refusal = prefix)
+        }
         VoteRefusal::LeaderAlive { leader, .. } => {
             sentence!("note-leader-alive", refusal = prefix, leader)
         }
@@ -269,7 +272,11 @@ pub(super) fn extension_sentence(server: ServerId, note: &Note) -> Sentence {
         }
         Note::PreVoteRefused {
             candidate, reason, ..
-        } => vote_refused(&t!("extension-refuses-pre-vote", server, candidate), reason),
+        } => vote_refused(
+            server,
+            &t!("extension-refuses-pre-vote", server, candidate),
+            reason,
+        ),
         Note::PreVoteCounted {
             voter,
             granted,

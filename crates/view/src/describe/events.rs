@@ -3,8 +3,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason, MessageId,
-    Note, Packet, ResponseBody, ServerId,
+    Action, Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason,
+    MessageId, Note, Packet, ResponseBody, ServerId,
 };
 
 use super::Sentence;
@@ -79,6 +79,15 @@ pub fn event_sentence(event: &Event) -> Sentence {
         EventKind::Applied { server } => sentence!("event-applied", server),
         EventKind::ClientActed { .. } => client_acted(event),
         EventKind::Narrated => sentence!("event-narrated"),
+        // A queued write goes to the leader that the client knows by then, whatever its target was.
+        EventKind::Acted {
+            action: Action::Write { key, value, .. },
+            skipped: None,
+            ..
+        } if event.effects.is_empty() => {
+            let text = t!("action-write-queued", key, value);
+            sentence!("action-from-outside", text)
+        }
         EventKind::Acted {
             action,
             groups,
@@ -220,6 +229,9 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                 ),
             }
         }
+        Packet::Response(response) if is_ignored(event, &response.body) => {
+            sentence!("event-late-response", client = subject(to))
+        }
         Packet::Response(response) => response_sentence(&subject(to), &response.body),
         Packet::External(message) => observed_delivery(id, packet, message.info),
         Packet::Key { .. } => sentence!(
@@ -228,6 +240,15 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
             to = address(to)
         ),
     }
+}
+
+/// Returns whether `body` reports the result of a request that the client no longer waits for.
+fn is_ignored(event: &Event, body: &ResponseBody) -> bool {
+    let is_result = matches!(
+        body,
+        ResponseBody::Done { .. } | ResponseBody::Value { .. } | ResponseBody::Overwritten
+    );
+    is_result && event.effects.is_empty() && event.sent.is_empty()
 }
 
 /// Describes a response that a client receives.
@@ -344,6 +365,51 @@ pub fn servers(ids: &[ServerId]) -> String {
 mod tests {
     use super::*;
     use crate::run_of;
+
+    /// Returns the sentences of the events in the first three seconds.
+    fn sentences(scenario: &str) -> Vec<String> {
+        let mut run = run_of(scenario, 0);
+        let mut sentences = Vec::new();
+        while let Some(event) = run.next_event_by(raftworks_sim::Time(3_000_000)) {
+            sentences.push(event_sentence(event).text);
+        }
+        sentences
+    }
+
+    fn count(sentences: &[String], part: &str) -> usize {
+        let matching = sentences.iter().filter(|text| text.contains(part));
+        matching.count()
+    }
+
+    #[test]
+    fn a_queued_write_does_not_name_a_server_that_it_may_never_reach() {
+        let all =
+            sentences("servers 3\nat 10ms timeout 2\nat 1s write x=2 to 2\nat 1s write x=3 to 1\n");
+        assert_eq!(count(&all, "You write x = 2 via S2."), 1);
+        assert_eq!(count(&all, "You queue the write x = 3"), 1);
+        assert_eq!(count(&all, "via S1"), 0);
+    }
+
+    #[test]
+    fn a_late_response_does_not_change_the_fate_of_a_write() {
+        let all = sentences(
+            "servers 5\nat 10ms timeout 1\nat 1s partition 1 2 | rest\nat 1s write x=7 to 1\n\
+             at 2500ms heal\n",
+        );
+        assert_eq!(count(&all, "its write succeeded"), 1);
+        assert_eq!(count(&all, "its write was overwritten"), 0);
+        assert!(count(&all, "ignores a response") > 0);
+    }
+
+    #[test]
+    fn a_leader_does_not_hear_from_itself() {
+        let all = sentences(
+            "servers 3\noption pre-vote on\noption stickiness on\nat 10ms campaign 2\n\
+             at 1s cut 2 -> 1\n",
+        );
+        assert!(count(&all, "S2 denies S1 a pre-vote: it is the current leader") > 0);
+        assert_eq!(count(&all, "S2 denies S1 a pre-vote: it recently"), 0);
+    }
 
     #[test]
     fn every_event_of_every_scenario_has_a_sentence() {

@@ -3,11 +3,10 @@
 
 use std::cell::RefCell;
 
-use raftworks_check::downtime::Downtime;
 use raftworks_diagnose::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_diagnose::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
-use raftworks_sim::{Action, Event, EventKind, Time};
+use raftworks_sim::{Action, Event, EventKind};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -34,14 +33,17 @@ pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
 pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
     let (_, report) = measure(reporter, run)?;
     let downtime_us = report.earlier_downtime_us + report.downtime_us;
-    // Downtime ends with a commit. A leader that commits but cannot apply keeps clients waiting longer.
+    // Downtime ends with a commit. A client can wait much longer, for example to find the leader.
     let timeout_us = run.world().settings().election_timeout.max_us;
     if report.max_latency_us > downtime_us + timeout_us {
         let duration = duration(report.max_latency_us);
         return Some(t!("report-line-slow-request", duration));
     }
     if downtime_us > 0 {
-        let count = separate_outages(run.world().downtime()?, report.at);
+        let outages = run.world().downtime()?.outages();
+        let count = outages
+            .filter(|outage| outage.end >= Some(report.at))
+            .count();
         return Some(t!(
             "report-line-downtime",
             count,
@@ -54,17 +56,6 @@ pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
         }
         _ => None,
     }
-}
-
-/// Counts the outages that lasted until `since` or later. Those with no time between them are one.
-fn separate_outages(downtime: &Downtime, since: Time) -> usize {
-    let mut previous_end = None;
-    let recent = downtime
-        .outages()
-        .filter(|outage| outage.end >= Some(since));
-    recent
-        .filter(|outage| std::mem::replace(&mut previous_end, outage.end) != Some(outage.start))
-        .count()
 }
 
 /// Returns the name of the last action, and what was measured since.
@@ -193,6 +184,7 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
 #[cfg(test)]
 mod tests {
     use raftworks_scenario::parse_action;
+    use raftworks_sim::Time;
 
     use super::*;
     use crate::run_of;
@@ -277,6 +269,30 @@ mod tests {
     }
 
     #[test]
+    fn slow_requests_are_reported_if_they_outlast_the_downtime() {
+        // The client tries two crashed servers in turn, for 400 ms each.
+        let mut run = run_of("servers 5\nat 10ms timeout 3\n", 1_000_000);
+        for action in ["crash 1 2", "write x=7 to 1"] {
+            run.act(Time(1_000_000), parse_action(action).unwrap());
+        }
+        run.seek_time(Time(6_000_000));
+        let line = report_line(&ActionReporter::default(), &run).unwrap();
+        assert!(line.starts_with("A request waited 8"), "{line}");
+    }
+
+    #[test]
+    fn downtime_covers_a_period_in_which_latency_exceeds_the_election_timeout() {
+        let text = "servers 3\nat 10ms timeout 1\nat 1s set all -> all latency 400ms\n\
+                    at 1s write x=7\nat 2s set all -> all latency 10ms\n";
+        let run = run_of(text, 4_000_000);
+        let downtime = run.downtime();
+        let outage = downtime.outages().nth(1).unwrap();
+        assert!(outage.start <= Time(1_000_000), "{outage:?}");
+        let slow_period_us = downtime.between(Time(1_000_000), Time(2_000_000));
+        assert_eq!(slow_period_us, 1_000_000);
+    }
+
+    #[test]
     fn outage_starts_when_the_leader_stalls_and_not_when_it_is_deposed() {
         let downtime_us = |loss: &str| {
             let text = format!(
@@ -290,15 +306,14 @@ mod tests {
     }
 
     #[test]
-    fn outages_are_counted_only_if_writes_resumed_between_them() {
-        let count = |steps: &str| {
-            let run = run_of(&format!("servers 5\nat 10ms timeout 4\n{steps}"), 4_000_000);
-            separate_outages(run.downtime(), Time(1_000_000))
-        };
-        assert_eq!(count("at 1s crash leader\nat 2s crash leader\n"), 2);
-        let late_commit =
-            "at 1s reconfigure 1 2 3 stay\nat 1100ms crash 2 3\nat 1900ms leave\nthen restart 3\n";
-        assert_eq!(count(late_commit), 1);
+    fn a_write_that_completes_between_two_outages_makes_the_downtime_a_total() {
+        let mut run = run_of("servers 3\nat 10ms timeout 2\n", 1_000_000);
+        for action in ["disk 1 full", "disk 3 latency 400ms", "write x=2 to 2"] {
+            run.act(Time(1_000_000), parse_action(action).unwrap());
+        }
+        run.seek_time(Time(3_000_000));
+        let line = report_line(&ActionReporter::default(), &run).unwrap();
+        assert!(line.ends_with(" in total."), "{line}");
     }
 
     #[test]
