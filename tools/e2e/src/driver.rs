@@ -86,6 +86,9 @@ impl WebDriver {
         command
             .env("NO_AT_BRIDGE", "1")
             .env("GSETTINGS_BACKEND", "memory");
+        // On x86-64 Linux, JavaScriptCore can crash or trap when it switches a running WebAssembly
+        // function from the interpreter to compiled code (WebKit bug 289009).
+        command.env("JSC_useWasmOSR", "false");
         command.stdout(Stdio::null());
         self.spawn(&mut command)?;
         let start = Instant::now();
