@@ -478,9 +478,9 @@ fn wait_for_headline(browser: &Browser<'_>, text: &str) -> TestResult {
 fn two_clients(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let advance = "raftworks.seekTime(raftworks.state().time_us + 1000000)";
     wait_for_panels(browser)?;
-    browser.run(
-        "raftworks.pause(); raftworks.act('partition leader follower | rest drop-in-flight')",
-    )?;
+    // A playhead that lands exactly on an event shows that event, so start from a fixed time.
+    browser.run("raftworks.pause(); raftworks.seekTime(1000001)")?;
+    browser.run("raftworks.act('partition leader follower | rest drop-in-flight')")?;
     for client in [0, 1] {
         browser.run(advance)?;
         browser.wait_for_render()?;
