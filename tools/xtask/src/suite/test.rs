@@ -82,13 +82,13 @@ const BROWSER: &[TaskStep] = &[
     )
     .needs(&[NPM]),
     step("end-to-end", "end-to-end tests in Chromium", chromium).needs(browsers::CHROMIUM),
+    // At the background's low priority, Firefox may not start in time on a busy machine.
+    step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox).needs(browsers::FIREFOX),
 ];
 
 /// Second phase, background: mostly compiling, while the browser tests mostly wait.
-const WASM: &[TaskStep] = &[
-    step("wasm", "wasm-bindgen-test in Chromium", wasm).needs(browsers::CHROMIUM),
-    step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox).needs(browsers::FIREFOX),
-];
+const WASM: &[TaskStep] =
+    &[step("wasm", "wasm-bindgen-test in Chromium", wasm).needs(browsers::CHROMIUM)];
 
 /// Added to the second phase's foreground by `--full`.
 const FULL_BROWSER: &[TaskStep] = &[
