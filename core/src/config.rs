@@ -96,7 +96,8 @@ pub struct Config {
     /// Default: 10,000 (1%).
     pub max_clock_drift_ppm: u64,
     /// Requires a server to catch up as a learner before it becomes a voter (dissertation 4.2.1). A
-    /// new voter that is far behind could stall commits.
+    /// new voter that is far behind could stall commits. A learner that has since fallen behind, or
+    /// has stopped replying, must catch up again.
     ///
     /// Default: on.
     pub require_catch_up: bool,
@@ -147,7 +148,7 @@ pub struct Config {
     /// Number of entries covered by a snapshot to keep in the log, so that slightly lagging
     /// followers can catch up without the snapshot.
     ///
-    /// Default: 0.
+    /// Default: 0. [`Config::recommended`] keeps 5,000.
     pub trailing_entries: u64,
     /// Maximum size of the snapshot chunk in one InstallSnapshot.
     ///
@@ -163,9 +164,10 @@ pub struct Config {
     ///
     /// Default: 2.
     pub max_snapshots_in_flight: u32,
-    /// Maximum size of a snapshot that this server accepts from a leader.
+    /// Maximum size of a snapshot that this server takes, or accepts from a leader. Use the same
+    /// limit on all servers. It protects only the disk, because snapshots are not held in memory.
     ///
-    /// Default: 1 GiB.
+    /// Default: 1 TiB.
     pub max_snapshot_bytes: u64,
     /// Raft rules that are disabled on this server. Requires the `ablation` feature.
     #[cfg(feature = "ablation")]
@@ -252,19 +254,20 @@ impl Config {
             snapshot_chunk_bytes: 64 << 10,
             max_snapshot_parts_in_flight: 16,
             max_snapshots_in_flight: 2,
-            max_snapshot_bytes: 1 << 30,
+            max_snapshot_bytes: 1 << 40,
             #[cfg(feature = "ablation")]
             disabled_rules: crate::rule::Rules::NONE,
         }
     }
 
-    /// Returns settings for production use: [`Config::new`] plus PreVote, CheckQuorum and leader
-    /// stickiness.
+    /// Returns settings for production use: [`Config::new`] plus PreVote, CheckQuorum, leader
+    /// stickiness and trailing entries.
     pub fn recommended(id: ServerId) -> Config {
         Config {
             pre_vote: true,
             check_quorum: true,
             leader_stickiness: true,
+            trailing_entries: 5_000,
             ..Config::new(id)
         }
     }

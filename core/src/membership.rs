@@ -105,6 +105,8 @@ impl LogConfigurations {
 }
 
 /// A membership change, for [`Server::change_configuration`].
+///
+/// Adding or removing a voter resets custom quorums to majorities. A change of learners keeps them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
@@ -204,9 +206,13 @@ fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, Ch
     if voters == members.voters() && learners == members.learners() {
         return Err(ChangeRefusal::NoEffect);
     }
-    // Reset the quorums to majorities: custom sizes are valid only for the voter count that they
-    // were set for.
-    let next = Members::new(voters).and_then(|next| next.with_learners(learners));
+    // Custom quorum sizes are valid only for the voters that they were set for.
+    let next = if voters == members.voters() {
+        Members::new(voters).and_then(|next| next.with_quorums(members.quorums()))
+    } else {
+        Members::new(voters)
+    };
+    let next = next.and_then(|next| next.with_learners(learners));
     next.and_then(|next| next.inherit_from(members))
         .map_err(ChangeRefusal::Configuration)
 }
@@ -265,10 +271,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             Change::Replace { members, .. } => members.voters(),
             _ => &[],
         };
+        let timeout_us = self.config.election_timeout_max_us;
+        let is_ready = |progress: &Progress| progress.is_caught_up(self.now, timeout_us);
         let is_behind = |id: ServerId| {
             id != self.config.id
                 && !self.configuration().is_voter(id)
-                && !self.progress_of(id).is_some_and(|p| p.catch_up().done)
+                && !self.progress_of(id).is_some_and(is_ready)
         };
         let lagging = new_voters.iter().copied().find(|&id| is_behind(id))?;
         Some(ChangeRefusal::NotCaughtUp {

@@ -46,6 +46,16 @@ impl InFlightLimits {
     }
 }
 
+/// The reason for a heartbeat, which determines whether it may repeat data.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Heartbeat {
+    /// A read needs a reply. Reads can be far more frequent than the heartbeat timer, so this never
+    /// repeats a probe or a snapshot chunk.
+    Confirm,
+    /// The heartbeat timer has fired, so data that is still unacknowledged may have been lost.
+    Retransmit,
+}
+
 /// The leader's replication state for one follower (Figure 2, "volatile state on leaders").
 #[derive(Clone, Debug)]
 pub struct Progress {
@@ -57,8 +67,8 @@ pub struct Progress {
     mode: Mode,
     /// Whether a probe is awaiting its reply. Used in `Probe` mode.
     probe_in_flight: bool,
-    /// Whether a heartbeat is due.
-    heartbeat_pending: bool,
+    /// The heartbeat that is due, if any.
+    heartbeat: Option<Heartbeat>,
     /// Whether the follower is waiting for a snapshot slot, in `Probe` mode. Its heartbeat replies
     /// then say nothing about its log.
     queued: bool,
@@ -95,6 +105,9 @@ pub(crate) enum RejectionEffect {
 /// Each catch-up round replicates the entries that the leader had when the round started. The
 /// server has caught up once a round takes less than an election timeout or leaves no entries to
 /// send. These rounds are unrelated to [`Round`].
+///
+/// The leader then keeps setting targets at its heartbeats. The server must start over if it misses
+/// one, or is silent, for a maximum election timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CatchUp {
     /// The current catch-up round, starting at 1.
@@ -105,6 +118,17 @@ pub struct CatchUp {
     pub started: Time,
     /// Whether the server has caught up.
     pub done: bool,
+}
+
+impl CatchUp {
+    fn start(target: Index, now: Time) -> CatchUp {
+        CatchUp {
+            round: 1,
+            target,
+            started: now,
+            done: false,
+        }
+    }
 }
 
 impl Progress {
@@ -118,7 +142,7 @@ impl Progress {
             next_index: last.next(),
             mode: Mode::Probe,
             probe_in_flight: false,
-            heartbeat_pending: false,
+            heartbeat: None,
             queued: false,
             queued_since: None,
             in_flight: VecDeque::new(),
@@ -127,12 +151,7 @@ impl Progress {
             acked_round: Round(0),
             reset_round: Round(0),
             snapshot: None,
-            catch_up: CatchUp {
-                round: 1,
-                target: last,
-                started: now,
-                done: false,
-            },
+            catch_up: CatchUp::start(last, now),
         }
     }
 
@@ -199,19 +218,21 @@ impl Progress {
 
     /// Allows one message to be sent regardless of flow control. If all in-flight requests were
     /// lost, the reply to this one reveals it.
-    pub(crate) fn schedule_heartbeat(&mut self) {
-        self.heartbeat_pending = true;
-        self.probe_in_flight = false;
-        self.queued = false;
+    pub(crate) fn schedule_heartbeat(&mut self, heartbeat: Heartbeat) {
+        self.heartbeat = self.heartbeat.max(Some(heartbeat));
+        if heartbeat == Heartbeat::Retransmit {
+            self.probe_in_flight = false;
+            self.queued = false;
+        }
     }
 
     /// Returns whether a message should be sent now, given the leader's last index.
     pub(crate) fn wants_message(&self, last: Index, window: InFlightLimits) -> bool {
-        self.heartbeat_pending || self.can_send_data(last, window)
+        self.heartbeat.is_some() || self.can_send_data(last, window)
     }
 
-    pub(crate) fn is_heartbeat_pending(&self) -> bool {
-        self.heartbeat_pending
+    pub(crate) fn pending_heartbeat(&self) -> Option<Heartbeat> {
+        self.heartbeat
     }
 
     /// Returns whether there are entries or snapshot chunks to send and flow control allows it.
@@ -234,7 +255,7 @@ impl Progress {
     /// Records a sent request that ends at index `end`. `carried` is the size of its commands, or
     /// `None` if it had no entries.
     pub(crate) fn on_sent(&mut self, end: Index, carried: Option<u64>) {
-        self.heartbeat_pending = false;
+        self.heartbeat = None;
         match (self.mode, carried) {
             (Mode::Probe, _) => self.probe_in_flight = true,
             (Mode::Replicate, Some(bytes)) => {
@@ -247,13 +268,14 @@ impl Progress {
     }
 
     /// Selects a snapshot chunk to send and returns the snapshot, the chunk's offset and whether it
-    /// is the last. If a heartbeat is due, this is the oldest unacknowledged chunk.
+    /// is the last. If a retransmission is due, this is the oldest unacknowledged chunk.
     pub(crate) fn next_chunk(
         &mut self,
         chunk_bytes: u64,
         round: Round,
     ) -> Option<(Arc<Snapshot>, u64, bool)> {
-        let retransmit_round = core::mem::take(&mut self.heartbeat_pending).then_some(round);
+        let retransmits = self.heartbeat.take() == Some(Heartbeat::Retransmit);
+        let retransmit_round = retransmits.then_some(round);
         let sent = self.snapshot.as_mut()?;
         let (offset, done) = sent.next_chunk(chunk_bytes, retransmit_round);
         Some((Arc::clone(&sent.snapshot), offset, done))
@@ -412,6 +434,28 @@ impl Progress {
         self.snapshot = None;
         self.in_flight.clear();
         self.bytes_in_flight = 0;
+    }
+
+    /// Returns whether the follower has caught up, and has neither been silent nor missed its
+    /// latest target for `timeout_us`.
+    pub(crate) fn is_caught_up(&self, now: Time, timeout_us: u64) -> bool {
+        let is_recent = |time: Time| now < time.after_us(timeout_us);
+        let round = &self.catch_up;
+        let keeps_up = self.match_index >= round.target || is_recent(round.started);
+        round.done && keeps_up && is_recent(self.last_heard)
+    }
+
+    /// Gives a follower that has caught up its next target, `last`, or makes it start over.
+    pub(crate) fn review_catch_up(&mut self, now: Time, last: Index, timeout_us: u64) {
+        if !self.catch_up.done {
+            return;
+        }
+        if !self.is_caught_up(now, timeout_us) {
+            self.catch_up = CatchUp::start(last, now);
+        } else if self.match_index >= self.catch_up.target {
+            self.catch_up.target = last;
+            self.catch_up.started = now;
+        }
     }
 
     /// Ends the current catch-up round if it is complete, and returns whether the follower has just

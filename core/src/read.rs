@@ -11,6 +11,7 @@ use crate::entry::Command;
 use crate::message::Body;
 use crate::note::{Note, Observer};
 use crate::output::Output;
+use crate::progress::Heartbeat;
 use crate::rng::SplitMix64;
 use crate::role::{Leader, RoleState};
 use crate::rule::Rule;
@@ -156,7 +157,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let needs_new_round =
             |leader: &Leader| leader.round_in_use || leader.round <= leader.confirmed.0;
         if matches!(&self.role, RoleState::Leader(leader) if needs_new_round(leader)) {
-            self.begin_round();
+            self.begin_round(Heartbeat::Confirm);
         }
         let round = self.round();
         ReadStage::Confirming { round, index }

@@ -13,7 +13,7 @@ use crate::entry::{Command, Entry, Payload};
 use crate::error::ProposeRefusal;
 use crate::message::Body;
 use crate::note::{CommitReason, Note, Observer, StepDownReason};
-use crate::progress::{InFlightLimits, Mode, Progress, RejectionEffect};
+use crate::progress::{Heartbeat, InFlightLimits, Mode, Progress, RejectionEffect};
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
@@ -137,7 +137,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Schedules a heartbeat to every follower and restarts the heartbeat timer (§5.2).
     pub(crate) fn send_heartbeats(&mut self) {
-        self.begin_round();
+        self.begin_round(Heartbeat::Retransmit);
         self.confirm_round();
         self.deadline = self.now.after_us(self.config.heartbeat_interval_us);
     }
@@ -149,7 +149,18 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.config.check_quorum && self.last_quorum_contact().after_us(timeout_us) <= self.now {
             self.become_follower(None, StepDownReason::NoQuorum);
         } else {
+            self.review_catch_up();
             self.send_heartbeats();
+        }
+    }
+
+    /// Makes each follower that has fallen behind catch up again before it can be promoted.
+    fn review_catch_up(&mut self) {
+        let last = self.log.last().index;
+        if let RoleState::Leader(leader) = &mut self.role {
+            for follower in &mut leader.followers {
+                follower.review_catch_up(self.now, last, self.config.election_timeout_max_us);
+            }
         }
     }
 

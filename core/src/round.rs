@@ -6,6 +6,7 @@
 
 use crate::entry::Command;
 use crate::note::Observer;
+use crate::progress::Heartbeat;
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
@@ -29,7 +30,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Starts a new round and schedules a heartbeat to every follower.
-    pub(crate) fn begin_round(&mut self) {
+    pub(crate) fn begin_round(&mut self, heartbeat: Heartbeat) {
         let now = self.now;
         let RoleState::Leader(leader) = &mut self.role else {
             return;
@@ -42,7 +43,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         leader.round_starts.push_back((leader.round, now));
         for follower in &mut leader.followers {
-            follower.schedule_heartbeat();
+            follower.schedule_heartbeat(heartbeat);
         }
         self.replication_due = true;
     }

@@ -5,6 +5,7 @@
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use crate::config::Config;
 use crate::configuration::Configuration;
@@ -76,6 +77,8 @@ pub struct Server<C, O = ()> {
     pub(crate) snapshot: Option<Arc<Snapshot>>,
     pub(crate) incoming: Option<IncomingSnapshot>,
     pub(crate) restoring: Option<PendingRestore>,
+    /// Earlier snapshots, each with the write that replaces it on the disk.
+    pub(crate) superseded: Vec<(Arc<Snapshot>, WriteId)>,
     pub(crate) reads: VecDeque<PendingRead>,
     pub(crate) refused_reads: VecDeque<(ReadId, ReadRefusal)>,
     pub(crate) last_read: ReadId,
@@ -193,6 +196,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             }),
             snapshot,
             incoming: partial.map(|(snapshot, received)| IncomingSnapshot::new(snapshot, received)),
+            superseded: Vec::new(),
             reads: VecDeque::new(),
             refused_reads: VecDeque::new(),
             last_read: initial_read_id(hard_state.term, seed),

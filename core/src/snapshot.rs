@@ -16,7 +16,7 @@ use crate::log::Log;
 use crate::message::{Body, Message, ReceiveError};
 use crate::note::{CommitReason, Note, Observer};
 use crate::output::Output;
-use crate::progress::{Mode, Progress};
+use crate::progress::{Heartbeat, Mode, Progress};
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
@@ -91,14 +91,15 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// entries are removed from the log, except for the last
     /// [`trailing_entries`](crate::Config::trailing_entries).
     ///
-    /// Do not delete older snapshots until the write with [`SnapshotWrite::Taken`] is durable,
-    /// because a crash before then restarts from the previous snapshot. After that, keep only those
-    /// in [`Server::snapshots_in_use`] and any that you are still creating.
+    /// Keep the data of the snapshots in [`Server::snapshots_in_use`], and of any that you are still
+    /// creating. The previous snapshot stays in use until the write with [`SnapshotWrite::Taken`] is
+    /// durable, because a crash before then restarts from it.
     ///
     /// # Errors
     ///
     /// Returns a [`SnapshotError`] if `index` has not been applied, is already covered by a
-    /// snapshot or has no known configuration, or if too many snapshot writes are queued.
+    /// snapshot or has no known configuration, if the snapshot is too large for followers to accept,
+    /// or if too many snapshot writes are queued.
     pub fn snapshot_taken(
         &mut self,
         index: Index,
@@ -112,6 +113,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         let newest = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         if index <= newest.unwrap_or(Index::ZERO) {
             return Err(SnapshotError::NotNewer);
+        }
+        // Compacting the log would leave a lagging follower with no way to catch up.
+        if size_bytes > self.config.max_snapshot_bytes {
+            return Err(SnapshotError::TooLarge);
         }
         let configuration = Arc::clone(self.configurations.at(index));
         if configuration.members().is_none() {
@@ -130,7 +135,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.queue_snapshot_write(write, Some(to)).is_none() {
             return Err(SnapshotError::DiskBusy);
         }
-        self.snapshot = Some(Arc::clone(&snapshot));
+        self.replace_snapshot(&snapshot);
         self.log.compact(to);
         self.configurations.compact(to);
         self.note(Note::SnapshotTaken {
@@ -138,6 +143,15 @@ impl<C: Command, O: Observer> Server<C, O> {
             compacted_to: to,
         });
         Ok(snapshot)
+    }
+
+    /// Makes `snapshot` the current one. Its write must be the last one queued.
+    fn replace_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
+        let durable = self.durability.durable();
+        self.superseded.retain(|&(_, until)| until > durable);
+        if let Some(old) = self.snapshot.replace(Arc::clone(snapshot)) {
+            self.superseded.push((old, self.durability.barrier()));
+        }
     }
 }
 
@@ -176,7 +190,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         round: Round,
         slots_taken: u32,
     ) {
-        if follower.mode() != Mode::Snapshot {
+        if follower.mode() == Mode::Snapshot {
+            if follower.pending_heartbeat() == Some(Heartbeat::Confirm) {
+                return self.send_bare_heartbeat(follower, round);
+            }
+        } else {
             let Some(snapshot) = self.snapshot.clone() else {
                 debug_assert!(
                     !self.config.raft_guarantees_hold(),
@@ -195,7 +213,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
             follower.send_snapshot(snapshot);
         }
-        let is_heartbeat = follower.is_heartbeat_pending();
+        let is_heartbeat = follower.pending_heartbeat().is_some();
         let chunk = follower.next_chunk(self.config.snapshot_chunk_bytes, round);
         let Some((snapshot, offset, done)) = chunk else {
             return;
@@ -406,7 +424,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
         }
         self.incoming = None;
-        self.snapshot = Some(Arc::clone(snapshot));
+        self.replace_snapshot(snapshot);
         self.restoring = Some(PendingRestore {
             snapshot: Arc::clone(snapshot),
             after: self.durability.barrier(),
@@ -437,8 +455,8 @@ impl<C, O> Server<C, O> {
         incoming.map(|incoming| (&incoming.snapshot, incoming.received))
     }
 
-    /// Returns the snapshots whose data you must keep: the current one, any being sent to
-    /// followers, and any being received.
+    /// Returns the snapshots whose data you must keep: the current one, any that a restart could
+    /// still load, any being sent to followers, and any being received.
     pub fn snapshots_in_use(&self) -> impl Iterator<Item = &Arc<Snapshot>> {
         let followers = match &self.role {
             RoleState::Leader(leader) => leader.followers.as_slice(),
@@ -453,8 +471,14 @@ impl<C, O> Server<C, O> {
                 _ => None,
             });
         let received = self.incoming.iter().map(|incoming| &incoming.snapshot);
+        let durable = self.durability.durable();
+        let recoverable = self
+            .superseded
+            .iter()
+            .filter(move |(_, until)| *until > durable);
         self.snapshot
             .iter()
+            .chain(recoverable.map(|(snapshot, _)| snapshot))
             .chain(sent.map(|(snapshot, _)| snapshot))
             .chain(queued)
             .chain(received)
@@ -472,6 +496,8 @@ pub enum SnapshotError {
     },
     /// The current snapshot already covers that index.
     NotNewer,
+    /// The snapshot exceeds [`max_snapshot_bytes`](crate::Config::max_snapshot_bytes).
+    TooLarge,
     /// Too many snapshot writes are queued. Retry later.
     DiskBusy,
     /// The server is still joining and does not know the configuration at that index, which a
@@ -488,6 +514,7 @@ impl fmt::Display for SnapshotError {
             SnapshotError::NotNewer => {
                 f.write_str("the current snapshot already covers this index")
             }
+            SnapshotError::TooLarge => f.write_str("the snapshot exceeds max_snapshot_bytes"),
             SnapshotError::DiskBusy => f.write_str("too many pending disk writes"),
             SnapshotError::NoConfiguration => {
                 f.write_str("the configuration at this index is unknown")

@@ -6,6 +6,7 @@ mod durability;
 mod elections;
 mod hostile;
 mod lab;
+mod large_state;
 mod limits;
 mod members;
 mod memory;

@@ -3,7 +3,7 @@
 //! Each round replicates the entries that the leader's log held when the round began. The learner
 //! is caught up once a round takes less than an election timeout.
 
-use raftworks_core::{CatchUp, Change, Config, Index, ServerId, Time};
+use raftworks_core::{CatchUp, Change, ChangeRefusal, Config, Index, ServerId, Time};
 
 use crate::common::{Host, accepted, saved};
 
@@ -69,4 +69,65 @@ fn slow_round_starts_another_that_targets_the_current_log() {
 fn slow_round_completes_catch_up_if_no_entries_remain() {
     let mut host = leader();
     assert_eq!(ack_after(&mut host, 3, 2 * TIMEOUT_US), (1, true));
+}
+
+/// Lets `duration_us` pass, with a heartbeat timeout and then `respond` after each interval.
+fn run_for(host: &mut Host, duration_us: u64, respond: impl Fn(&mut Host)) {
+    let end = host.now.after_us(duration_us);
+    while host.now < end {
+        host.time_out();
+        respond(host);
+    }
+}
+
+fn is_promotable(host: &Host) -> bool {
+    let promotion = Change::AddVoter(ServerId(4));
+    match host
+        .server
+        .clone()
+        .change_configuration(host.now, promotion)
+    {
+        Ok(_) => true,
+        Err(ChangeRefusal::NotCaughtUp { .. }) => false,
+        Err(other) => panic!("{other}"),
+    }
+}
+
+#[test]
+fn silent_learner_is_not_promoted_until_it_replies_again() {
+    let mut host = leader();
+    ack_after(&mut host, 3, 0);
+    assert!(is_promotable(&host));
+
+    // The refusal does not depend on the heartbeat timer having fired.
+    let mut paused = host.clone();
+    paused.now = paused.now.after_us(TIMEOUT_US);
+    assert!(!is_promotable(&paused));
+
+    run_for(&mut host, TIMEOUT_US, |_| {});
+    assert!(!is_promotable(&host));
+    assert_eq!(ack_after(&mut host, 3, 0), (1, true));
+    assert!(is_promotable(&host));
+}
+
+#[test]
+fn learner_that_replies_but_falls_behind_is_not_promoted() {
+    let mut host = leader();
+    ack_after(&mut host, 3, 0);
+    host.propose(b"never stored");
+    run_for(&mut host, 2 * TIMEOUT_US, |host| {
+        host.receive(4, 1, accepted(3));
+    });
+    assert!(!is_promotable(&host));
+}
+
+#[test]
+fn learner_that_trails_a_busy_leader_stays_promotable() {
+    let mut host = leader();
+    ack_after(&mut host, 3, 0);
+    run_for(&mut host, 3 * TIMEOUT_US, |host| {
+        let last = host.propose(b"new").index.0;
+        host.receive(4, 1, accepted(last - 1));
+        assert!(is_promotable(host));
+    });
 }

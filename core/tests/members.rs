@@ -1,9 +1,11 @@
 //! Tests for the replication of server addresses and for a server detecting its own removal.
 
-use raftworks_core::{Change, ChangeRefusal, Config, Configuration, Saved, ServerId};
+use raftworks_core::{
+    Change, ChangeRefusal, Config, Configuration, Members, Quorums, Saved, ServerId,
+};
 
-use crate::common::Host;
 use crate::common::cluster::Cluster;
+use crate::common::{Host, accepted, saved};
 
 const ALL: [u64; 3] = [1, 2, 3];
 
@@ -63,4 +65,25 @@ fn addresses_are_replicated_and_removed_with_their_server() {
     assert_eq!(addresses(&mut cluster), expected);
     change(&mut cluster, Change::Remove(new)).expect("it is a member");
     assert_eq!(addresses(&mut cluster), [None, None, None]);
+}
+
+#[test]
+fn change_of_learners_keeps_custom_quorums() {
+    for (size, election, commit) in [(5, 4, 2), (4, 3, 2), (3, 2, 3)] {
+        let quorums = Quorums { election, commit };
+        let members = Members::new((1..=size).map(ServerId).collect());
+        let members = members.unwrap().with_quorums(quorums).unwrap();
+        let config = Config::new(ServerId(1));
+        let mut host = Host::with_configuration(config, members.into(), saved(0, &[]), 1).elected();
+        for change in [Change::AddLearner(ServerId(9)), Change::Remove(ServerId(9))] {
+            host.flush();
+            let last = host.server.log().last().index.0;
+            for follower in 2..=size {
+                host.receive(follower, 1, accepted(last));
+            }
+            host.server.change_configuration(host.now, change).unwrap();
+            let members = host.server.configuration().members().unwrap();
+            assert_eq!(members.quorums(), quorums);
+        }
+    }
 }

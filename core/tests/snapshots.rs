@@ -204,6 +204,7 @@ fn outgoing_snapshot_stays_in_use_until_installed() {
     host.server.snapshot_taken(Index(2), SIZE).expect("applied");
     assert_eq!(snapshots_sent(&mut host), [(Index(2), SIZE)]);
     host.server.snapshot_taken(Index(3), SIZE).expect("applied");
+    host.flush();
     let used = |host: &Host| -> Vec<Index> {
         let used = host.server.snapshots_in_use();
         used.map(|snapshot| snapshot.last.index).collect()
@@ -217,6 +218,23 @@ fn outgoing_snapshot_stays_in_use_until_installed() {
     };
     host.receive(3, 1, done);
     assert!(!used(&host).contains(&Index(2)), "nobody receives it");
+}
+
+#[test]
+fn snapshot_on_the_disk_stays_in_use_until_its_successor_is_durable() {
+    let used = |host: &Host| -> Vec<u64> {
+        let used = host.server.snapshots_in_use();
+        used.map(|snapshot| snapshot.last.index.0).collect()
+    };
+    let mut host = follower();
+    host.server.snapshot_taken(Index(1), SIZE).expect("applied");
+    host.poll();
+    host.receive(1, 2, single_chunk(&snapshot(2, 4, SIZE)));
+    host.complete_write();
+    assert_eq!(host.disk.snapshot.as_ref().unwrap().last.index, Index(1));
+    assert_eq!(used(&host), [4, 1]);
+    host.flush();
+    assert_eq!(used(&host), [4]);
 }
 
 #[test]

@@ -418,7 +418,10 @@ fn snapshots_in_use_are_complete(host: &Host) -> bool {
     let transfers = sent
         .chain(server.incoming_snapshot())
         .map(|(snapshot, _)| snapshot);
-    let mut needed = transfers.chain(server.snapshot());
+    // A restart would load the snapshot on the disk, which can be older than the current one.
+    let mut needed = transfers
+        .chain(server.snapshot())
+        .chain(host.disk().snapshot());
     needed.all(|snapshot| server.snapshots_in_use().any(|used| used == snapshot))
 }
 

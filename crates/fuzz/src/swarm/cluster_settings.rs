@@ -161,9 +161,14 @@ pub(super) fn temporary_setting(
         [max, resource.value_in(&config)].map(|max| Setting::Limit(resource, max))
     };
     let campaign = |on| Setting::Override(server, ServerOverride::Campaign(on));
+    // A server whose log fills up while its snapshots are refused would never try another.
+    let snapshot_limit = match cluster.limit_override(ResourceLimit::LogEntries) {
+        Some(_) => limit(ResourceLimit::CommandBytes, command_bytes),
+        None => limit(ResourceLimit::SnapshotBytes, snapshot_bytes.max(2) - slack),
+    };
     rng.choose([
         limit(ResourceLimit::CommandBytes, command_bytes),
-        limit(ResourceLimit::SnapshotBytes, snapshot_bytes.max(2) - slack),
+        snapshot_limit,
         [false, config.campaigns].map(campaign),
         // Replies fall behind by more rounds than a leader remembers.
         [3_000, cluster.heartbeat_us].map(Setting::Heartbeat),

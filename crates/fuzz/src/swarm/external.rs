@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::external::{Capabilities, External, MembershipModel};
+use raftworks_sim::external::{Capabilities, External, MembershipModel, Timeouts};
 use raftworks_sim::{
-    Action, ClientId, ClusterSettings, LinkSettings, MemberSettings, Options, Selector,
+    Action, ClientId, ClusterSettings, LinkSettings, MemberSettings, Options, ReadMode, Selector,
 };
 
 use super::faults::{FaultKind, select};
@@ -24,6 +24,9 @@ const SIZES: [u64; 20] = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 
 
 /// Maximum duration of the fault injection phase, in microseconds.
 const MAX_CHAOS_US: u64 = 4_000_000;
+
+/// The time without faults before the last requests, in microseconds.
+const QUIET_US: u64 = 1_500_000;
 
 /// Event limit for one run. It bounds the cost of an implementation that amplifies duplicates.
 const MAX_EVENTS: u64 = 300_000;
@@ -47,9 +50,10 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| is_allowed(kind, capabilities, leases);
     let mut injector = FaultInjector::new(rng, &world, is_allowed);
+    injector.follows_late_messages = recovery_rng.split().percent(30);
     let settle_at = Time(injector.choose_duration_us().min(MAX_CHAOS_US));
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
-    let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world| {
+    let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world, _| {
         monitor.observe(world);
         monitor.is_over()
     });
@@ -69,15 +73,18 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
         FaultKind::Transfer => capabilities.transfers,
         FaultKind::Snapshot => capabilities.snapshots,
         FaultKind::MembershipChange => capabilities.membership != MembershipModel::Fixed,
+        FaultKind::Hold | FaultKind::Degrade => !capabilities.ordered_connections,
         FaultKind::Switch => false,
         _ => true,
     }
 }
 
-/// Returns the cluster's settings. The election timeout is always 150 to 300 ms, and its minimum is
-/// a multiple of the heartbeat interval, so that a library that counts ticks can honor both.
+/// Returns the cluster's settings. Unless the library has its own timeouts, the election timeout is
+/// 150 to 300 ms, and its minimum is a multiple of the heartbeat interval, so that a library that
+/// counts ticks can honor both.
 fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
-    let servers = rng.choose(SIZES);
+    let [min_servers, max_servers] = capabilities.cluster_sizes.unwrap_or([1, u64::MAX]);
+    let servers = rng.choose(SIZES).min(max_servers).max(min_servers);
     let max_latency_us = rng.choose([
         1_500, 3_000, 10_000, 10_000, 30_000, 30_000, 60_000, 150_000,
     ]);
@@ -86,7 +93,7 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     let leases = options.lease_drift_ppm.is_some();
     let clients = 0..rng.choose([0, 1, 1, 1, 1, 2, 2, 3]);
     let has_spares = capabilities.membership != MembershipModel::Fixed && rng.percent(40);
-    ClusterSettings {
+    let mut cluster = ClusterSettings {
         servers,
         members: has_spares.then(|| members(rng, servers, capabilities)),
         options,
@@ -102,7 +109,24 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
             .map(|_| cluster_settings::client(rng, leases))
             .collect(),
         ..ClusterSettings::default()
+    };
+    if capabilities.ordered_connections {
+        (cluster.link.loss_ppm, cluster.link.duplicate_ppm) = (0, 0);
     }
+    if let Some(timeouts) = capabilities.timeouts {
+        adopt_proportions(&mut cluster, timeouts);
+    }
+    cluster
+}
+
+/// Keeps the shortest election timeout, and gives the other times a library's proportions.
+fn adopt_proportions(cluster: &mut ClusterSettings, timeouts: Timeouts) {
+    let min_us = cluster.election_timeout.min_us;
+    let scale = |us: u64| {
+        (u128::from(us) * u128::from(min_us) / u128::from(timeouts.election_min_us.max(1))) as u64
+    };
+    cluster.election_timeout.max_us = scale(timeouts.election_max_us).max(min_us);
+    cluster.heartbeat_us = scale(timeouts.heartbeat_us).max(1_000);
 }
 
 fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
@@ -123,6 +147,9 @@ fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
 fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> MemberSettings {
     let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
     let voters = rng.between(1, servers).max(rng.between(1, servers));
+    let voters = capabilities
+        .cluster_sizes
+        .map_or(voters, |[min, _]| voters.max(min));
     let (voters, spares) = all.split_at(voters as usize);
     MemberSettings {
         voters: voters.to_vec(),
@@ -134,7 +161,8 @@ fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> Memb
 /// Appends the recovery phase, and returns the time of its last step.
 ///
 /// It heals the cluster and sends a write. In between, it may crash a minority permanently, because a
-/// spare server can hide that the others are stuck.
+/// spare server can hide that the others are stuck. Some runs end with requests to a cluster that has
+/// long been healthy, which must answer each of them.
 fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -> Time {
     let mut voters = world.resolve(&Selector::Voters);
     let tolerated = voters.len().saturating_sub(1) / 2;
@@ -152,12 +180,23 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         time = time.after_us(delay_us);
         world.append_step(time, Action::Crash(target));
     }
-    let write = Action::Write {
+    let write = |value: &str| Action::Write {
         key: "x".to_owned(),
-        value: "last".to_owned(),
+        value: value.to_owned(),
         to: None,
     };
     world.append_step(time, Action::Abandon(ClientId::USER));
-    world.append_step(time, write);
+    world.append_step(time, write("last"));
+    if rng.percent(15) {
+        let read = Action::Read {
+            key: "x".to_owned(),
+            mode: ReadMode::Index,
+            to: None,
+        };
+        time = time.after_us(QUIET_US);
+        world.append_step(time, read);
+        time = time.after_us(200_000);
+        world.append_step(time, write("probe"));
+    }
     time
 }

@@ -49,6 +49,10 @@ pub(super) struct FaultInjector {
     servers: Vec<ServerId>,
     focus: Focus,
     faults: u64,
+    /// Whether a reconfiguration was forced on a server that lacked the newest log.
+    pub(super) may_lose_entries: bool,
+    /// Whether a second fault follows each held message, before its effects can be repaired.
+    pub(super) follows_late_messages: bool,
 }
 
 /// The timing of one run's faults.
@@ -142,6 +146,8 @@ impl FaultInjector {
             servers: world.resolve(&Selector::All),
             focus: Focus::default(),
             faults: 0,
+            may_lose_entries: false,
+            follows_late_messages: false,
         };
         // Drift threatens a lease only if it lasts, so start it right away.
         let leases = world.settings().options.lease_drift_ppm.is_some();
@@ -357,6 +363,7 @@ impl FaultInjector {
             Task::Inject(kind, focus) => self.inject(world, now, kind, focus),
             Task::Repair(actions, focus) => {
                 self.focus = focus;
+                self.follow_late_message(world, now, &actions);
                 self.held
                     .retain(|held| actions != [Action::Release(held.id)]);
                 let needed = actions
@@ -422,6 +429,41 @@ impl FaultInjector {
         }
     }
 
+    /// Plans a fault for just after the arrival of a held message, if `repairs` let it continue.
+    fn follow_late_message(&mut self, world: &ScenarioWorld, now: Time, repairs: &[Action]) {
+        let (id, transit_us) = match repairs {
+            _ if !self.follows_late_messages => return,
+            [Action::Fault(Fault::Deliver(id))] => (*id, 0),
+            [Action::Release(id)] => match world.in_flight_message(*id) {
+                Some(message) => (
+                    *id,
+                    message
+                        .arrives_at
+                        .0
+                        .saturating_sub(message.held_at.unwrap_or(now).0),
+                ),
+                None => return,
+            },
+            _ => return,
+        };
+        let mut kinds = self.kinds.clone();
+        kinds.retain(|kind| {
+            matches!(
+                kind,
+                FaultKind::Crash | FaultKind::Election | FaultKind::Partition
+            )
+        });
+        let Some(kind) = self.rng.pick(&kinds) else {
+            return;
+        };
+        let focus = Focus {
+            server: id.servers().map(|(_, to)| to),
+            message: None,
+        };
+        let delay_us = transit_us + 1 + self.short_delay_us(world);
+        self.plan(now.after_us(delay_us), Task::Inject(kind, focus));
+    }
+
     /// Sometimes plans another fault right away, often of the same kind and on the same server.
     fn continue_burst(&mut self, world: &ScenarioWorld, now: Time, kind: FaultKind) {
         if self.rng.percent(self.pace.burst_percent) {
@@ -463,16 +505,27 @@ impl FaultInjector {
     }
 
     fn force(&mut self, world: &ScenarioWorld) {
-        let Some(survivors) = membership::survivors(&mut self.rng, world) else {
+        // The newest log may be lost, or on a survivor that the operator cannot reach.
+        let newest = world.resolve(&Selector::Newest);
+        let candidates = if self.rng.percent(50) {
+            &newest
+        } else {
+            &self.servers
+        };
+        let Some(chosen) = self.rng.pick(candidates) else {
             return;
         };
+        let Some(survivors) = membership::survivors(&mut self.rng, world, chosen) else {
+            return;
+        };
+        self.may_lose_entries = !newest.contains(&chosen);
         let mut lost = std::mem::replace(&mut self.servers, survivors.clone());
         lost.retain(|id| !survivors.contains(id));
         let members = MemberSettings {
             voters: survivors,
             ..MemberSettings::default()
         };
-        let on = Selector::Newest;
+        let on = chosen.into();
         self.ready.push_back(Action::ForceMembers { members, on });
         self.ready.push_back(Action::Crash(select(&lost)));
         // The lost servers must never return.

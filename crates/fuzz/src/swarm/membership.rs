@@ -131,10 +131,15 @@ fn replacement(rng: &mut SwarmRng, servers: &[ServerId]) -> MemberSettings {
 /// Chooses the survivors of a permanent loss of quorum, or returns `None` if the documented
 /// procedure does not apply.
 ///
-/// They include the server with the most up-to-date log, so that no committed entry is lost. They
-/// form no quorum of any configuration in use.
-pub(super) fn survivors(rng: &mut SwarmRng, world: &ScenarioWorld) -> Option<Vec<ServerId>> {
-    let newest = world.host(*world.resolve(&Selector::Newest).first()?)?;
+/// They include `chosen`, on which the operator forces them, and form no quorum of any
+/// configuration in use. They may have entries that `chosen` lacks, but none that they know to be
+/// committed, because nothing can undo those.
+pub(super) fn survivors(
+    rng: &mut SwarmRng,
+    world: &ScenarioWorld,
+    chosen: ServerId,
+) -> Option<Vec<ServerId>> {
+    let chosen = world.host(chosen)?;
     let active = world.active_configurations();
     let lack_quorum = |servers: &[ServerId]| {
         active.iter().all(|members| {
@@ -143,12 +148,17 @@ pub(super) fn survivors(rng: &mut SwarmRng, world: &ScenarioWorld) -> Option<Vec
         })
     };
     let can_lead = |host: &Host| host.node().config().campaigns;
-    let mut survivors = vec![newest.id()];
-    if !can_lead(newest) || !newest.node().may_campaign() || !lack_quorum(&survivors) {
+    let can_follow = |host: &Host| {
+        let commit = host.node().commit_index();
+        let term = host.node().log().term_at(commit);
+        commit <= chosen.node().commit_index() || chosen.node().log().term_at(commit) == term
+    };
+    let mut survivors = vec![chosen.id()];
+    if !can_lead(chosen) || !chosen.node().may_campaign() || !lack_quorum(&survivors) {
         return None;
     }
     for host in world.hosts() {
-        if host.id() != newest.id() && can_lead(host) && rng.percent(70) {
+        if host.id() != chosen.id() && can_lead(host) && can_follow(host) && rng.percent(70) {
             survivors.push(host.id());
             if !lack_quorum(&survivors) {
                 survivors.pop();

@@ -39,7 +39,7 @@ mod rng;
 use std::sync::Arc;
 
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
-use raftworks_check::{Coverage, Property, Violation};
+use raftworks_check::{Coverage, Property, Violation, ViolationDetail};
 use raftworks_core::Time;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Digest, EquivocationProof, EventKind, Setting};
@@ -170,7 +170,13 @@ pub fn generate(
     if profile.membership {
         injector.plan_loss_of_quorum(settle_at);
     }
-    let is_over = |world: &ScenarioWorld| world.events() >= MAX_EVENTS || has_failed(world, target);
+    let goal = |injector: &FaultInjector| Goal {
+        target,
+        may_lose_entries: injector.may_lose_entries,
+    };
+    let is_over = |world: &ScenarioWorld, injector: &FaultInjector| {
+        world.events() >= MAX_EVENTS || goal(injector).has_failed(world)
+    };
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, is_over);
     for action in injector.settings_to_restore() {
         world.append_step(settle_at, action.clone());
@@ -182,7 +188,7 @@ pub fn generate(
         until: Time(2 * settle_at.0),
         ..world.extended_scenario().clone()
     };
-    let result = finish(world, scenario.until, target);
+    let result = finish(world, scenario.until, goal(&injector));
     // Recovery can outlast the planned end, and the scenario must include a failure during it.
     let is_cut_short = result.liveness.is_none() && !result.recovery_skipped;
     if result.verdict() == Verdict::Failed || is_cut_short {
@@ -197,9 +203,9 @@ fn inject_faults(
     world: &mut ScenarioWorld,
     injector: &mut FaultInjector,
     mut until: Time,
-    mut is_over: impl FnMut(&ScenarioWorld) -> bool,
+    mut is_over: impl FnMut(&ScenarioWorld, &FaultInjector) -> bool,
 ) -> Time {
-    while !is_over(world) {
+    while !is_over(world, injector) {
         if let Some((time, action)) = injector.next_action(world, until) {
             world.append_step(time, action);
         }
@@ -214,9 +220,40 @@ fn inject_faults(
     until
 }
 
-fn has_failed(world: &ScenarioWorld, target: Option<Property>) -> bool {
-    let mut violations = world.violations().iter();
-    violations.any(|violation| target.is_none_or(|target| violation.property == target))
+/// The violations that a run looks for.
+#[derive(Clone, Copy)]
+struct Goal {
+    /// The only property whose violation stops the run, or `None` for any.
+    target: Option<Property>,
+    /// Whether the operator has accepted the loss of committed entries.
+    may_lose_entries: bool,
+}
+
+impl Goal {
+    /// Returns the violations of what is promised. After an accepted loss, the servers must still
+    /// agree with each other, but clients may miss writes that were acknowledged.
+    fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
+        let mut has_lost_entries = false;
+        world.violations().iter().filter(move |violation| {
+            if let ViolationDetail::LostByForcedReconfiguration { .. } = violation.detail {
+                has_lost_entries = self.may_lose_entries;
+                return !has_lost_entries;
+            }
+            let concerns_clients = matches!(
+                violation.property,
+                Property::Linearizability | Property::RealTimeOrder
+            );
+            !(has_lost_entries && concerns_clients)
+        })
+    }
+
+    fn has_failed(self, world: &ScenarioWorld) -> bool {
+        let mut violations = self.violations(world);
+        violations.any(|violation| {
+            self.target
+                .is_none_or(|target| violation.property == target)
+        })
+    }
 }
 
 /// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
@@ -235,14 +272,18 @@ pub fn run_scenario_until(
     let until = scenario.until;
     let mut world = ScenarioWorld::new(scenario, seed);
     world.omit_packets();
-    finish(world, until, target)
+    let goal = Goal {
+        target,
+        may_lose_entries: false,
+    };
+    finish(world, until, goal)
 }
 
 /// Runs `world` to the end of its scenario, which is at `until` unless it has a recovery phase.
-fn finish(mut world: ScenarioWorld, until: Time, target: Option<Property>) -> SwarmResult {
+fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
     let mut recovery = RecoveryMonitor::default();
     let mut recovery_skipped = false;
-    while world.events() < MAX_EVENTS && !has_failed(&world, target) {
+    while world.events() < MAX_EVENTS && !goal.has_failed(&world) {
         let Some(event) = world.step() else {
             break;
         };
@@ -255,7 +296,7 @@ fn finish(mut world: ScenarioWorld, until: Time, target: Option<Property>) -> Sw
             }
         );
         let late = event.time > until;
-        if has_failed(&world, target) {
+        if goal.has_failed(&world) {
             break;
         }
         recovery.observe(&world);
@@ -271,7 +312,7 @@ fn finish(mut world: ScenarioWorld, until: Time, target: Option<Property>) -> Sw
         events: world.events(),
         time: world.now(),
         digest: world.digest(),
-        violations: world.violations().to_vec(),
+        violations: goal.violations(&world).cloned().collect(),
         abort_reason: world.abort_reason().copied(),
         proofs: world.proofs().to_vec(),
         liveness: recovery.verdict().cloned(),

@@ -5,7 +5,7 @@
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 use raftworks_sim::notation::LIMIT_KEYWORDS;
 use raftworks_sim::settings::MAX_SERVERS;
-use raftworks_sim::{MemberSettings, PROTECTIONS, Rule, ServerOverride, Setting};
+use raftworks_sim::{MemberSettings, PROTECTIONS, ResourceLimit, Rule, ServerOverride, Setting};
 
 use super::action::server;
 use super::value::{number, percentage, positive_time_us, span, time};
@@ -160,7 +160,11 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "api-fuzzing" => Setting::ApiFuzzing(on_or_off(line)?),
         "limit" => {
             let limit = line.require_one_of(SyntaxElement::LimitName, &LIMIT_KEYWORDS)?;
-            let is_valid = |n: &u64| (1..1 << 32).contains(n);
+            let largest = match limit {
+                ResourceLimit::SnapshotBytes => 1 << 40,
+                _ => u32::MAX.into(),
+            };
+            let is_valid = |n: &u64| (1..=largest).contains(n);
             let max = line.require(SyntaxElement::Maximum, |word| {
                 word.parse().ok().filter(is_valid)
             })?;

@@ -242,19 +242,7 @@ impl Disk {
         image: Arc<[u8]>,
         needed: impl Fn(&Snapshot) -> bool,
     ) {
-        // Keep the current snapshot, because a crash would restore it until the new one is durable.
-        // Keep those in pending writes for the same reason.
-        let pending_snapshots =
-            self.pending
-                .iter()
-                .filter_map(|write| match write.snapshot.as_deref() {
-                    Some(SnapshotWrite::Taken(snapshot)) => Some(snapshot.last),
-                    _ => None,
-                });
-        let current = self.snapshot.as_ref().map(|current| current.last);
-        let kept: Vec<Position> = pending_snapshots.chain(current).collect();
-        self.images
-            .retain(|(other, _)| needed(other) || kept.contains(&other.last));
+        self.images.retain(|(other, _)| needed(other));
         self.images.push((snapshot, image));
     }
 
@@ -561,56 +549,5 @@ impl Disk {
         };
         self.start_lying();
         true
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use raftworks_core::{Configuration, Position, ServerId};
-
-    use super::*;
-
-    fn snapshot(index: u64) -> Arc<Snapshot> {
-        Arc::new(Snapshot {
-            last: Position {
-                term: Term(1),
-                index: Index(index),
-            },
-            configuration: Arc::new(Configuration::joining()),
-            taken_by: ServerId(1),
-            size_bytes: 1,
-        })
-    }
-
-    /// A crash between taking a snapshot and persisting it restarts from the previous snapshot,
-    /// whose data must still exist.
-    #[test]
-    fn durable_snapshot_is_kept_until_its_successor_is_durable() {
-        let mut disk = Disk::default();
-        let needs = |wanted: u64| move |other: &Snapshot| other.last.index == Index(wanted);
-        for index in [3, 6, 9] {
-            disk.store_image(snapshot(index), vec![index as u8].into(), needs(index));
-            disk.begin(PendingWrite {
-                id: WriteId(index),
-                hard_state: None,
-                log: None,
-                snapshot: Some(Box::new(SnapshotWrite::Taken(snapshot(index)))),
-                compact: None,
-                done_at: Time(0),
-                entries: Vec::new(),
-                term: Term(1),
-                issued_in: 0,
-                removes_stale_log: false,
-                records: None,
-            });
-            if index < 9 {
-                disk.finish(|_| {});
-            }
-        }
-        disk.lose_pending();
-        let saved = disk.saved().snapshot.expect("a snapshot");
-        assert_eq!(saved.last.index, Index(6));
-        assert_eq!(disk.image(&saved).map(|image| image[0]), Some(6));
-        assert!(disk.image(&snapshot(3)).is_none(), "nobody needs it");
     }
 }

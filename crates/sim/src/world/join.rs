@@ -19,9 +19,10 @@
 
 use std::sync::Arc;
 
-use raftworks_core::{Index, ServerId, Time};
+use raftworks_core::{ChangeRefusal, ServerId, Time};
 
 use super::{World, new_host};
+use crate::AdminRefusal;
 use crate::action::{Action, Author, FailedPrecondition, MemberChange, SkipReason};
 use crate::event::EventKind;
 use crate::host::Host;
@@ -33,19 +34,11 @@ use crate::world::availability::{Contribution, QuorumAnalysis};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Operator {
     /// The servers that are not voters yet, oldest first.
-    joins: Vec<Join>,
+    joins: Vec<ServerId>,
     /// The servers that became voters in the last event.
     promoted: Vec<ServerId>,
     /// The next request and its time, if the leader would accept one.
     next: Option<(Time, MemberChange)>,
-}
-
-#[derive(Clone, Debug)]
-struct Join {
-    server: ServerId,
-    /// The leader's commit index when the learner last became reachable. A leader never takes back
-    /// its verdict that a learner has caught up, so one that was away must also reach this index.
-    catch_up_index: Option<Index>,
 }
 
 impl Operator {
@@ -70,37 +63,34 @@ impl Operator {
     /// Gives up on the joining servers that match `is_cancelled`. Returns whether there were any.
     pub(super) fn cancel(&mut self, is_cancelled: impl Fn(ServerId) -> bool) -> bool {
         let count = self.joins.len();
-        self.joins.retain(|join| !is_cancelled(join.server));
+        self.joins.retain(|&server| !is_cancelled(server));
         self.next.take_if(|_| self.joins.len() < count);
         self.joins.len() < count
     }
 }
 
-impl Join {
-    /// Returns the change that `leader` should make next for this server, if any.
-    fn next_change(&mut self, analysis: QuorumAnalysis<'_>, leader: &Host) -> Option<MemberChange> {
-        let (server, node) = (self.server, leader.node());
-        let can_store = analysis.can_contribute(leader.id(), server, Contribution::Store);
-        let previous = self.catch_up_index.take();
-        if !node.configuration().contains(server) {
-            return Some(MemberChange::AddLearner(server.into()));
-        }
-        // An unreachable voter would enlarge the quorum without helping to form it.
-        let progress = node.follower(server).filter(|_| can_store)?;
-        let index = previous.map_or(node.commit_index(), |index| index.min(node.commit_index()));
-        self.catch_up_index = Some(index);
-        if !node.has_caught_up(server) || progress.match_index < index {
-            return None;
-        }
-        Some(MemberChange::AddVoter(server.into()))
+/// Returns the change that `leader` should make next for the joining `server`, if any.
+fn next_change(
+    server: ServerId,
+    analysis: QuorumAnalysis<'_>,
+    leader: &Host,
+) -> Option<MemberChange> {
+    if !leader.node().configuration().contains(server) {
+        return Some(MemberChange::AddLearner(server.into()));
     }
+    // An unreachable voter would enlarge the quorum without helping to form it.
+    let can_store = analysis.can_contribute(leader.id(), server, Contribution::Store);
+    if !can_store || !leader.node().has_caught_up(server) {
+        return None;
+    }
+    Some(MemberChange::AddVoter(server.into()))
 }
 
 impl World {
     /// Returns the servers that [`Action::AddServer`] has started and that are still to become
     /// voters.
     pub fn joining_servers(&self) -> impl Iterator<Item = ServerId> + '_ {
-        self.operator.joins.iter().map(|join| join.server)
+        self.operator.joins.iter().copied()
     }
 
     /// Returns the joining servers that the last event made voters.
@@ -147,10 +137,7 @@ impl World {
         observer.on_host_added(&host, self.cx.now);
         self.hosts.push(host);
         self.driver(server, observer).boot();
-        self.operator.joins.push(Join {
-            server,
-            catch_up_index: None,
-        });
+        self.operator.joins.push(server);
         Ok(())
     }
 
@@ -165,8 +152,17 @@ impl World {
             Author::Operator,
             observer,
         );
-        // The operator has waited out every temporary refusal, so retrying would not help.
-        if !matches!(self.cx.event.kind, EventKind::Acted { skipped: None, .. }) {
+        // A learner can fall behind just before its promotion. The operator has waited out every
+        // other temporary refusal, so retrying would not help.
+        if let EventKind::Acted {
+            skipped: Some(reason),
+            ..
+        } = &self.cx.event.kind
+            && !matches!(
+                reason,
+                SkipReason::Refused(AdminRefusal::Change(ChangeRefusal::NotCaughtUp { .. }))
+            )
+        {
             self.operator.cancel(|id| target == Some(id.into()));
         }
     }
@@ -177,14 +173,14 @@ impl World {
         let Operator {
             mut joins, next, ..
         } = std::mem::take(&mut self.operator);
-        let promoted = joins.extract_if(.., |join| self.is_committed_voter(join.server));
-        let promoted = promoted.map(|join| join.server).collect();
+        let promoted = joins.extract_if(.., |server| self.is_committed_voter(*server));
+        let promoted = promoted.collect();
         let analysis = QuorumAnalysis::new(self);
         let is_ready =
             |leader: &&Host| leader.node.accepts_membership_change() && analysis.can_commit(leader);
         let change = self.leader_host().filter(is_ready).and_then(|leader| {
-            let mut joins = joins.iter_mut();
-            joins.find_map(|join| join.next_change(analysis, leader))
+            let mut joins = joins.iter();
+            joins.find_map(|&server| next_change(server, analysis, leader))
         });
         let next = change.map(|change| match next {
             Some((due, planned)) if planned == change => (due, change),

@@ -642,6 +642,7 @@ violation-promise-heartbeat = S{ $server } did not send a heartbeat to every mem
 violation-promise-step-down = S{ $server } stepped down unexpectedly, or failed to step down when required
 violation-promise-timeout = S{ $server } timed out a read or leadership transfer too early or too late
 violation-promise-admission = S{ $server } accepted a request that it should have refused, or vice versa
+violation-promise-retransmission = S{ $server } sent the same data again before a response or a heartbeat timeout
 violation-promise-flow-control = S{ $server } exceeded its flow control limits
 
 ## Rules; docs/rules.md has the same sentences

@@ -100,6 +100,7 @@ fn promise_detail(server: raftworks_sim::ServerId, promise: Promise) -> String {
         Promise::StepDown => t!("violation-promise-step-down", server),
         Promise::Timeout => t!("violation-promise-timeout", server),
         Promise::Admission => t!("violation-promise-admission", server),
+        Promise::Retransmission => t!("violation-promise-retransmission", server),
         Promise::FlowControl => t!("violation-promise-flow-control", server),
     }
 }

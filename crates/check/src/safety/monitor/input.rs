@@ -2,8 +2,8 @@
 //! its contents or on the previous log is computed in advance.
 
 use raftworks_core::{
-    Body, Command as _, Entry, Index, Message, Position, ReadId, ReadKind, Round, ServerId, Term,
-    WriteId,
+    Body, Change, Command as _, Entry, Index, Message, Position, Quorums, ReadId, ReadKind, Round,
+    ServerId, Term, WriteId,
 };
 use raftworks_sim::Command;
 use raftworks_sim::host::{CoreNode, NodeInput};
@@ -28,6 +28,8 @@ pub(crate) enum Input {
     /// A request to change the members, with the servers that were locked out before it.
     ChangeMembership {
         locked_out: ServerSet,
+        /// The quorums that must stay as they are, if the request concerns only a learner.
+        kept: Option<Quorums>,
     },
     Compact(Index),
     /// An input that tells the server no time and must not change its term, role or log.
@@ -38,6 +40,16 @@ pub(crate) enum Input {
 pub(super) fn locked_out(node: &CoreNode) -> ServerSet {
     let servers = node.configuration().locked_out();
     servers.fold(0, |set, id| set | server_bit(id))
+}
+
+fn kept_quorums(node: &CoreNode, change: &Change) -> Option<Quorums> {
+    let (Change::AddLearner(id) | Change::Remove(id)) = change else {
+        return None;
+    };
+    if node.configuration().is_voter(*id) {
+        return None;
+    }
+    Some(node.configuration().members()?.quorums())
 }
 
 /// A summary of a received message.
@@ -131,8 +143,9 @@ impl Input {
             NodeInput::TimeOut => Input::TimeOut,
             NodeInput::Campaign => Input::Campaign,
             NodeInput::TransferLeadership(target) => Input::Transfer(*target),
-            NodeInput::ChangeMembership(_) => Input::ChangeMembership {
+            NodeInput::ChangeMembership(change) => Input::ChangeMembership {
                 locked_out: locked_out(node),
+                kept: kept_quorums(node, change),
             },
             NodeInput::Compact { index, .. } => Input::Compact(*index),
             NodeInput::Readmit(_)

@@ -4,7 +4,8 @@
 use std::collections::VecDeque;
 
 use raftworks_core::{
-    Body, ChangeRefusal, Command as _, Config, Entry, Index, Message, Mode, Round, ServerId, Time,
+    Body, ChangeRefusal, Command as _, Config, Entry, Index, Members, Message, Mode, Quorums,
+    Round, ServerId, Time,
 };
 use raftworks_sim::host::{CoreNode, NodeReply};
 use raftworks_sim::{AdminRefusal, Command};
@@ -29,12 +30,24 @@ pub(super) struct Follower {
     heard_at: Time,
     /// The first round sent to the follower since `acknowledged` last advanced.
     round_after_ack: Option<Round>,
-    /// Target and start of the current catch-up round, or `None` once it has caught up.
-    catch_up: Option<(Index, Time)>,
+    /// The index that the follower must store next to catch up or keep up, and since when.
+    catch_up: (Index, Time),
+    has_caught_up: bool,
+    /// The data in the last request that had any.
+    last_data: Option<Data>,
+    /// Number of responses and heartbeat timeouts that each justify sending that data again.
+    resends_allowed: u32,
     /// Last index and size of each pipelined request that is not acknowledged yet.
     in_flight: VecDeque<(Index, u64)>,
     regressed: bool,
     pub(super) transfer: Transfer,
+}
+
+/// The start of the data in a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Data {
+    Entries { previous: Index },
+    Chunk { last: Index, offset: u64 },
 }
 
 impl Follower {
@@ -47,7 +60,10 @@ impl Follower {
             round_sent_at: None,
             heard_at: now,
             round_after_ack: None,
-            catch_up: Some((target, now)),
+            catch_up: (target, now),
+            has_caught_up: false,
+            last_data: None,
+            resends_allowed: 0,
             in_flight: VecDeque::new(),
             regressed: false,
             transfer: Transfer::default(),
@@ -65,12 +81,44 @@ impl Follower {
 
         // A follower has caught up once it has the whole log, or once a round takes less than an
         // election timeout (dissertation §4.2.1).
-        if let Some((target, since)) = self.catch_up
-            && target <= self.acknowledged
-        {
-            let is_done = self.acknowledged >= last || now < since.after_us(timeout_us);
-            self.catch_up = if is_done { None } else { Some((last, now)) };
+        let (target, since) = self.catch_up;
+        if !self.has_caught_up && target <= self.acknowledged {
+            self.has_caught_up = self.acknowledged >= last || now < since.after_us(timeout_us);
+            if !self.has_caught_up {
+                self.catch_up = (last, now);
+            }
         }
+    }
+
+    /// Returns whether the follower has caught up, and has kept up within `timeout_us` since.
+    fn is_ready_to_vote(&self, now: Time, timeout_us: u64) -> bool {
+        let (target, since) = self.catch_up;
+        let lags = self.acknowledged < target && since.after_us(timeout_us) <= now;
+        let is_silent = self.heard_at.after_us(timeout_us) <= now;
+        self.has_caught_up && !lags && !is_silent
+    }
+
+    /// Records that the heartbeat timer has fired, while the leader's log ends at `last`.
+    fn on_heartbeat(&mut self, last: Index, now: Time, timeout_us: u64) {
+        self.resends_allowed += 1;
+        if !self.has_caught_up {
+            return;
+        }
+        self.has_caught_up = self.is_ready_to_vote(now, timeout_us);
+        if !self.has_caught_up || self.acknowledged >= self.catch_up.0 {
+            self.catch_up = (last, now);
+        }
+    }
+
+    /// Records a request with `data`, and returns whether the leader had a reason to send it.
+    /// Otherwise, each read could cost another batch for a follower that is down.
+    pub(super) fn on_data_sent(&mut self, data: Data) -> bool {
+        if self.last_data.replace(data) != Some(data) {
+            return true;
+        }
+        let is_allowed = self.resends_allowed > 0;
+        self.resends_allowed = self.resends_allowed.saturating_sub(1);
+        is_allowed
     }
 
     /// Returns whether rejecting `index` in `round` proves that the follower has lost data.
@@ -230,6 +278,7 @@ impl Monitor {
             return;
         };
         follower.heard_at = self.now;
+        follower.resends_allowed += 1;
         if round > follower.round {
             follower.round = round;
             follower.round_sent_at = sent_at;
@@ -347,8 +396,11 @@ impl Monitor {
         let last = before.last.index.0.saturating_add(appends.into());
         let holds = after.last.term == after.term && after.last.index.0 == last;
         self.check(Promise::Log, holds);
-        if let Input::ChangeMembership { locked_out } = step.input {
+        if let Input::ChangeMembership { locked_out, kept } = step.input {
             self.check_change(step, locked_out);
+            if let Some(quorums) = kept {
+                self.check_quorums_kept(step, quorums);
+            }
         }
     }
 
@@ -376,7 +428,8 @@ impl Monitor {
         let is_free = before.configuration.max(self.leadership.first_index) <= before.commit
             && before.transfer.is_none();
         let ready = self.servers(true, |follower| {
-            follower.catch_up.is_none() || !self.config.require_catch_up
+            let timeout_us = self.config.election_timeout_max_us;
+            follower.is_ready_to_vote(self.now, timeout_us) || !self.config.require_catch_up
         });
         let holds = match step.reply {
             NodeReply::Accepted => {
@@ -395,6 +448,17 @@ impl Monitor {
             },
             _ => true,
         };
+        self.check(Promise::Membership, holds);
+    }
+
+    /// Checks that a change of learners neither alters `quorums` nor is refused for their sake.
+    fn check_quorums_kept(&mut self, step: &Step<'_>, quorums: Quorums) {
+        let members = step.node.configuration().members();
+        let is_refused = matches!(
+            step.reply,
+            NodeReply::Refused(AdminRefusal::Change(ChangeRefusal::Disjoint(_)))
+        );
+        let holds = !is_refused && members.map(Members::quorums) == Some(quorums);
         self.check(Promise::Membership, holds);
     }
 
@@ -463,6 +527,12 @@ impl Monitor {
             self.leadership.heartbeats_due = tracked & !server_bit(self.config.id);
         }
         self.leadership.heartbeats_due &= tracked;
+        if before.leads() && step.timer_fires(self.now) {
+            let timeout_us = self.config.election_timeout_max_us;
+            for follower in &mut self.leadership.followers {
+                follower.on_heartbeat(after.last.index, self.now, timeout_us);
+            }
+        }
 
         // The followers change only when a configuration is appended or committed.
         let commits_configuration =
@@ -618,7 +688,14 @@ impl Monitor {
             self.check_snapshot_wait(node, to);
         }
         self.check(Promise::LeaderCommit, commit <= self.state.commit);
-        if is_current && let Some(last) = entries.last() {
+        let Some(last) = entries.last() else {
+            return;
+        };
+        let follower = self.leadership.follower(to);
+        let data = Data::Entries { previous };
+        let has_reason = follower.is_none_or(|follower| follower.on_data_sent(data));
+        if is_current {
+            self.check(Promise::Retransmission, has_reason);
             self.check_flow_control(node, to, entries, last.index);
         }
     }
@@ -653,6 +730,9 @@ impl Monitor {
     pub(super) fn check_all_sent(&mut self) {
         let leadership = &mut self.leadership;
         leadership.outbox_is_stale = false;
+        for follower in &mut leadership.followers {
+            follower.resends_allowed = follower.resends_allowed.min(1);
+        }
         let unasked = std::mem::take(&mut leadership.targets_ready) & !leadership.targets_asked;
         if self.state.leads() {
             self.check(Promise::Heartbeat, self.leadership.heartbeats_due == 0);

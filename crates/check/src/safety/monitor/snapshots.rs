@@ -7,6 +7,7 @@ use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotW
 use raftworks_sim::host::CoreNode;
 
 use super::input::Chunk;
+use super::leader::Data;
 use super::{Monitor, Promise};
 
 /// Number of snapshot changes without a write at which a server accepts no more.
@@ -253,12 +254,15 @@ impl Monitor {
             return;
         };
         follower.transfer.round_after_ack.get_or_insert(round);
+        let last = snapshot.last.index;
+        let has_reason = follower.on_data_sent(Data::Chunk { last, offset });
         let starts = !follower.transfer.is_running;
         let chunks = u64::from(self.config.max_snapshot_parts_in_flight);
         let window = self.config.snapshot_chunk_bytes.saturating_mul(chunks);
         let in_window = node.outgoing_snapshot(to).is_some_and(|(sent, received)| {
             **sent == *snapshot && (received..received.saturating_add(window)).contains(&offset)
         });
+        self.check(Promise::Retransmission, has_reason);
         self.check(Promise::FlowControl, (has_slot || !starts) && in_window);
     }
 

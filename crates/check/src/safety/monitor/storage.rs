@@ -146,6 +146,9 @@ impl Monitor {
                     && index <= step.node.last_applied()
                     && step.after.base == base.max(step.before.base);
                 self.check(Promise::Compaction, compacted);
+                // Followers with the same limit would reject a larger snapshot.
+                let fits = snapshot.size_bytes <= self.config.max_snapshot_bytes;
+                self.check(Promise::Admission, fits);
                 self.snapshots.on_taken(index);
             }
             _ => {}

@@ -244,6 +244,27 @@ fn unrequested_timeout_now_is_a_breach() {
 }
 
 #[test]
+fn repeating_entries_for_a_silent_follower_is_a_breach() {
+    let text = "servers 3\nuntil 100ms\nat 0ms crash 2\nat 1ms campaign 1\n";
+    let mut tested = run(text, |_| {});
+    let node = tested.world.hosts()[0].node().core();
+    let probe = Message {
+        to: ServerId(2),
+        term: node.term(),
+        ..message(Body::AppendEntries {
+            previous: raftworks_core::Position::default(),
+            entries: node.log().range(Index(1), Index(1)).cloned().collect(),
+            commit: Index::ZERO,
+            round: Round(1),
+        })
+    };
+    for _ in 0..2 {
+        tested.checks.safety.monitors[0].check_sent(node, &probe);
+    }
+    assert_eq!(broken(&tested), [Promise::Retransmission]);
+}
+
+#[test]
 fn lost_heartbeat_is_a_breach() {
     let mut tested = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
     let mut node = tested.world.hosts()[0].node().core().clone();

@@ -1,0 +1,92 @@
+//! Tests for clusters with frequent reads, large commands or large snapshots.
+
+use raftworks_core::{Body, Config, Index, ReadKind, ServerId, SnapshotError};
+
+use crate::common::{Host, accepted, at, rejected, saved};
+
+/// Returns a leader that has committed and applied four entries. Server 3 has never replied.
+fn leader(config: Config) -> Host {
+    let mut host = Host::new(config, 3, saved(0, &[]), 1).elected();
+    for _ in 0..3 {
+        host.propose(b"command");
+    }
+    host.flush();
+    host.receive(2, 1, accepted(4));
+    host.flush_and_take_sent();
+    host
+}
+
+/// Returns the numbers of requests that were sent to server 3 with and without data.
+fn requests_to_third(host: &mut Host) -> (usize, usize) {
+    let (mut with_data, mut empty) = (0, 0);
+    for (to, _, body) in host.flush_and_take_sent() {
+        match body {
+            _ if to != 3 => {}
+            Body::AppendEntries { entries, .. } if entries.is_empty() => empty += 1,
+            _ => with_data += 1,
+        }
+    }
+    (with_data, empty)
+}
+
+/// Checks that reads cost server 3 only empty heartbeats, and that the timer still retransmits.
+fn assert_only_the_timer_retransmits(host: &mut Host) {
+    for _ in 0..100 {
+        host.server.read(host.now, ReadKind::Index).unwrap();
+        host.poll();
+    }
+    assert_eq!(requests_to_third(host), (0, 100));
+    host.time_out();
+    assert_eq!(requests_to_third(host), (1, 0));
+}
+
+#[test]
+fn reads_do_not_repeat_a_probe() {
+    assert_only_the_timer_retransmits(&mut leader(Config::new(ServerId(1))));
+}
+
+#[test]
+fn reads_do_not_repeat_a_snapshot_chunk() {
+    let mut host = leader(Config::new(ServerId(1)));
+    host.server.snapshot_taken(Index(4), 10).unwrap();
+    host.time_out();
+    assert_eq!(requests_to_third(&mut host).0, 1, "the only chunk");
+    assert_only_the_timer_retransmits(&mut host);
+}
+
+#[test]
+fn snapshot_that_followers_would_reject_is_refused() {
+    let mut host = leader(Config {
+        max_snapshot_bytes: 100,
+        ..Config::new(ServerId(1))
+    });
+    let refused = host.server.snapshot_taken(Index(4), 101);
+    assert_eq!(refused, Err(SnapshotError::TooLarge));
+    assert_eq!(host.server.log().base().index, Index(0));
+    assert!(host.server.snapshot_taken(Index(4), 100).is_ok());
+}
+
+#[test]
+fn default_limit_admits_a_snapshot_of_many_gigabytes() {
+    let mut host = leader(Config::new(ServerId(1)));
+    assert!(host.server.snapshot_taken(Index(4), 100 << 30).is_ok());
+}
+
+#[test]
+fn recommended_settings_repair_a_lost_entry_without_a_snapshot() {
+    let mut host = leader(Config::recommended(ServerId(1)));
+    host.receive(3, 1, accepted(3));
+    host.server.snapshot_taken(Index(4), 16 << 20).unwrap();
+    host.time_out();
+    host.flush_and_take_sent();
+    let mut rejection = rejected(4, at(1, 3));
+    if let Body::AppendEntriesRejected { round, .. } = &mut rejection {
+        round.0 = u64::MAX;
+    }
+    host.receive(3, 1, rejection);
+    let sent = host.flush_and_take_sent();
+    let [(3, _, Body::AppendEntries { entries, .. })] = &sent[..] else {
+        panic!("{sent:?}");
+    };
+    assert_eq!(entries.len(), 1);
+}
