@@ -14,6 +14,14 @@
   const VARIABLES = ["role", "currentTerm", "commitIndex", "log", "matchIndex", "nextIndex"];
   // Reads a variable that holds `undefined` as "no vote". One that is not declared stays missing.
   const READ_VOTE = "get votedFor() { try { return votedFor ?? null; } catch {} }";
+  // A type annotation, or a declaration that only TypeScript has.
+  const TYPESCRIPT = new RegExp([
+    /\b(let|const|var)\s+[\w$]+\s*:/,
+    /^\s*(interface|enum|type)\s+[\w$]+\s*[{=<]/,
+    /(\([^(){}]*[\w$]\??|\)):\s*(number|string|boolean|void|any|[A-Z]\w*)\b.*(=>|\{)/,
+  ].map((pattern) => pattern.source).join("|"));
+  // `export` before a declaration, or a whole list of exports.
+  const EXPORT = /^[ \t]*export\b(?:[ \t]+default\b)?(?:\s*\{[\w$\s,]*\})?(?=[\s;]|$)/gm;
   const { parse, stringify } = JSON;
   const { isArray } = Array;
   const callWith = Reflect.apply;
@@ -77,6 +85,20 @@
     return clipped.toWellFormed();
   }
 
+  // Copies plain data, as `structuredClone` does. `copies` maps the objects seen so far.
+  function clone(value, copies) {
+    if (typeof value === "function") throw new TypeError("a function cannot be cloned");
+    if (value === null || typeof value !== "object") return value;
+    if (copies.has(value)) return copies.get(value);
+    const type = [Array, Map, Set].find((candidate) => value instanceof candidate) ?? Object;
+    const copy = value instanceof Date ? new Date(value) : new type();
+    copies.set(value, copy);
+    if (type === Map) value.forEach((item, key) => copy.set(clone(key, copies), clone(item, copies)));
+    if (type === Set) value.forEach((item) => copy.add(clone(item, copies)));
+    for (const [key, item] of Object.entries(value)) copy[key] = clone(item, copies);
+    return copy;
+  }
+
   // The clients for other languages use the same function, so that equal code has equal digests.
   Math.random = () => {
     let bits = (input.random + Math.imul(draws++, 0x9e3779b9)) | 0;
@@ -100,6 +122,7 @@
   Object.assign(globalThis, {
     console: { log: print, info: print, debug: print, warn: print, error: print },
     performance: { now: Date.now },
+    structuredClone: (value) => clone(value, new Map()),
     send: (peer, name, request) => effect("send", [peer, name, request]),
     // JSON has neither `Infinity` nor `undefined`.
     setTimer: (name, ms) => effect("setTimer", [name, ms === Infinity ? Number.MAX_VALUE : ms]),
@@ -121,8 +144,56 @@
       prototype[name] = function () { return callWith(method, this, []); };
     }
   }
-  // Servers must not share variables.
-  Object.freeze(globalThis);
+  // `instanceof` follows a chain of native bound functions in the same way.
+  Function.prototype.bind = function (self, ...first) {
+    const target = this;
+    return function (...rest) {
+      const args = [...first, ...rest];
+      return new.target ? new target(...args) : callWith(target, self, args);
+    };
+  };
+
+  // ---- Isolation
+  //
+  // All servers run in one engine, so everything that they can reach in common is frozen.
+
+  function freezeAll(roots) {
+    // A set also iterates over the elements that are added meanwhile.
+    const reached = new Set(roots);
+    for (const object of reached) {
+      if (Object(object) !== object) continue;
+      Object.freeze(object);
+      reached.add(Object.getPrototypeOf(object));
+      for (const key of Reflect.ownKeys(object)) {
+        const { value, get, set } = Object.getOwnPropertyDescriptor(object, key);
+        reached.add(value).add(get).add(set);
+      }
+    }
+  }
+
+  // A frozen property also forbids assignments to the objects that inherit it, such as
+  // `this.name = …` in a class of errors. A setter allows those. Returns the property's value.
+  function allowOverride(prototype, name) {
+    const inherited = prototype[name];
+    Object.defineProperty(prototype, name, {
+      get: () => inherited,
+      set(value) {
+        Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+      },
+    });
+    return inherited;
+  }
+
+  freezeAll([
+    allowOverride(Error.prototype, "name"),
+    allowOverride(Error.prototype, "message"),
+    allowOverride(Object.prototype, "toString"),
+    globalThis,
+    // No global name leads to the prototypes of these.
+    function* () {}, async () => {}, async function* () {},
+    [].values(), new Map().values(), new Set().values(), ""[Symbol.iterator](), "".matchAll(/a/g),
+    [].values().drop(0), Iterator.from({ next() {} }), Iterator.concat?.(),
+  ]);
 
   // ---- Loading
 
@@ -164,9 +235,14 @@
     return { ...error, message: `unexpected end of file${unclosed >= 0 ? advice : ""}` };
   }
 
-  function load(source) {
+  function load(file) {
+    // The handlers are found by name, so exporting them changes nothing. Positions must not move.
+    const source = file.replace(EXPORT, (text) => text.replace(/\S/g, " "));
     sourceLines = source.split("\n");
     const syntax = findSyntaxError(source.trimEnd());
+    // A pattern could take long on a minified file, which has no types anyway.
+    const isTyped = syntax && TYPESCRIPT.test(sourceLines[syntax.line - 1]?.slice(0, MAX_TEXT_CHARS));
+    if (isTyped) return stringify({ type: "typescript", line: syntax.line });
     if (syntax) return stringify({ type: "syntax", ...syntax });
     // The replacement breaks the syntax unless the keyword is in a comment or string.
     const keyword = /\basync(?=\s*(function\b|\(|\*?\s*[\w$]+\s*(=>|\()))/g;

@@ -38,7 +38,10 @@ pub mod task;
 pub mod trial;
 
 pub use program::{Program, ProgramError, Transcript};
+pub use raftworks_fuzz::Verdict;
 pub use run::{Outcome, Replay, ReplayError};
-pub use session::{Counterexample, Job, JobResult, Progress, Report, SEEDS, Session, Totals};
+pub use session::{
+    Counterexample, Job, JobResult, Progress, Report, SEEDS, ScenarioResult, Session, Totals,
+};
 pub use stage::Stage;
 pub use trial::Trial;

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raftworks_check::{Property, ViolationDetail};
+use raftworks_check::{Property, Violation, ViolationDetail};
 use raftworks_fuzz::Verdict;
 use raftworks_fuzz::shrink::{FailurePoint, Search};
 use raftworks_scenario::recording::Recording;
@@ -79,8 +79,8 @@ impl std::error::Error for ReplayError {}
 /// A finished run.
 #[derive(Debug)]
 pub struct Outcome {
-    /// The result. A run is inconclusive if it needs a rule from a later stage, or is unfair to a
-    /// safe design.
+    /// The result. A run is inconclusive if it needs a rule from a later stage, is unfair to a
+    /// safe design, or misses the premise of its scenario.
     pub verdict: Verdict,
     /// The problem that ended the run. If it is tolerated, the run has passed with a note.
     pub failure: Option<Failure>,
@@ -204,7 +204,11 @@ impl Runner<'_> {
         };
         runner.world.omit_packets();
         loop {
-            if let Some(verdict) = runner.observe()? {
+            if let Some(mut verdict) = runner.observe()? {
+                if verdict == Verdict::Passed && !runner.has_premise() {
+                    verdict = Verdict::Inconclusive;
+                    runner.failure = None;
+                }
                 return Ok(Outcome {
                     verdict,
                     failure: runner.failure,
@@ -218,6 +222,15 @@ impl Runner<'_> {
                 runner.steps_left -= 1;
             }
         }
+    }
+
+    /// Returns whether the run has brought about the situation that its scenario tests.
+    fn has_premise(&self) -> bool {
+        let end = self.plan.recovery_at().unwrap_or_default();
+        let calls = self.calls.iter().take_while(|call| call.time <= end);
+        self.plan
+            .scenario
+            .is_none_or(|scenario| scenario.has_premise(calls))
     }
 
     /// Inspects the cluster after an event. Returns the verdict if the run is over.
@@ -306,7 +319,10 @@ impl Runner<'_> {
     }
 
     fn check_properties(&mut self, last_call: Option<usize>) -> Option<Verdict> {
-        let violation = self.world.violations().first()?;
+        // A wrong `matchIndex` is the cause of any wrong commit in the same call.
+        let violations = self.world.violations();
+        let is_cause = |violation: &&Violation| violation.property == Property::MatchTruthful;
+        let violation = violations.iter().find(is_cause).or(violations.first())?;
         let position = self.call_at_fault(last_call);
         let call = position.map(|position| &self.calls[position]);
         if call.is_some_and(|call| self.rules.is_vote_for_leader(call)) {

@@ -9,21 +9,23 @@
 //! continues with its [replacements](Trial::replacement). Only the last run of each job counts
 //! toward the verdict of the stage.
 
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::rc::Rc;
 
 use raftworks_fuzz::{Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
 use crate::api::{CallError, Crash};
-use crate::check::Problem;
+use crate::check::{Note, Problem};
 use crate::program::{Program, ProgramError, Recorder, Transcript};
 use crate::random::Rng;
 use crate::run::{self, Outcome, Replay};
 use crate::stage::Stage;
-use crate::trial::{Origin, Plan, Trial};
+use crate::trial::{Origin, Plan, SCENARIOS, Trial};
 
-/// The number of seeds that a stage's tests include.
-pub const SEEDS: u32 = 200;
+/// The seeds that a stage's tests include.
+pub const SEEDS: Range<u32> = 1..201;
 
 /// One test of a stage, from its first trial to its report.
 #[derive(Debug)]
@@ -74,6 +76,8 @@ pub struct JobResult {
     /// The job, with the trial that it ran last.
     job: Job,
     summary: Result<Summary, ProgramError>,
+    /// The notes on that trial, if it has passed.
+    notes: BTreeSet<Note>,
     /// The inconclusive runs before that trial.
     replaced: Vec<Summary>,
     transcript: Transcript,
@@ -84,8 +88,6 @@ pub struct JobResult {
 struct Summary {
     #[serde(with = "SerializedVerdict")]
     verdict: Verdict,
-    /// Whether the run passed with a tolerated problem.
-    has_note: bool,
     calls: u32,
     /// The digest's upper and lower half, because a JavaScript number cannot hold all of it.
     digest: [u32; 2],
@@ -151,12 +153,23 @@ pub struct Totals {
     pub calls: u64,
     /// The hash of all events in all runs.
     pub digest: u64,
-    /// The scenarios that found a [tolerated](crate::check::Problem::is_tolerated_in) problem.
-    pub notes: Vec<Trial>,
+    /// The harmless departures from Figure 2, each with the first run that had it.
+    pub notes: BTreeMap<Note, Trial>,
+    /// The hand-written scenarios that were inconclusive.
+    pub inconclusive_scenarios: Vec<Trial>,
     /// The run to show, with its transcript for a [`Replay`](crate::Replay). For a pass, it is the
-    /// first with a note, or else the stage's [example](Trial::example). Otherwise, it is the first
+    /// run of the first note that has steps, or else the stage's [example](Trial::example). Otherwise, it is the first
     /// of the inconclusive runs that were not replaced.
     pub example: (Trial, Transcript),
+}
+
+/// The result of one hand-written scenario.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ScenarioResult {
+    /// The scenario's [key](crate::trial::StageScenario::key).
+    pub key: &'static str,
+    /// The verdict, or `None` if the scenario has not run to its end.
+    pub verdict: Option<Verdict>,
 }
 
 /// A shrunk failure. Pass it to [`Replay::new`](crate::Replay::new).
@@ -171,9 +184,9 @@ pub struct Counterexample {
 }
 
 impl Session {
-    /// Starts testing `stage` with `seeds` seeds. `last_failure` is tried first if it is a valid
+    /// Starts testing `stage` with `seeds`. `last_failure` is tried first if it is a valid
     /// trial of that stage.
-    pub fn new(stage: Stage, seeds: u32, last_failure: Option<Trial>) -> Session {
+    pub fn new(stage: Stage, seeds: Range<u32>, last_failure: Option<Trial>) -> Session {
         let retry = last_failure.filter(|trial| trial.stage == stage && trial.plan().is_some());
         Session {
             stage,
@@ -232,6 +245,26 @@ impl Session {
             (Phase::Concluding(_), Some(_)) => Progress::Shrinking,
             _ => Progress::Finishing,
         }
+    }
+
+    /// Returns the results of the stage's scenarios so far. Runs after the first failure do not
+    /// count, even if they have finished.
+    pub fn scenarios(&self) -> Vec<ScenarioResult> {
+        let counted = self.results.iter().take(self.done + 1).flatten();
+        let mut results = Vec::new();
+        for scenario in SCENARIOS
+            .iter()
+            .filter(|scenario| scenario.first_stage <= self.stage)
+        {
+            let key = scenario.key;
+            let origin = Origin::Scenario(key.to_owned());
+            let result = counted
+                .clone()
+                .find(|result| result.job.trial.origin == origin);
+            let verdict = result.and_then(|result| Some(result.summary.as_ref().ok()?.verdict));
+            results.push(ScenarioResult { key, verdict });
+        }
+        results
     }
 
     /// Returns the report, once the session is over. Jobs that are still running can be abandoned.
@@ -348,15 +381,27 @@ impl Session {
 
     /// Returns the trial of [`Totals::example`].
     fn example(&self) -> Trial {
-        let mut tests = self.finished_tests();
-        let notable = match self.verdicts().verdict() {
-            Verdict::Passed => tests.find(|(_, summary)| summary.has_note),
-            _ => tests.find(|(_, summary)| summary.verdict == Verdict::Inconclusive),
+        let notable = if self.verdicts().verdict() == Verdict::Passed {
+            let first = self.notes().pop_first();
+            first.and_then(|(note, trial)| note.has_steps().then_some(trial))
+        } else {
+            let mut tests = self.finished_tests();
+            let first = tests.find(|(_, summary)| summary.verdict == Verdict::Inconclusive);
+            first.map(|(result, _)| result.job.trial.clone())
         };
-        match notable {
-            Some((result, _)) => result.job.trial.clone(),
-            None => Trial::example(self.stage),
+        notable.unwrap_or_else(|| Trial::example(self.stage))
+    }
+
+    fn notes(&self) -> BTreeMap<Note, Trial> {
+        let mut notes = BTreeMap::new();
+        for (result, _) in self.finished_tests() {
+            for &note in &result.notes {
+                notes
+                    .entry(note)
+                    .or_insert_with(|| result.job.trial.clone());
+            }
         }
+        notes
     }
 
     fn report_totals(&self, example: (Trial, Transcript)) -> Report {
@@ -368,20 +413,18 @@ impl Session {
             replaced: 0,
             calls: 0,
             digest: 0,
-            notes: Vec::new(),
+            notes: self.notes(),
+            inconclusive_scenarios: Vec::new(),
             example,
         };
         let mut digests = Vec::new();
         for (result, last) in self.finished_tests() {
             let trial = &result.job.trial;
-            if last.verdict == Verdict::Passed {
-                match trial.origin {
-                    Origin::Scenario(_) => totals.scenarios += 1,
-                    Origin::Seed(_) => totals.seeds += 1,
-                }
-            }
-            if last.has_note {
-                totals.notes.push(trial.clone());
+            match (&trial.origin, last.verdict) {
+                (Origin::Scenario(_), Verdict::Passed) => totals.scenarios += 1,
+                (Origin::Scenario(_), _) => totals.inconclusive_scenarios.push(trial.clone()),
+                (Origin::Seed(_), Verdict::Passed) => totals.seeds += 1,
+                (Origin::Seed(_), _) => {}
             }
             totals.replaced += result.replaced.len() as u64;
             for summary in result.replaced.iter().chain([&last]) {
@@ -429,6 +472,7 @@ impl Job {
         JobResult {
             job: self,
             summary: Err(error),
+            notes: BTreeSet::new(),
             replaced: Vec::new(),
             transcript: Transcript::default(),
         }
@@ -461,9 +505,17 @@ impl Job {
         let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordExample);
         let recorder = Rc::new(Recorder::new(Rc::clone(program)));
         let recorded: Rc<dyn Program> = recorder.clone();
-        let outcome = self
-            .plan()
-            .and_then(|plan| run::run(&plan, &recorded, is_traced));
+        let plan = match self.plan() {
+            Ok(plan) => plan,
+            Err(error) => return self.fail(error),
+        };
+        let outcome = run::run(&plan, &recorded, is_traced);
+        let notes = match &outcome {
+            Ok(outcome) if outcome.verdict == Verdict::Passed => {
+                Note::find(&plan, &outcome.calls, outcome.failure.as_ref())
+            }
+            _ => BTreeSet::new(),
+        };
         // A program that has stopped working is not run again, which could take another timeout.
         let transcript = if is_traced || outcome.is_err() {
             recorder.take_transcript()
@@ -473,6 +525,7 @@ impl Job {
         JobResult {
             job: self,
             summary: outcome.map(|outcome| Summary::new(&outcome)),
+            notes,
             replaced: Vec::new(),
             transcript,
         }
@@ -499,7 +552,6 @@ impl Summary {
         let digest = outcome.world.digest().value();
         Summary {
             verdict: outcome.verdict,
-            has_note: outcome.verdict == Verdict::Passed && outcome.failure.is_some(),
             calls: outcome.calls.len() as u32,
             digest: [(digest >> 32) as u32, digest as u32],
         }

@@ -9,16 +9,16 @@ use raftworks_check::{Property, ViolationDetail};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Index, ServerId};
 use raftworks_stages::api::{CallError, Crash};
-use raftworks_stages::check::{Failure, Problem, Unmet};
+use raftworks_stages::check::{Failure, Note, Problem, Unmet};
 use raftworks_stages::explain::{
     Explanation, MAX_VISIBLE_STEPS, Notice, PassSummary, SourceLanguage, Span, Step, Text,
     call_panel, event_caption, progress_text, trial_title,
 };
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Progress, Replay, Report, SEEDS, Stage, Trial};
+use raftworks_stages::{Progress, Replay, Report, Stage};
 
-use crate::common::{failure, test};
+use crate::common::{SEED_COUNT, failure, test, trials};
 use crate::variants::{bugs, named, slips};
 
 /// A file and its failure.
@@ -65,7 +65,7 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     });
     let files = starts.into_iter().chain(variants).chain(ticks);
     let cases = files.filter_map(|(name, stage, source)| {
-        let Report::Failed(failure) = test(stage, SEEDS / 5, &source) else {
+        let Report::Failed(failure) = test(stage, SEED_COUNT / 5, &source) else {
             return None;
         };
         let replay = Replay::new(failure.trial, failure.transcript, "raft.js").unwrap();
@@ -230,7 +230,7 @@ fn every_diagnosis_and_cause_has_an_example() {
 /// a missed goal that fit no diagnosis, and with a program that stops working.
 fn simulated() -> [Explanation; 3] {
     let failure = |name| Case::named(name).replay.failure.clone().unwrap();
-    let Problem::Violation(mut violation) = failure("vote-forgotten").problem else {
+    let Problem::Violation(mut violation) = failure("votes-twice").problem else {
         panic!("a second vote is a violation");
     };
     let (server, index) = (ServerId(1), Index(1));
@@ -378,7 +378,7 @@ fn every_text_is_a_whole_sentence() {
 
 #[test]
 fn a_violation_names_its_property() {
-    let explanation = Case::named("vote-forgotten").explain();
+    let explanation = Case::named("votes-twice").explain();
     let property = Property::OneVotePerTerm;
     assert_eq!(explanation.property, Some(property));
     assert!(
@@ -396,12 +396,12 @@ fn other_languages_get_their_own_names() {
         (
             SourceLanguage::Python,
             "on_append_entries set voted_for to None.",
-            "on_request_vote",
+            "on_append_entries",
         ),
         (
             SourceLanguage::Go,
             "OnAppendEntries set VotedFor to 0.",
-            "OnRequestVote",
+            "OnAppendEntries",
         ),
     ] {
         let explanation = Explanation::new(replay, None, language).unwrap();
@@ -534,7 +534,7 @@ fn a_pass_has_counts_and_explains_a_risky_design() {
     let solution = Stage::Restriction.solution();
     let (risky, pass) =
         summary(&solution.replacen(reset, &format!("{reset} resetElectionTimer();"), 1));
-    assert_eq!(pass.example.0, pass.notes[0]);
+    assert_eq!(pass.example.0, pass.notes[&Note::ElectionBlocked]);
     assert!(
         risky.notes[0]
             .to_string()
@@ -544,7 +544,7 @@ fn a_pass_has_counts_and_explains_a_risky_design() {
 
 #[test]
 fn every_scenario_has_a_title() {
-    for trial in Trial::all(Stage::Reads, 0) {
+    for trial in trials(Stage::Reads, 0) {
         let title = trial_title(&trial);
         assert!(title.starts_with(char::is_uppercase), "{title}");
     }

@@ -4,51 +4,137 @@ use std::ops::ControlFlow;
 
 use raftworks_fuzz::Verdict;
 use raftworks_harness::Pool;
+use raftworks_stages::check::Note;
+use raftworks_stages::explain::{PassSummary, SourceLanguage};
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Report, SEEDS, Stage, Trial};
+use raftworks_stages::{Report, Stage, Trial};
 
-use crate::common::{outcomes, test};
+use crate::common::{SEED_COUNT, outcomes, test, trials};
 use crate::variants::{designs, named};
 
-/// Returns the scenarios with a note, and panics unless the stage is passed.
-fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Origin> {
+/// Returns the notes, and panics unless the stage is passed.
+fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Note> {
     match test(stage, seeds, source) {
-        Report::Passed(pass) => pass.notes.into_iter().map(|trial| trial.origin).collect(),
+        Report::Passed(pass) => pass.notes.into_keys().collect(),
         Report::Failed(failure) => panic!("{name} fails {:#?}", failure.trial),
         other => panic!("{name} in stage {stage}: {other:?}"),
     }
 }
 
+/// Further designs that take another course in a scenario. A no-op entry, for example, prevents the
+/// situation of Figure 8.
+const KNOWN_MISSES: [(&str, &str); 7] = [
+    ("no-op-on-election", "figure-8"),
+    ("no-ops-not-applied", "figure-8"),
+    ("reads-refused-until-commit", "figure-8"),
+    ("old-terms-dropped", "figure-8"),
+    ("old-terms-dropped", "newer-conflict"),
+    ("old-terms-dropped", "longer-log"),
+    ("classes", "longer-log"),
+];
+
 #[test]
-fn every_design_passes_the_scenarios_and_only_timer_resets_get_a_note() {
+fn no_design_fails_a_scenario_and_only_known_ones_miss_a_premise() {
+    let mut problems = Vec::new();
     for design in designs() {
-        let expected = match design.name {
-            "new-term-resets-timer" | "refusal-resets-timer" | "ticks" => {
-                Some("disruptive-candidate")
+        // These ignore a candidate, or keep time in a way that the script cannot hold back.
+        let may_miss = [
+            "sticky",
+            "pre-vote",
+            "lease",
+            "ticks",
+            "check-quorum",
+            "only-heartbeats",
+            "slowest",
+        ];
+        let may_miss = may_miss.iter().any(|part| design.name.contains(part));
+        for (trial, outcome) in outcomes(&design.source, trials(Stage::Reads, 3)) {
+            let is_scenario = matches!(trial.origin, Origin::Scenario(_));
+            match outcome.verdict {
+                Verdict::Passed => {}
+                Verdict::Inconclusive
+                    if KNOWN_MISSES.iter().any(|&(name, key)| {
+                        name == design.name && trial.origin == Origin::Scenario(key.to_owned())
+                    }) => {}
+                Verdict::Inconclusive if may_miss || !is_scenario => {}
+                _ => problems.push(format!(
+                    "{}: {:?}: {:?}",
+                    design.name, trial.origin, outcome.failure
+                )),
             }
-            "vote-keeps-timer" => Some("silent-candidate"),
-            _ => None,
-        };
-        let expected = Vec::from_iter(expected.map(|key| Origin::Scenario(key.to_owned())));
-        let notes = notes(design.name, Stage::Reads, 1, &design.source);
-        assert_eq!(notes, expected, "{}", design.name);
+        }
     }
+    assert_eq!(problems, [""; 0]);
+}
+
+#[test]
+fn harmless_departures_from_figure_2_get_a_note() {
+    for (name, stage, expected) in [
+        (
+            "new-term-resets-timer",
+            Stage::Restriction,
+            Note::ElectionBlocked,
+        ),
+        (
+            "refusal-resets-timer",
+            Stage::Restriction,
+            Note::ElectionBlocked,
+        ),
+        ("vote-keeps-timer", Stage::Election, Note::VoteKeptTimer),
+        ("timeout-drawn-once", Stage::Election, Note::TimeoutReused),
+        ("old-terms-dropped", Stage::Heartbeats, Note::OldTermIgnored),
+        (
+            "commit-index-follows-leader",
+            Stage::Commit,
+            Note::CommitIndexDecreased,
+        ),
+    ] {
+        let notes = notes(name, stage, SEED_COUNT / 5, &named(name).source);
+        assert_eq!(notes, [expected], "{name}");
+    }
+}
+
+#[test]
+fn a_timer_that_only_polls_gets_no_note() {
+    for name in ["deadline", "heard-flag", "counted-ticks"] {
+        let notes = notes(name, Stage::Heartbeats, SEED_COUNT / 5, &named(name).source);
+        assert_eq!(notes, [], "{name}");
+    }
+}
+
+#[test]
+fn a_missed_premise_is_named_and_does_not_count_as_a_pass() {
+    let source = named("sticky-until-timeout").source;
+    let Report::Passed(pass) = test(Stage::Heartbeats, SEED_COUNT / 5, &source) else {
+        panic!("the stage is not passed");
+    };
+    let missed = pass.inconclusive_scenarios.len() as u64;
+    assert_eq!(
+        pass.scenarios + missed,
+        trials(Stage::Heartbeats, 0).count() as u64
+    );
+    let notes = PassSummary::new(&pass, SourceLanguage::JavaScript).notes;
+    assert!(
+        notes[0].to_string().contains("“Deposed leader”"),
+        "{notes:?}"
+    );
 }
 
 /// A leader with CheckQuorum steps down in about a third of the seeds, which ends those runs.
 #[test]
 fn check_quorum_passes_stage_4_with_replaced_seeds() {
-    let Report::Passed(totals) = test(Stage::Commit, SEEDS, &named("check-quorum").source) else {
+    let Report::Passed(totals) = test(Stage::Commit, SEED_COUNT, &named("check-quorum").source)
+    else {
         panic!("the stage is not passed");
     };
     assert!(
-        totals.replaced > u64::from(SEEDS / 10),
+        totals.replaced > u64::from(SEED_COUNT / 10),
         "{}",
         totals.replaced
     );
     assert_eq!(
         totals.seeds + totals.verdicts.inconclusive,
-        u64::from(SEEDS)
+        u64::from(SEED_COUNT)
     );
 }
 
@@ -124,7 +210,7 @@ fn every_design_passes_every_stage_with_more_seeds() {
         .iter()
         .flat_map(|design| Stage::ALL.map(|stage| (design.name, design.source.clone(), stage)));
     let find_failure =
-        |(_, source, stage): (&str, String, Stage)| match test(stage, 3 * SEEDS, &source) {
+        |(_, source, stage): (&str, String, Stage)| match test(stage, 3 * SEED_COUNT, &source) {
             Report::Passed(_) => None,
             Report::Failed(failure) => Some(format!("{:?}", failure.trial.origin)),
             other => Some(format!("{other:?}")),
@@ -148,7 +234,7 @@ fn every_solution_passes_its_stages_with_more_seeds() {
     for solved in Stage::ALL {
         for stage in Stage::ALL.into_iter().filter(|&stage| stage <= solved) {
             let name = format!("solution {solved}");
-            assert_eq!(notes(&name, stage, 5 * SEEDS, solved.solution()), []);
+            assert_eq!(notes(&name, stage, 5 * SEED_COUNT, solved.solution()), []);
         }
     }
 }

@@ -19,6 +19,7 @@ fn with_outcome<T>(source: &str, inspect: impl FnOnce(Outcome<'_>) -> T) -> T {
     match load_error(source) {
         Some(LoadError::Syntax { line, column, .. }) => inspect(Outcome::Syntax(line, column)),
         Some(LoadError::Async { line }) => inspect(Outcome::Async(line)),
+        Some(LoadError::TypeScript { line }) => inspect(Outcome::TypeScript(line)),
         Some(LoadError::TooLarge) => inspect(Outcome::TooLarge),
         None => match test(Stage::Election, 0, source) {
             Report::Failed(failure) => {
@@ -169,9 +170,10 @@ fn changes_inside_the_log_are_reported() {
 }
 
 #[test]
-fn a_failure_that_needs_state_from_earlier_runs_is_not_repeatable() {
-    let counter = "if ((Math.starts = (Math.starts ?? 0) + 1) > 5) throw 1;";
+fn no_state_survives_from_an_earlier_run() {
+    let counter =
+        "try { Math.starts = (Math.starts ?? 0) + 1; } catch {} if (Math.starts) throw 1;";
     let source = format!("{}\n{counter}", Stage::Election.solution());
     let report = test(Stage::Election, 5, &source);
-    assert!(matches!(report, Report::NotRepeatable(_)), "{report:?}");
+    assert!(matches!(report, Report::Passed(_)), "{report:?}");
 }

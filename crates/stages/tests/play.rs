@@ -19,13 +19,17 @@ use raftworks_view::controls::{ControlEffect, LinkScope, controls};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
 
-/// A file that counts its calls.
-struct Counted(Script<QuickJs>, Cell<u64>);
+/// A file that counts its calls, and whose random numbers can be changed by a mask.
+struct Counted(Script<QuickJs>, Cell<u64>, Cell<u32>);
 
 impl Program for Counted {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
         self.1.set(self.1.get() + 1);
-        self.0.call(invocation)
+        let random = invocation.random ^ self.2.get();
+        self.0.call(&Invocation {
+            random,
+            ..*invocation
+        })
     }
 
     fn drop_node(&self, node: u64) {
@@ -35,7 +39,7 @@ impl Program for Counted {
 
 fn load(source: &str) -> Rc<Counted> {
     let script = Script::load(QuickJs::new().unwrap(), source).unwrap();
-    Rc::new(Counted(script, Cell::new(0)))
+    Rc::new(Counted(script, Cell::new(0), Cell::new(0)))
 }
 
 /// A player with its worker.
@@ -325,11 +329,10 @@ fn a_file_that_fails_at_the_start_still_opens() {
 }
 
 #[test]
-fn state_that_outlives_a_server_is_reported() {
-    let source = Stage::Heartbeats.solution().to_owned()
-        + "Math.starts = (Math.starts ?? 0) + 1; if (Math.starts > 5) currentTerm = 7;";
-    let mut page = Page::open(Stage::Heartbeats, &source);
+fn a_program_that_behaves_differently_in_a_replay_is_reported() {
+    let mut page = Page::open(Stage::Heartbeats, Stage::Heartbeats.solution());
     page.play(50);
+    page.program.2.set(u32::MAX);
     page.act("crash 1");
     assert_eq!(
         page.ending(),

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use raftworks_fuzz::Verdict;
 use raftworks_sim::Role;
 use raftworks_stages::api::{Call, EffectKind, Trigger};
-use raftworks_stages::{Report, Stage, Trial};
+use raftworks_stages::{Report, Stage};
 
-use crate::common::{outcomes, test};
+use crate::common::{outcomes, test, trials};
 
 /// The events that each scenario must contain, in order. [`describe`] defines their text.
 const STORIES: &[(&str, &str)] = &[
@@ -192,7 +192,7 @@ fn describe_message(call: &Call) -> Option<String> {
 fn every_scenario_tells_its_story() {
     let mut problems = Vec::new();
     for stage in Stage::ALL {
-        for (trial, outcome) in outcomes(stage.solution(), Trial::all(stage, 0)) {
+        for (trial, outcome) in outcomes(stage.solution(), trials(stage, 0)) {
             assert_eq!(outcome.failure, None, "{trial:?}");
             assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
             let key = trial.plan().unwrap().scenario.unwrap().key;

@@ -1,5 +1,6 @@
 //! Checks that the report of a session does not depend on how its jobs are scheduled.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use raftworks_stages::program::Invocation;
@@ -8,11 +9,12 @@ use raftworks_stages::{
     Counterexample, Job, Program, ProgramError, Progress, Report, Session, Stage, Trial,
 };
 
-use crate::common::{load, test};
+use crate::common::{load, test, trials};
 use crate::variants::{named, resigning_leader};
 
 const STAGE: Stage = Stage::Election;
-const SEEDS: u32 = 12;
+const SEED_COUNT: u32 = 12;
+const SEEDS: Range<u32> = 1..SEED_COUNT + 1;
 
 fn take_jobs(session: &mut Session) -> Vec<Job> {
     std::iter::from_fn(|| session.next_job()).collect()
@@ -32,7 +34,7 @@ fn run_backward(mut session: Session, source: &str) -> Report {
 /// Returns a file that only seeds catch, and its failure.
 fn seed_failure() -> (String, Counterexample) {
     let source = named("votes-in-a-counter").source;
-    let Report::Failed(failure) = test(STAGE, SEEDS, &source) else {
+    let Report::Failed(failure) = test(STAGE, SEED_COUNT, &source) else {
         panic!("the bug is not caught");
     };
     assert!(failure.trial.shrunk.is_some());
@@ -43,7 +45,7 @@ fn seed_failure() -> (String, Counterexample) {
 fn the_order_of_results_does_not_change_the_report() {
     for source in [STAGE.solution(), STAGE.starting_file(), &seed_failure().0] {
         let backward = run_backward(Session::new(STAGE, SEEDS, None), source);
-        assert_eq!(backward, test(STAGE, SEEDS, source));
+        assert_eq!(backward, test(STAGE, SEED_COUNT, source));
     }
 }
 
@@ -51,7 +53,7 @@ fn the_order_of_results_does_not_change_the_report() {
 fn the_order_of_results_does_not_change_the_replacements() {
     let source = resigning_leader();
     let backward = run_backward(Session::new(Stage::Commit, SEEDS, None), &source);
-    assert_eq!(backward, test(Stage::Commit, SEEDS, &source));
+    assert_eq!(backward, test(Stage::Commit, SEED_COUNT, &source));
     let (Report::Passed(totals) | Report::Inconclusive(totals)) = backward else {
         panic!("{backward:?}");
     };
@@ -76,7 +78,7 @@ fn a_failure_stops_new_jobs_but_waits_for_earlier_trials() {
 
 #[test]
 fn a_late_error_does_not_replace_an_earlier_failure() {
-    let (mut session, source) = (Session::new(STAGE, 0, None), STAGE.starting_file());
+    let (mut session, source) = (Session::new(STAGE, 0..0, None), STAGE.starting_file());
     let mut jobs = take_jobs(&mut session).into_iter();
     session.finish_job(jobs.next().unwrap().perform(&load(source)));
     for job in jobs {
@@ -105,13 +107,13 @@ impl Program for StopsAt {
 fn the_first_aborted_run_is_kept_up_to_its_last_call() {
     for handler in ["onStart", "onRequestVote"] {
         let program: Rc<dyn Program> = Rc::new(StopsAt(handler, load(STAGE.solution())));
-        let mut session = Session::new(STAGE, 0, None);
+        let mut session = Session::new(STAGE, 0..0, None);
         for job in take_jobs(&mut session).into_iter().rev() {
             session.finish_job(job.perform(&program));
         }
         assert!(matches!(session.report(), Some(Report::Error(_))));
         let replay = session.aborted_run("raft.py").unwrap();
-        assert_eq!(replay.trial, Trial::all(STAGE, 0).next().unwrap());
+        assert_eq!(replay.trial, trials(STAGE, 0).next().unwrap());
         let call = &replay.calls[replay.failure.unwrap().call.unwrap()];
         assert_eq!(call.trigger.handler(), handler);
     }
@@ -120,7 +122,7 @@ fn the_first_aborted_run_is_kept_up_to_its_last_call() {
 #[test]
 fn the_last_failure_is_tried_first() {
     let (source, failure) = seed_failure();
-    let session = || Session::new(STAGE, 0, Some(failure.trial.clone()));
+    let session = || Session::new(STAGE, 0..0, Some(failure.trial.clone()));
     assert_eq!(session().next_job().unwrap().trial(), &failure.trial);
     let report = run_backward(session(), &source);
     assert!(
@@ -137,24 +139,38 @@ fn a_last_failure_of_another_stage_or_without_a_plan_is_ignored() {
         let origin = Origin::Seed(3);
         let mut session = Session::new(
             STAGE,
-            0,
+            0..0,
             Some(Trial {
                 stage,
                 origin,
                 shrunk,
             }),
         );
-        let trials = take_jobs(&mut session)
+        let taken = take_jobs(&mut session)
             .into_iter()
             .map(|job| job.trial().clone());
-        assert!(trials.eq(Trial::all(STAGE, 0)));
+        assert!(taken.eq(trials(STAGE, 0)));
     }
 }
 
 #[test]
 fn a_failure_that_a_fresh_program_does_not_repeat_is_reported_as_such() {
     let mut sources = [STAGE.starting_file(), STAGE.solution()].into_iter();
-    let report = Session::new(STAGE, 0, None).run(|_| Ok(load(sources.next().unwrap())));
-    let first = Trial::all(STAGE, 0).next().unwrap();
+    let report = Session::new(STAGE, 0..0, None).run(|_| Ok(load(sources.next().unwrap())));
+    let first = trials(STAGE, 0).next().unwrap();
     assert_eq!(report, Report::NotRepeatable(first));
+}
+
+#[test]
+fn the_scenarios_are_listed_up_to_the_first_failure() {
+    use raftworks_stages::Verdict::{Failed, Passed};
+
+    let mut session = Session::new(Stage::Election, SEEDS, None);
+    let program = load(&crate::variants::named("vote-not-cleared").source);
+    while let Some(job) = session.next_job() {
+        session.finish_job(job.perform(&program));
+    }
+    let scenarios = session.scenarios();
+    let verdicts: Vec<_> = scenarios.iter().map(|scenario| scenario.verdict).collect();
+    assert_eq!(verdicts, [Some(Passed), Some(Failed), None, None, None]);
 }

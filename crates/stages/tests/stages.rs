@@ -1,9 +1,9 @@
 //! Checks the starting file and the solution of each stage.
 
 use raftworks_stages::task::with_missing_stubs;
-use raftworks_stages::{Report, SEEDS, Stage};
+use raftworks_stages::{Report, Stage};
 
-use crate::common::{failure, test};
+use crate::common::{SEED_COUNT, failure, test};
 
 #[test]
 fn every_starting_file_fails_its_stage() {
@@ -17,10 +17,10 @@ fn every_starting_file_fails_its_stage() {
 #[test]
 fn every_solution_passes_its_stage() {
     for stage in Stage::ALL {
-        let Report::Passed(pass) = test(stage, SEEDS, stage.solution()) else {
+        let Report::Passed(pass) = test(stage, SEED_COUNT, stage.solution()) else {
             panic!("the solution of stage {stage} fails");
         };
-        assert_eq!(pass.notes, [], "stage {stage}");
+        assert!(pass.notes.is_empty(), "stage {stage}: {:?}", pass.notes);
     }
 }
 

@@ -1,12 +1,15 @@
 //! Checks that the tests catch bugs.
 
+use std::ops::ControlFlow;
+
 use raftworks_fuzz::Verdict;
+use raftworks_harness::Pool;
 use raftworks_stages::api::Call;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Outcome, Report, SEEDS, Stage, Trial};
+use raftworks_stages::{Outcome, Report, Stage, Trial};
 
-use crate::common::{outcomes, test};
-use crate::variants::{bugs, resigning_leader};
+use crate::common::{SEED_COUNT, outcomes, test, trials};
+use crate::variants::{bugs, named, resigning_leader};
 
 fn has_failed((_, outcome): (Trial, Outcome)) -> bool {
     outcome.verdict == Verdict::Failed
@@ -17,11 +20,86 @@ fn has_failed((_, outcome): (Trial, Outcome)) -> bool {
 fn every_bug_is_caught_by_a_scenario_or_an_early_seed() {
     let mut missed = bugs();
     missed.retain(|bug| {
-        let mut outcomes = outcomes(&bug.source, Trial::all(bug.stage, SEEDS / 5));
+        let mut outcomes = outcomes(&bug.source, trials(bug.stage, SEED_COUNT / 5));
         !outcomes.any(has_failed)
     });
     let names: Vec<_> = missed.iter().map(|bug| bug.name).collect();
     assert!(names.is_empty(), "not caught: {names:?}");
+}
+
+/// Ways to keep the election timeout and to replicate. The empty name stands for our solution's.
+const TIMERS: [&str; 5] = ["", "deadline", "heard-flag", "counted-ticks", "pre-vote"];
+const REPLICATIONS: [&str; 3] = ["", "pipelining", "empty-heartbeats"];
+
+/// Returns the combinations of a bug and two designs that pass the stage of the bug, although the
+/// last stage shows that they are harmful. Of every `stride` combinations, one is tried.
+fn late_failures(stride: usize) -> Vec<String> {
+    let mut combinations = Vec::new();
+    for bug in bugs() {
+        for (timer, replication) in TIMERS
+            .iter()
+            .flat_map(|timer| REPLICATIONS.map(|other| (*timer, other)))
+        {
+            let mut designs = vec![timer, replication];
+            designs.retain(|name| !name.is_empty());
+            let name = format!("{} in {designs:?}", bug.name);
+            combinations.extend(
+                bug.in_designs(&designs)
+                    .map(|source| (name, bug.stage, source)),
+            );
+        }
+    }
+    assert!(combinations.len() > 1_500, "{}", combinations.len());
+    let is_late = |(_, stage, source): (String, Stage, String)| {
+        let fails = |stage| outcomes(&source, trials(stage, SEED_COUNT)).any(has_failed);
+        !fails(stage) && stage != Stage::Reads && fails(Stage::Reads)
+    };
+    let mut late = Vec::new();
+    let collect = |(name, ..): (String, Stage, String), is_late| {
+        if is_late {
+            eprintln!("{name}");
+            late.push(name);
+        }
+        ControlFlow::Continue(())
+    };
+    let sample = combinations.into_iter().step_by(stride);
+    Pool::default().run(sample, is_late, collect).unwrap();
+    late
+}
+
+#[test]
+fn a_sample_of_bugs_in_other_designs_fails_in_the_right_stage() {
+    assert_eq!(late_failures(37), [""; 0]);
+}
+
+#[test]
+#[ignore = "takes ten minutes"]
+fn every_bug_in_every_design_fails_in_the_right_stage() {
+    assert_eq!(late_failures(1), [""; 0]);
+}
+
+/// These bugs are harmful in every design. They must not depend on a scenario, which a student could
+/// recognize.
+#[test]
+fn the_seeds_alone_find_unconfirmed_reads_and_forgotten_votes() {
+    let mut missed = Vec::new();
+    for name in [
+        "read-unconfirmed",
+        "first-reply-confirms",
+        "late-replies-confirm",
+        "candidate-forgets-vote",
+    ] {
+        let bug = named(name);
+        for timer in &TIMERS[1..] {
+            let source = bug.in_designs(&[timer]).unwrap();
+            let seeds = trials(bug.stage, SEED_COUNT)
+                .filter(|trial| matches!(trial.origin, Origin::Seed(_)));
+            if !outcomes(&source, seeds).any(has_failed) {
+                missed.push((name, timer));
+            }
+        }
+    }
+    assert_eq!(missed, []);
 }
 
 /// A grader may run only the last stage.
@@ -32,7 +110,7 @@ fn the_last_stage_catches_bugs_from_all_stages() {
     missed.retain(|bug| {
         let source = bug.in_stage(Stage::Reads);
         source.is_some_and(|source| {
-            !outcomes(&source, Trial::all(Stage::Reads, SEEDS)).any(has_failed)
+            !outcomes(&source, trials(Stage::Reads, SEED_COUNT)).any(has_failed)
         })
     });
     let names: Vec<_> = missed.iter().map(|bug| bug.name).collect();
@@ -42,7 +120,7 @@ fn the_last_stage_catches_bugs_from_all_stages() {
 /// No run of stage 4 fails this leader, but most end before they could.
 #[test]
 fn a_leader_that_steps_down_for_one_silent_follower_does_not_pass_stage_4() {
-    let Report::Inconclusive(totals) = test(Stage::Commit, SEEDS, &resigning_leader()) else {
+    let Report::Inconclusive(totals) = test(Stage::Commit, SEED_COUNT, &resigning_leader()) else {
         panic!("the stage is not inconclusive");
     };
     assert_eq!(
@@ -55,7 +133,7 @@ fn a_leader_that_steps_down_for_one_silent_follower_does_not_pass_stage_4() {
 #[test]
 fn the_seeds_of_stage_5_repair_logs() {
     let stage = Stage::Repair;
-    let seeds = Trial::all(stage, 50).filter(|trial| matches!(trial.origin, Origin::Seed(_)));
+    let seeds = trials(stage, 50).filter(|trial| matches!(trial.origin, Origin::Seed(_)));
     let truncates = |call: &Call| {
         let changed = call
             .after

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use raftworks_stages::api::Trigger;
 use raftworks_stages::reference::{ApiKind, api_items};
 use raftworks_stages::task::{HANDLERS, Task, with_missing_stubs};
-use raftworks_stages::{Report, Stage, Trial};
+use raftworks_stages::{Report, Stage};
 
-use crate::common::{outcomes, test};
+use crate::common::{outcomes, test, trials};
 use crate::variants::designs;
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
@@ -37,7 +37,7 @@ fn every_field_of_a_request_is_named_by_the_time_that_it_is_checked() {
     for stage in [Stage::Election, Stage::Heartbeats] {
         known += &text(stage);
         let calls =
-            outcomes(stage.solution(), Trial::all(stage, 0)).flat_map(|(_, outcome)| outcome.calls);
+            outcomes(stage.solution(), trials(stage, 0)).flat_map(|(_, outcome)| outcome.calls);
         for call in calls {
             for (_, request, _) in call.sent() {
                 for field in request.json.as_object().unwrap().keys() {
@@ -109,7 +109,7 @@ fn a_file_without_handlers_gets_stubs_that_run() {
     assert_eq!(with_missing_stubs(" \n", stage), stage.starting_file());
     let (state, _) = stage.solution().split_once("function").unwrap();
     let source = with_missing_stubs(state, stage);
-    let (_, outcome) = outcomes(&source, Trial::all(stage, 0)).next().unwrap();
+    let (_, outcome) = outcomes(&source, trials(stage, 0)).next().unwrap();
     assert_eq!(outcome.calls[0].trigger, Trigger::Start);
     assert!(outcome.calls.iter().all(|call| call.after.is_ok()));
 }
@@ -130,9 +130,7 @@ fn every_handler_and_field_is_documented_once() {
         assert!(Stage::Reads.solution().contains(handler.signature));
     }
     let stage = Stage::Persistence;
-    let (_, outcome) = outcomes(stage.solution(), Trial::all(stage, 0))
-        .next()
-        .unwrap();
+    let (_, outcome) = outcomes(stage.solution(), trials(stage, 0)).next().unwrap();
     for call in &outcome.calls {
         let requests = call.sent().map(|(_, request, _)| &request.json);
         let objects = requests

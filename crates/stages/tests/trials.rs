@@ -3,9 +3,9 @@
 use raftworks_fuzz::Verdict;
 use raftworks_scenario::Scenario;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{SEEDS, Stage, Trial};
+use raftworks_stages::{Stage, Trial};
 
-use crate::common::outcomes;
+use crate::common::{SEED_COUNT, outcomes, trials};
 
 fn shrunk(stage: u8, text: &str) -> Trial {
     Trial {
@@ -18,7 +18,7 @@ fn shrunk(stage: u8, text: &str) -> Trial {
 #[test]
 fn every_trial_of_every_stage_has_a_plan() {
     for stage in Stage::ALL {
-        for trial in Trial::all(stage, SEEDS) {
+        for trial in trials(stage, SEED_COUNT) {
             assert!(trial.plan().is_some(), "{trial:?}");
         }
     }

@@ -73,12 +73,21 @@ pass-calls = handler calls
 pass-violations = violations
 pass-inconclusive =
     { $count ->
-        [one] One further run was inconclusive: it
-       *[other] { $count } further runs were inconclusive: they
+        [one] One random run was inconclusive: it
+       *[other] { $count } random runs were inconclusive: they
     } reached a situation that this stage does not cover{ $stage ->
         [5] , such as a vote for an outdated log.
        *[other] .
     }
+pass-quoted = “{ $title }”
+pass-inconclusive-scenarios =
+    { $count ->
+        [one] The scenario { $titles } was inconclusive, because your servers did not reach the situation that it tests.
+       *[other] These scenarios were inconclusive, because your servers did not reach the situations that they test: { $titles }.
+    } That can happen with a safe extension, such as PreVote or a no-op entry after an election.
+pass-note-timeout = In the run “{ $title }”, a server used the same timeout for all of its elections. That is safe, but two servers that draw similar timeouts would keep splitting the vote. Pick a new one each time.
+pass-note-old-term = In the run “{ $title }”, a server did not reply to a request from an older term. That is safe, but the sender learns of the new term later. Figure 2 refuses such a request with the current term.
+pass-note-commit-index = In the run “{ $title }”, a server lowered its `commitIndex`. That did no harm, but a committed entry stays committed, so Figure 2 only ever increases it.
 pass-replaced =
     { $count ->
         [one] One inconclusive seed was replaced with another.
@@ -109,7 +118,7 @@ pass-7 = Terms, votes and entries survived every crash.
     .outlook = Your server now implements Figure 2. Next, it answers reads without adding them to the log.
 
 pass-8 = Your cluster answered reads, and none of them was stale.
-    .outlook = That was the last stage: you have written a Raft server.
+    .outlook = That was the last stage: you have written a Raft server. Next, you could add PreVote or faster log repair, which these tests also accept.
 
 ## Code that has neither passed nor failed
 
@@ -117,6 +126,12 @@ notice-syntax = Line { $line } has a syntax error.
 
 notice-async = Line { $line } declares an `async` function.
     .details = A handler runs to its end without waiting. `send` returns at once, and the reply arrives later in a handler of its own, such as `onRequestVoteReply`.
+
+notice-typescript = Line { $line } looks like TypeScript.
+    .details = The tests run only JavaScript. Remove the type annotations, or compile the file first, for example with `esbuild raft.ts --outfile=raft.js`.
+
+notice-time-limit = The tests did not finish within the time limit of { $limit }.
+    .details = No run had failed by then. Look for a handler that does far more work than it needs to, or raise the limit.
 
 notice-large = The file is too large or too complex.
     .details = It may have up to { $limit } kB, and must compile within the engine's limits.
@@ -267,7 +282,6 @@ outcome-applies = It applies entry { $index }.
 outcome-applies-other = It applies another entry { $index }.
 outcome-saves = It saves its state.
 outcome-unsaved = It changes `{ $name }` without saving the new value.
-outcome-clears-vote = It sets `votedFor` to `{ $vote }`.
 outcome-sends = It sends S{ $follower } a request that ends at index { $index }.
 fault-crash =
     { $servers } { $count ->
@@ -615,15 +629,19 @@ vote-not-recorded = S{ $server } granted a vote without recording it.
     .mark = vote not recorded
     .question = How will this server know whom it has voted for when the next candidate asks?
 
+# Optional: $candidate $handler $server $term
+vote-forgotten = S{ $server } forgot its vote in term { $term }.
+    .details = It had voted for S{ $candidate }, and then `{ $handler }` set `votedFor` to `null`. Another candidate of that term could now get a second vote.
+    .step = It sets `votedFor` to `null`.
+    .mark = vote forgotten
+    .question = When may a server clear its vote? Does becoming a follower always start a new term?
+
 # Optional: $first $handler $second $server $term
 two-votes = S{ $server } voted twice in term { $term }.
     .details = It voted for { $first }, and then for { $second }.
     .step = It votes for { $second }.
     .mark = voted twice
     .question = Does the server remember its vote for the whole term?
-
-cause-vote-cleared = In between, `{ $handler }` set `votedFor` to `{ $vote }`.
-    .question = Look at the step that changes `votedFor`. Did a new term begin there?
 
 cause-vote-overwritten = `votedFor` was still { $first } when the second request arrived.
     .question = Does the handler check `votedFor` before it grants a vote? Could it clear the vote although the term is the same?
@@ -983,6 +1001,13 @@ stale-read = S{ $server } answered a read with stale data.
     .mark = stale read
     .question = What must a server know before it answers a read?
 
+# Optional: $handler $majority $read $server
+unconfirmed-read = S{ $server } answered a read that no majority had confirmed.
+    .details = Counting itself, fewer than { $majority } servers had confirmed its term since the read arrived, and no valid lease covered the read. Another leader could have committed newer entries.
+    .step = It answers read { $read }.
+    .mark = unconfirmed read
+    .question = How does this server know that it has not been replaced? Which replies does it count, and how many does it wait for?
+
 cause-read-by-follower = S{ $server } was not the leader.
     .question = Can a server that is not the leader know what is committed? What happens to waiting reads when a leader steps down?
 
@@ -1059,6 +1084,13 @@ timer-not-reset = S{ $server } did not set its election timer again after it fir
     .step = It does not set its election timer again.
     .mark = no timer
     .question = If this election has no winner, what starts the next one?
+
+# Optional: $handler $server
+timer-stopped = S{ $server } stopped its election timer, and never set it again.
+    .details = It is not the leader now, but cannot start an election.
+    .step = It stops its election timer.
+    .mark = timer stopped
+    .question = A leader needs no election timer, but may become a follower later. What starts the timer then?
 
 # Optional: $handler $server
 leader-timer-not-reset = S{ $server } had no election timer after it stepped down.
@@ -1340,3 +1372,12 @@ read-not-answered = Leader { $server } accepted a read, but never passed it to `
 
 cause-no-own-entry = Its log never had an entry from term { $term }.
     .question = What is the read still waiting for? If it is an entry of the leader's term, who appends one when no client writes?
+
+cause-frozen = Servers must not share state, so `globalThis` and all built-in objects are frozen, such as `Math` and `Array.prototype`.
+    .question = Can a top-level variable or function hold this value instead?
+
+cause-not-top-level = The tests read only variables at the top level of the file, as in `let role = "follower"`. They cannot see the fields of an object or a class.
+    .question = Is the variable declared at the top level, under exactly this name?
+
+cause-overlapping-acks = S{ $peer } had acknowledged entry { $index } twice, because requests can overlap or be duplicated.
+    .question = Does a second acknowledgment of the same entries move `nextIndex` again?

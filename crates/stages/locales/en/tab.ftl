@@ -43,6 +43,16 @@ tab-earlier-steps = { $count ->
        *[other] Show { $count } earlier steps
     }
 tab-start-stage = Start stage { $stage }: { $title }
+tab-next-steps = What to build next
+tab-new = new
+tab-scenarios = { $count } scenarios
+    .with-new = { $count } scenarios, { $new } of them new
+    .tested = { $passed } of { $count } scenarios passed
+tab-scenario =
+    .passed = passed
+    .failed = failed
+    .inconclusive = inconclusive
+    .not-run = not run
 tab-disconnected = The JavaScript engine could not be loaded. Check your connection. Retrying…
 tab-unavailable = The tests cannot run here.
     .not-bundled = This copy of the playground was built without the JavaScript engine. Install Node.js with npm, then run `cargo xtask serve` or `cargo xtask build`.

@@ -2,6 +2,10 @@
 //!
 //! The adapter maps two timers onto the simulator's one, pairs each reply with its request, and
 //! describes the state and messages for the checkers.
+//!
+//! A forced timeout first calls `onElectionTimeout`. Some designs ignore that call, because they
+//! clear a flag, count ticks or compare the time with a deadline. The adapter then moves that
+//! server's clock from one timer to the next, until the server starts an election.
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -22,6 +26,10 @@ use super::{Call, EffectKind, Entry, Reply, Request, Rpc, Saved, State, Timer, T
 use crate::program::{Invocation, Program, ProgramError, Server, Timing};
 use crate::random::Rng;
 use crate::stage::Stage;
+
+/// The limits on the time and the calls that one forced timeout may skip ahead.
+const MAX_SKIPPED_US: u64 = 1_500_000;
+const MAX_SKIPPED_CALLS: u32 = 200;
 
 static NEXT_NODE: AtomicU64 = AtomicU64::new(1);
 
@@ -132,6 +140,8 @@ impl Implementation for Adapter {
             election_at_us: None,
             heartbeat_at_us: None,
             calls_in_term: 0,
+            clock_offset_us: 0,
+            fast_forward: None,
         });
         let result = node.call(setup.now_us, Trigger::Start, 0)?;
         Ok((node, result))
@@ -165,6 +175,16 @@ struct HandlerNode {
     /// With the term, this keys the random numbers. Removing a fault from a scenario then leaves
     /// the timeouts of other terms unchanged, which helps the shrinker.
     calls_in_term: u64,
+    /// The time by which forced timeouts have moved the server's clock ahead.
+    clock_offset_us: u64,
+    fast_forward: Option<FastForward>,
+}
+
+/// A forced timeout that has not started an election yet.
+#[derive(Clone, Copy, Default)]
+struct FastForward {
+    skipped_us: u64,
+    calls: u32,
 }
 
 impl Node for HandlerNode {
@@ -180,7 +200,7 @@ impl Node for HandlerNode {
                 message.map_or(0, |message| message.incarnation),
             ),
             None => Ok(StepResult {
-                outputs: self.wake_up().into_iter().collect(),
+                outputs: self.wake_up(now_us).into_iter().collect(),
                 status: Some(self.status()),
                 log: None,
             }),
@@ -208,9 +228,11 @@ impl HandlerNode {
     ) -> Option<Trigger> {
         let is_barred = self.shared.barred.borrow().contains(&self.id());
         match *input {
+            Input::Timer if self.fast_forward.is_some() => self.skip_to_next_timer(now_us),
             Input::Timer => self.expire_timer(now_us, is_barred),
             Input::ElectionTimeout if !is_barred => {
                 self.election_at_us = None;
+                self.fast_forward = Some(FastForward::default());
                 Some(Trigger::ElectionTimeout { is_forced: true })
             }
             Input::Message { from, .. } => {
@@ -234,6 +256,32 @@ impl HandlerNode {
             Input::Read(read) => Some(Trigger::ClientRead(read)),
             _ => None,
         }
+    }
+
+    /// Continues a forced timeout by firing the earlier timer at once.
+    fn skip_to_next_timer(&mut self, now_us: u64) -> Option<Trigger> {
+        let mut progress = self.fast_forward.take()?;
+        let skip_us = self.next_deadline_us()?.saturating_sub(now_us);
+        progress.skipped_us += skip_us;
+        progress.calls += 1;
+        if progress.skipped_us > MAX_SKIPPED_US || progress.calls > MAX_SKIPPED_CALLS {
+            return None;
+        }
+        self.fast_forward = Some(progress);
+        self.clock_offset_us += skip_us;
+        let deadlines = [&mut self.election_at_us, &mut self.heartbeat_at_us];
+        for at_us in deadlines.into_iter().flatten() {
+            *at_us -= skip_us;
+        }
+        if self
+            .heartbeat_at_us
+            .take_if(|at_us| *at_us <= now_us)
+            .is_some()
+        {
+            return Some(Trigger::HeartbeatTimeout);
+        }
+        self.election_at_us = None;
+        Some(Trigger::ElectionTimeout { is_forced: true })
     }
 
     fn expire_timer(&mut self, now_us: u64, is_barred: bool) -> Option<Trigger> {
@@ -279,7 +327,7 @@ impl HandlerNode {
         let last = last_argument(&trigger, &self.state);
         let reply = self.shared.program.call(&Invocation {
             node: self.number,
-            now_ms: now_us / 1_000,
+            now_ms: (now_us + self.clock_offset_us) / 1_000,
             random: Rng::new(&key).bits() as u32,
             handler: &trigger.handler(),
             args: &arguments(&trigger, last.as_ref()),
@@ -332,6 +380,11 @@ impl HandlerNode {
             self.calls_in_term = 0;
         }
         self.state = Arc::clone(after);
+        // A leader has no election to start, even if this call has made it step down.
+        let has_campaigned = after.term > call.before.term || call.sent().next().is_some();
+        if has_campaigned || call.before.role == Role::Leader {
+            self.fast_forward = None;
+        }
         // A timer that the call has not set keeps its deadline.
         if let Some(delay_us) = call.timer_delay_us(Timer::Election) {
             self.election_at_us = Some(now_us + delay_us);
@@ -357,7 +410,7 @@ impl HandlerNode {
                 .filter_map(|effect| self.output(&effect.kind)),
         );
         outputs.extend(response(call, incarnation));
-        outputs.extend(self.wake_up());
+        outputs.extend(self.wake_up(now_us));
         StepResult {
             outputs,
             status: Some(self.status()),
@@ -376,9 +429,20 @@ impl HandlerNode {
         })
     }
 
-    fn wake_up(&self) -> Option<Output> {
+    fn next_deadline_us(&self) -> Option<u64> {
         let deadlines = self.election_at_us.into_iter().chain(self.heartbeat_at_us);
-        deadlines.min().map(Output::WakeAt)
+        deadlines.min()
+    }
+
+    fn wake_up(&mut self, now_us: u64) -> Option<Output> {
+        let Some(deadline_us) = self.next_deadline_us() else {
+            self.fast_forward = None;
+            return None;
+        };
+        match self.fast_forward {
+            Some(_) => Some(Output::WakeAt(now_us)),
+            None => Some(Output::WakeAt(deadline_us)),
+        }
     }
 
     fn status(&self) -> Status {

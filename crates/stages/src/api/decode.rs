@@ -19,6 +19,8 @@ use crate::program::{MAX_REPLY_BYTES, ProgramError};
 const MAX_NUMBER: u64 = u32::MAX as u64;
 /// The longest delay of a timer, in milliseconds. Longer ones are shortened to this.
 const MAX_DELAY_MS: f64 = 1e9;
+/// That delay in microseconds. `Infinity` becomes this, so it stands for a stopped timer.
+pub(crate) const STOPPED_US: u64 = MAX_DELAY_MS as u64 * 1_000;
 /// The maximum number of effects in one call.
 const MAX_EFFECTS: usize = 1_000;
 /// The length at which text from the program is cut off.
@@ -200,7 +202,14 @@ fn finish(
 ) -> Result<Arc<State>, Invalid> {
     let state = State { saved, ..state? };
     if let Trigger::Request { request, .. } = &call.trigger {
-        call.reply = reply(&request.rpc, &call.result)?;
+        // Dropping a request from an older term is as safe as losing its refusal.
+        let is_old = request
+            .rpc
+            .term()
+            .is_some_and(|term| term < call.before.term);
+        if !(is_old && call.result.is_null()) {
+            call.reply = reply(&request.rpc, &call.result)?;
+        }
     }
     let is_unchanged = state == *call.before;
     Ok(if is_unchanged {

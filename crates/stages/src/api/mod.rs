@@ -14,6 +14,7 @@ use std::fmt;
 use std::sync::Arc;
 
 pub use adapter::Cluster;
+pub(crate) use decode::STOPPED_US;
 pub use decode::{Expected, Invalid, Source};
 use raftworks_sim::{Role, ServerId, Time};
 use serde::Deserialize;

@@ -5,13 +5,18 @@
 //! further checks that fail at that very call.
 //!
 //! - `rules`: checks each call against Figure 2.
+//! - `reads`: checks that a majority or a lease backs each answer to a read.
 //! - `goal`: checks that the recovery phase reaches the stage's goal.
+//! - `notes`: finds harmless departures from Figure 2.
 
 mod goal;
+mod notes;
+mod reads;
 mod rules;
 
 pub(crate) use goal::{GoalChecker, GoalStatus};
 pub use goal::{RECOVERY_LIMIT_US, Unmet};
+pub use notes::Note;
 use raftworks_check::Violation;
 use raftworks_sim::{ServerId, Time};
 pub(crate) use rules::RuleChecker;
@@ -95,6 +100,8 @@ pub enum Mistake {
     AcceptedStaleRequest(u64),
     /// The server voted for this candidate, which may be itself, but `votedFor` differs.
     VoteNotRecorded(ServerId),
+    /// The server cleared its vote for this candidate, which may be itself, within the term.
+    VoteForgotten(ServerId),
     /// The server started an election soon after voting for this candidate, because the vote did
     /// not restart its election timer. That is safe, so it causes only a note.
     VoteKeptTimer(ServerId),
@@ -140,6 +147,8 @@ pub enum Mistake {
         /// The index that a client had been told of, by the response to a write or an earlier read.
         acknowledged: u64,
     },
+    /// The server answered this read although no majority had confirmed it, and no lease covered it.
+    UnconfirmedRead(u64),
 }
 
 /// A variable of the persistent state.

@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{Role, ServerId, Time};
 
+use super::reads::ReadChecker;
 use super::{Mistake, Persistent};
 use crate::api::{
     AppendEntries, Call, EffectKind, Log, Reply, RequestVote, Rpc, Saved, State, Timer, Trigger,
@@ -36,6 +37,8 @@ pub(crate) struct RuleChecker {
     servers: Vec<ServerRecord>,
     /// The highest index that any client has been told of.
     acknowledged: u64,
+    /// Present from stage 8.
+    reads: Option<ReadChecker>,
 }
 
 #[derive(Clone, Default)]
@@ -75,6 +78,7 @@ struct Volatile {
 impl RuleChecker {
     pub(crate) fn new(plan: &Plan) -> RuleChecker {
         let cluster = &plan.faults.cluster;
+        let reads = || ReadChecker::new(cluster.servers as usize, cluster.election_timeout.min_us);
         RuleChecker {
             checks_disk: plan.stage >= Stage::Persistence,
             checks_resends: plan.is_steady(),
@@ -84,14 +88,19 @@ impl RuleChecker {
             election_timeout_min_us: cluster.election_timeout.min_us,
             servers: vec![ServerRecord::default(); cluster.servers as usize],
             acknowledged: 0,
+            reads: (plan.stage >= Stage::Reads).then(reads),
         }
     }
 
     /// Checks a call that has ended in the state `after`.
     pub(crate) fn check(&mut self, call: &Call, after: &State) -> Check {
         self.record_mut(call).saved.clone_from(&after.saved);
+        if let Some(reads) = &mut self.reads {
+            reads.observe(call, after.term);
+        }
         self.check_trigger(call, after)
             .map_err(|mistake| (mistake, None))?;
+        check_vote_kept(call, after).map_err(|mistake| (mistake, None))?;
         self.check_vote_timer(call, after)
             .map_err(|mistake| (mistake, None))?;
         for effect in &call.effects {
@@ -175,6 +184,14 @@ impl RuleChecker {
                 }
                 Rpc::Custom => return Ok(()),
             },
+            // The server has dropped a request from an older term.
+            (Trigger::Request { request, .. }, None)
+                if request.rpc != Rpc::Custom
+                    && call.before.role == Role::Leader
+                    && after.role != Role::Leader =>
+            {
+                return Err(Mistake::DeposedByStaleRequest);
+            }
             (
                 Trigger::Reply {
                     from,
@@ -429,6 +446,11 @@ impl RuleChecker {
             });
         }
         self.acknowledged = self.acknowledged.max(volatile.applied_command);
+        if let Some(reads) = &self.reads
+            && !reads.is_confirmed(call.server, read)
+        {
+            return Err(Mistake::UnconfirmedRead(read));
+        }
         Ok(())
     }
 }
@@ -508,6 +530,17 @@ fn check_restored(call: &Call, after: &State) -> Result<(), Mistake> {
         return Err(Mistake::NotRestored(Persistent::Log(index)));
     }
     Ok(())
+}
+
+/// Checks that a vote lasts as long as its term (§5.2). The safety checks object only to a second
+/// vote, which takes a late candidate of the same term.
+fn check_vote_kept(call: &Call, after: &State) -> Result<(), Mistake> {
+    match (call.before.voted_for, after.voted_for) {
+        (Some(candidate), None) if after.term == call.before.term => {
+            Err(Mistake::VoteForgotten(candidate))
+        }
+        _ => Ok(()),
+    }
 }
 
 fn keeps_candidacy(call: &Call, after: &State) -> bool {

@@ -8,8 +8,8 @@ use raftworks_view::i18n::duration;
 use super::history::{History, Record};
 use super::reports::grouped;
 use super::story::{Cause, Story, Target, cause, story};
-use super::stuck;
 use super::text::escape;
+use super::{SourceLanguage, stuck};
 use crate::api::{CallError, Crash, Expected, Invalid, Limit, Rpc, Source, Trigger};
 use crate::javascript::{MAX_MEMORY_BYTES, MAX_STEPS};
 use crate::t;
@@ -22,7 +22,9 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
                 name.as_deref() == Some("KeyError")
                     || symptoms.iter().any(|symptom| message.contains(symptom))
             };
-            if has_any(&["undefined", "null", "None", "nil ", "out of range"]) {
+            if message == "object is not extensible" {
+                story.because(cause!("cause-frozen"))
+            } else if has_any(&["undefined", "null", "None", "nil ", "out of range"]) {
                 missing_value(history, call, story, has_any(&["'term'", "out of range"]))
             } else {
                 story
@@ -33,6 +35,13 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
         {
             let story = story.because(cause!("cause-custom-rpc", from, rpc = request.name));
             story.after(history.sender(call))
+        }
+        (CallError::Invalid(invalid), Trigger::Start)
+            if invalid.source == Source::Variable
+                && invalid.found.is_none()
+                && history.language == SourceLanguage::JavaScript =>
+        {
+            story.because(cause!("cause-not-top-level"))
         }
         _ => story,
     }
@@ -196,6 +205,10 @@ fn wrong_next_index(
         let story = story.because(cause).with_rule(t!("rule-back-off"));
         return story.after(steps).with_context();
     }
+    if let Some((cause, steps)) = overlapping_acks(calls) {
+        let story = story.because(cause).with_rule(t!("rule-progress"));
+        return story.after(steps);
+    }
     match (call.append_reply(), pending_reply(calls)) {
         (Some((peer, request, false)), _) => {
             let index = request.prev_log_index;
@@ -243,6 +256,30 @@ fn pending_reply<'r>(calls: &[&'r Record]) -> Option<(&'r Record, ServerId)> {
         pending.retain(|&peer, _| call.append_to(peer).is_none());
     }
     pending.pop_first().map(|(peer, call)| (call, peer))
+}
+
+/// Looks for a follower that has acknowledged an entry twice, and has not been sent a request since.
+/// `calls` are those of the leader's term.
+fn overlapping_acks<'r>(calls: &[&'r Record]) -> Option<(Cause, [&'r Record; 2])> {
+    let latest = match calls.last() {
+        Some(call) if call.append_reply().is_some() => call,
+        _ => pending_reply(calls)?.0,
+    };
+    let (peer, request, true) = latest.append_reply()? else {
+        return None;
+    };
+    let index = request.indexed_entries().next()?.0;
+    let acknowledges = |call: &&Record| match call.append_reply() {
+        Some((from, other, true)) if from == peer && call.position < latest.position => {
+            other.indexed_entries().any(|(sent, _)| sent == index)
+        }
+        _ => false,
+    };
+    let earlier = calls.iter().copied().rfind(acknowledges)?;
+    Some((
+        cause!("cause-overlapping-acks", peer, index),
+        [earlier, latest],
+    ))
 }
 
 /// Looks for a refusal that told the leader nothing new, and after which it has not sent that

@@ -115,6 +115,26 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             };
             story.flagging("votedFor").marking(Target::Handler)
         }
+        Mistake::VoteForgotten(candidate) => {
+            let vote = history.up_to(call).find(|record| {
+                record.after.voted_for == Some(candidate)
+                    && (record.before.term, record.before.voted_for) != (term, Some(candidate))
+            });
+            story!(call, "vote-forgotten", "rule-one-vote", term, candidate)
+                .after(vote)
+                .flagging("votedFor")
+        }
+        Mistake::UnconfirmedRead(read) => {
+            let arrival = history
+                .up_to(call)
+                .find(|record| record.trigger == Trigger::ClientRead(read));
+            let majority = history.majority();
+            let mut story = story!(call, "unconfirmed-read", "rule-read", read, majority);
+            if call.before.role == Role::Leader && term > call.before.term {
+                story = story.because(cause!("cause-read-higher-term", term));
+            }
+            story.after(arrival).with_context()
+        }
         Mistake::MismatchAccepted => mismatch(history, call),
         Mistake::EntryNotStored(index) => not_stored(history, call, index),
         Mistake::MisplacedEntry(index) => misplaced(history, call, index),

@@ -34,7 +34,7 @@ pub use panel::{
 use raftworks_check::Property;
 use raftworks_sim::Time;
 pub use raftworks_view::explain::counterexample::Highlights;
-pub use reports::{Notice, PassSummary, RunLabel, progress_text, trial_title};
+pub use reports::{Notice, PassSummary, RunLabel, progress_text, scenario_title, trial_title};
 pub use source::{SourceLanguage, handler_lines};
 pub use text::{Span, Text};
 

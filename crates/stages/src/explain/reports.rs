@@ -1,10 +1,12 @@
 //! The text for everything but a failure: a pass, the progress, and code that cannot be tested.
 
 use raftworks_fuzz::Verdict;
+use raftworks_view::i18n::join;
 
 use super::history::Record;
 use super::{SourceLanguage, Text, errors};
 use crate::api::{Call, CallError};
+use crate::check::Note;
 use crate::javascript::{LoadError, MAX_SOURCE_BYTES};
 use crate::trial::Origin;
 use crate::{ProgramError, Progress, Replay, Stage, Totals, Trial, t};
@@ -70,7 +72,13 @@ impl PassSummary {
             (0, t!("pass-violations").to_owned()),
         ];
         let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
-        let count = pass.verdicts.inconclusive + pass.replaced;
+        let count = pass.inconclusive_scenarios.len();
+        if count > 0 {
+            let quoted = |trial| t!("pass-quoted", title = trial_title(trial));
+            let titles = join(pass.inconclusive_scenarios.iter().map(quoted), ", ");
+            notes.push(t!("pass-inconclusive-scenarios", count, titles));
+        }
+        let count = pass.verdicts.inconclusive - count as u64 + pass.replaced;
         if count > 0 {
             let mut note = t!("pass-inconclusive", count, stage = pass.stage);
             if pass.replaced > 0 {
@@ -97,6 +105,10 @@ impl Notice {
             }
             LoadError::Async { line } => {
                 Notice::new(&t!("notice-async", line), t!("notice-async.details"), None)
+            }
+            LoadError::TypeScript { line } => {
+                let details = t!("notice-typescript.details");
+                Notice::new(&t!("notice-typescript", line), details, None)
             }
             LoadError::TooLarge => {
                 let details = t!("notice-large.details", limit = MAX_SOURCE_BYTES / 1_000);
@@ -146,6 +158,15 @@ impl Notice {
         }
     }
 
+    /// Describes a test that has reached its time limit.
+    pub fn timed_out(limit: &str) -> Notice {
+        Notice::new(
+            &t!("notice-time-limit", limit),
+            t!("notice-time-limit.details"),
+            None,
+        )
+    }
+
     /// Describes the `error` of a JavaScript handler that has failed outside the tests.
     pub(crate) fn failed_call(call: &Call, error: &CallError) -> Notice {
         let story = errors::describe(&Record::alone(call), error);
@@ -190,7 +211,8 @@ pub fn trial_title(trial: &Trial) -> String {
     }
 }
 
-fn scenario_title(key: &str) -> &str {
+/// Returns the title of the hand-written scenario `key`.
+pub fn scenario_title(key: &str) -> &str {
     macro_rules! titles {
         ($($key:literal)+) => {
             match key {
@@ -210,14 +232,14 @@ fn scenario_title(key: &str) -> &str {
     )
 }
 
-/// Explains a tolerated problem. A pass has no calls, so the note cannot name the cause.
-fn note(trial: &Trial) -> String {
-    let scenario = trial.plan().and_then(|plan| plan.scenario);
+fn note((note, trial): (&Note, &Trial)) -> String {
     let title = trial_title(trial);
-    if scenario.is_some_and(|scenario| scenario.checks_vote_timer) {
-        t!("pass-note-vote-timer", title)
-    } else {
-        t!("pass-note", title)
+    match note {
+        Note::VoteKeptTimer => t!("pass-note-vote-timer", title),
+        Note::ElectionBlocked => t!("pass-note", title),
+        Note::TimeoutReused => t!("pass-note-timeout", title),
+        Note::OldTermIgnored => t!("pass-note-old-term", title),
+        Note::CommitIndexDecreased => t!("pass-note-commit-index", title),
     }
 }
 

@@ -8,7 +8,7 @@ use raftworks_view::i18n::join;
 use super::history::{History, Record};
 use super::mistakes::{old_term_commit, removal};
 use super::narrate::entries;
-use super::panel::{role_value, vote_value};
+use super::panel::role_value;
 use super::story::{Cause, Story, cause, story};
 use crate::api::Trigger;
 use crate::t;
@@ -214,7 +214,6 @@ fn two_votes(
             servers(&[id])
         }
     };
-    let forgets = |record: &&Record| has_vote(&record.before) && !has_vote(&record.after);
     let story = story!(
         call,
         "two-votes",
@@ -224,22 +223,14 @@ fn two_votes(
         second = name(second)
     )
     .after(vote);
-    let story = match history.up_to(call).skip(1).find(forgets) {
-        _ if second == call.server => story
+    let story = if second == call.server {
+        story
             .because(cause!("cause-same-term"))
-            .with_rule(t!("rule-campaign")),
-        Some(earlier) => {
-            let vote = vote_value(earlier.after.voted_for);
-            story
-                .because(cause!(
-                    "cause-vote-cleared",
-                    handler = earlier.handler(),
-                    vote
-                ))
-                .after_outcome(earlier, t!("outcome-clears-vote", vote))
-        }
-        None if has_vote(&call.before) => story.because(cause!("cause-vote-overwritten", first)),
-        None => story,
+            .with_rule(t!("rule-campaign"))
+    } else if has_vote(&call.before) {
+        story.because(cause!("cause-vote-overwritten", first))
+    } else {
+        story
     };
     story.flagging("votedFor")
 }

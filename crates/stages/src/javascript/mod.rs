@@ -56,6 +56,12 @@ pub enum LoadError {
         /// The line of the first one, starting at 1.
         line: u32,
     },
+    /// The first syntax error is on a line that has a type annotation or declaration.
+    #[serde(rename = "typescript")]
+    TypeScript {
+        /// That line, starting at 1.
+        line: u32,
+    },
     /// The file exceeds [`MAX_SOURCE_BYTES`], or is too complex to compile within the limits.
     TooLarge,
 }

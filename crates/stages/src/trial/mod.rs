@@ -10,17 +10,19 @@
 mod random;
 mod scenarios;
 
+use std::ops::Range;
+
 use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
     Action, ClientId, ClusterSettings, LinkChange, LinkSettings, ReadMode, Selector, ServerId, Time,
 };
-pub use scenarios::{SCENARIOS, StageScenario};
+pub use scenarios::{Election, SCENARIOS, StageScenario};
 use serde::{Deserialize, Serialize};
 
 use crate::stage::Stage;
 
-/// The largest number of seeds in a test. Higher seeds replace inconclusive runs.
+/// The end of the widest range of seeds in a test. Higher seeds replace inconclusive runs.
 pub const MAX_SEEDS: u32 = 1_000_000;
 /// The number of seeds that may follow an inconclusive one.
 ///
@@ -67,13 +69,13 @@ pub struct Plan {
 }
 
 impl Trial {
-    /// Returns the hand-written scenarios of `stage`, followed by its first `seeds` seeds.
-    pub fn all(stage: Stage, seeds: u32) -> impl Iterator<Item = Trial> {
+    /// Returns the hand-written scenarios of `stage`, followed by `seeds`.
+    pub fn all(stage: Stage, seeds: Range<u32>) -> impl Iterator<Item = Trial> {
         let scenarios = SCENARIOS
             .iter()
             .filter(move |scenario| scenario.first_stage <= stage);
         let scenarios = scenarios.map(|scenario| Origin::Scenario(scenario.key.to_owned()));
-        let origins = scenarios.chain((1..=seeds).map(Origin::Seed));
+        let origins = scenarios.chain(seeds.map(Origin::Seed));
         origins.map(move |origin| Trial {
             stage,
             origin,
@@ -104,7 +106,7 @@ impl Trial {
         let Origin::Seed(seed) = self.origin else {
             return None;
         };
-        if seed > MAX_REPLACEMENTS * MAX_SEEDS {
+        if seed >= MAX_REPLACEMENTS * MAX_SEEDS {
             return None;
         }
         Some(Trial {

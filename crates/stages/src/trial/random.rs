@@ -92,6 +92,10 @@ impl Generator {
             let first = self.server();
             let second = (first + self.rng.between(0, self.servers - 2)) % self.servers + 1;
             let action = match self.rng.between(0, 4) {
+                // A replaced leader that still has a follower keeps getting replies.
+                0 if stage >= Stage::Reads && self.servers > 3 => {
+                    "partition leader follower | rest".to_owned()
+                }
                 0 | 1 => "partition leader | rest".to_owned(),
                 2 => "heal".to_owned(),
                 3 if self.servers > 3 => format!("partition {first} {second} | rest"),

@@ -1,12 +1,17 @@
 //! The hand-written scenarios in `scenarios/`. They reach states that random faults rarely do, and
 //! their failures are easy to read.
 //!
-//! Some designs ignore a forced timeout, or the candidate, until a real timeout has passed. Where it
-//! matters, a script therefore waits for the longest election timeout before it starts an election.
+//! Some designs ignore a candidate until a real timeout has passed. Where it matters, a script
+//! therefore waits for the longest election timeout before it starts an election. Each scenario also
+//! declares its *premise*: the elections without which it tests nothing. A run that misses them is
+//! inconclusive.
 
 use raftworks_scenario::Scenario;
+use raftworks_sim::Role;
 
+use self::Election::{Campaigns, Wins};
 use super::Plan;
+use crate::api::{Call, Trigger};
 use crate::stage::Stage;
 
 /// A hand-written scenario, and the way in which it is checked.
@@ -17,6 +22,8 @@ pub struct StageScenario {
     pub key: &'static str,
     /// The first stage that includes the scenario.
     pub first_stage: Stage,
+    /// The elections that must happen, in this order, before the recovery phase.
+    pub premise: &'static [Election],
     /// Whether the run is shown after a pass of its first stage. Each stage has one such scenario.
     pub is_example: bool,
     /// Whether only `timeout` steps start elections until the recovery phase.
@@ -35,11 +42,21 @@ pub struct StageScenario {
     text: &'static str,
 }
 
+/// A part of a scenario's premise, with the ID of its server.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Election {
+    /// The server times out and sends requests, whatever the result.
+    Campaigns(u64),
+    /// The server becomes leader.
+    Wins(u64),
+}
+
 macro_rules! scenario {
-    ($stage:ident $key:literal $(, $flag:ident)*) => {
+    ($stage:ident $key:literal $premise:tt $(, $flag:ident)*) => {
         StageScenario {
             key: $key,
             first_stage: Stage::$stage,
+            premise: &$premise,
             text: include_str!(concat!("../../scenarios/", $key, ".raft")),
             $($flag: true,)*
             ..PLAIN
@@ -50,6 +67,7 @@ macro_rules! scenario {
 const PLAIN: StageScenario = StageScenario {
     key: "",
     first_stage: Stage::Election,
+    premise: &[],
     is_example: false,
     is_scripted: false,
     is_steady: false,
@@ -62,40 +80,68 @@ const PLAIN: StageScenario = StageScenario {
 
 /// All hand-written scenarios, in the order in which they run.
 pub const SCENARIOS: &[StageScenario] = &[
-    scenario!(Election "first-leader"),
-    scenario!(Election "split-vote", is_scripted, is_example),
-    scenario!(Election "late-votes", is_scripted),
-    scenario!(Election "silent-candidate", only_elects, checks_vote_timer),
-    scenario!(Election "isolated-leader", is_scripted),
-    scenario!(Heartbeats "stable-leader", is_steady, is_example),
-    scenario!(Heartbeats "deposed-leader", is_scripted, only_elects),
-    scenario!(Heartbeats "late-candidate", is_scripted),
-    scenario!(Heartbeats "expired-timers", only_elects),
-    scenario!(Replication "lagging-follower", is_scripted, is_quiet, is_example),
-    scenario!(Replication "idle-leader", is_scripted, is_steady),
-    scenario!(Commit "no-majority", is_scripted, is_example),
-    scenario!(Repair "missing-entries", is_scripted),
-    scenario!(Repair "diverged-log", is_scripted, is_example),
-    scenario!(Repair "extra-entry", is_scripted),
-    scenario!(Repair "late-request", is_scripted),
-    scenario!(Repair "reelected-leader", is_scripted),
-    scenario!(Repair "newer-conflict", is_scripted),
-    scenario!(Restriction "outdated-candidate", is_scripted, is_example),
-    scenario!(Restriction "figure-8", is_scripted),
-    scenario!(Restriction "former-leader"),
-    scenario!(Restriction "longer-log", is_scripted),
-    scenario!(Restriction "long-repair", is_scripted),
-    scenario!(Restriction "disruptive-candidate", is_scripted, only_elects, is_advisory),
-    scenario!(Persistence "power-failure", is_scripted, is_example),
-    scenario!(Reads "stale-leader", is_scripted, is_example),
-    scenario!(Reads "new-leader-read", is_scripted),
-    scenario!(Reads "minority-leader", is_scripted),
-    scenario!(Reads "quick-failover", is_scripted),
-    scenario!(Reads "pending-read", is_scripted),
-    scenario!(Reads "late-replies", is_scripted),
+    scenario!(Election "first-leader" []),
+    scenario!(Election "split-vote" [Campaigns(1), Campaigns(2), Campaigns(3), Campaigns(4)], is_scripted, is_example),
+    scenario!(Election "late-votes" [Campaigns(1), Campaigns(1)], is_scripted),
+    scenario!(Election "silent-candidate" [Campaigns(1)], only_elects, checks_vote_timer),
+    scenario!(Election "isolated-leader" [Wins(1)], is_scripted),
+    scenario!(Heartbeats "stable-leader" [], is_steady, is_example),
+    scenario!(Heartbeats "deposed-leader" [Wins(1), Wins(2)], is_scripted, only_elects),
+    scenario!(Heartbeats "late-candidate" [Wins(1), Campaigns(3)], is_scripted),
+    scenario!(Heartbeats "expired-timers" [Wins(1), Wins(2)], only_elects),
+    scenario!(Replication "lagging-follower" [Wins(1)], is_scripted, is_quiet, is_example),
+    scenario!(Replication "idle-leader" [Wins(1)], is_scripted, is_steady),
+    scenario!(Commit "no-majority" [Wins(1)], is_scripted, is_example),
+    scenario!(Repair "missing-entries" [Wins(1), Wins(2)], is_scripted),
+    scenario!(Repair "diverged-log" [Wins(1), Wins(2), Wins(3)], is_scripted, is_example),
+    scenario!(Repair "extra-entry" [Wins(1), Wins(2)], is_scripted),
+    scenario!(Repair "late-request" [Wins(1), Wins(2), Wins(1)], is_scripted),
+    scenario!(Repair "reelected-leader" [Wins(1), Wins(3), Wins(1)], is_scripted),
+    scenario!(Repair "newer-conflict" [Wins(1), Wins(2), Wins(1)], is_scripted),
+    scenario!(Restriction "outdated-candidate" [Wins(1), Campaigns(3)], is_scripted, is_example),
+    scenario!(Restriction "figure-8" [Wins(1), Wins(2), Wins(1), Wins(2)], is_scripted),
+    scenario!(Restriction "former-leader" [Wins(1), Wins(2)]),
+    scenario!(Restriction "longer-log" [Wins(1), Wins(2), Campaigns(1)], is_scripted),
+    scenario!(Restriction "long-repair" [Wins(1)], is_scripted),
+    scenario!(Restriction "disruptive-candidate" [Wins(1)], is_scripted, only_elects, is_advisory),
+    scenario!(Persistence "power-failure" [Wins(1)], is_scripted, is_example),
+    scenario!(Reads "stale-leader" [Wins(1), Wins(2)], is_scripted, is_example),
+    scenario!(Reads "new-leader-read" [Wins(1), Wins(2)], is_scripted),
+    scenario!(Reads "minority-leader" [Wins(1), Wins(3)], is_scripted),
+    scenario!(Reads "quick-failover" [Wins(1), Wins(3)], is_scripted),
+    scenario!(Reads "pending-read" [Wins(1), Wins(2), Wins(1)], is_scripted),
+    scenario!(Reads "late-replies" [Wins(1), Wins(2)], is_scripted),
 ];
 
+impl Election {
+    fn happens_in(self, call: &Call) -> bool {
+        let was_leader = call.before.role == Role::Leader;
+        let (id, has_happened) = match self {
+            Campaigns(id) => {
+                let is_timer = matches!(
+                    call.trigger,
+                    Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout
+                );
+                (id, is_timer && call.sent().next().is_some())
+            }
+            Wins(id) => (
+                id,
+                call.after
+                    .as_ref()
+                    .is_ok_and(|after| after.role == Role::Leader),
+            ),
+        };
+        call.server.0 == id && has_happened && !was_leader
+    }
+}
+
 impl StageScenario {
+    /// Returns whether the premise has come about in `calls`.
+    pub(crate) fn has_premise<'a>(&self, mut calls: impl Iterator<Item = &'a Call>) -> bool {
+        let mut elections = self.premise.iter();
+        elections.all(|election| calls.any(|call| election.happens_in(call)))
+    }
+
     pub(super) fn plan(&'static self, stage: Stage) -> Plan {
         let has_elections = self.first_stage < Stage::Replication;
         let stage = if stage.has_one_leader() && has_elections {

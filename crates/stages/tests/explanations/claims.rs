@@ -317,6 +317,9 @@ impl<'a> Claim<'a> {
             "is the leader, and does not set the timer again" => {
                 before.role == Role::Leader && timer_ms(Timer::Election).is_none()
             }
+            "stops its election timer" => {
+                call.timer_delay_us(Timer::Election) == Some(1_000_000_000_000)
+            }
             "restarts its election timer" => timer_ms(Timer::Election).is_some(),
             "sets its election timer to T" => timer_ms(Timer::Election) == self.duration_ms,
             "sets its heartbeat timer to T" => timer_ms(Timer::Heartbeat) == self.duration_ms,

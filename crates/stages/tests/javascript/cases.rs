@@ -8,6 +8,8 @@ pub(crate) enum Outcome<'a> {
     Syntax(u32, u32),
     /// An `async` function, with its line.
     Async(u32),
+    /// TypeScript, with the line of its first annotation.
+    TypeScript(u32),
     /// The file cannot be compiled within the limits.
     TooLarge,
     /// An exception, with its type and line.
@@ -36,7 +38,7 @@ pub(crate) enum Outcome<'a> {
 
 use Outcome::{
     Async, Flood, Harmless, Invalid, Memory, Output, Stack, Steps, Syntax, Threw, ThrewValue,
-    TooLarge, Unavailable, Unreadable,
+    TooLarge, TypeScript, Unavailable, Unreadable,
 };
 
 /// Returns a server that does nothing on line 1, followed by `code`, which may redefine `onStart`.
@@ -59,7 +61,17 @@ pub(crate) const SYNTAX: &[(&str, Outcome<'_>)] = &[
     ("a;\n  /* comment\nb;", Syntax(3, 3)),
     ("a;\n  let b = /(/;\nc;", Syntax(3, 3)),
     ("let a = 010;", Syntax(2, 9)),
-    ("export function f() {}", Syntax(2, 1)),
+    ("export function f() {}\nexport const a = 1;", Harmless),
+    (
+        "function f() {}\nexport {\n  f,\n};\nexport default f;",
+        Harmless,
+    ),
+    ("export let a = ;", Syntax(2, 16)),
+    ("let votes: Set<number> = new Set();", TypeScript(2)),
+    ("function f(term: number) {}", TypeScript(2)),
+    ("\nfunction f(): void {}", TypeScript(3)),
+    ("export interface Entry { term: number }", TypeScript(2)),
+    ("f({ term: Math.max(1, 2) ) {", Syntax(2, 26)),
     ("return;", Syntax(2, 1)),
     // The file must not close the function that the runtime wraps it in.
     ("})(); for (;;); (() => {", Syntax(2, 1)),
@@ -167,12 +179,28 @@ pub(crate) const MALFORMED: &[(&str, Outcome<'_>)] = &[
 pub(crate) const ESCAPES: &[(&str, Outcome<'_>)] = &[
     ("globalThis.shared = 1;", Threw("TypeError", 2)),
     ("send = () => {};", Threw("TypeError", 2)),
-    ("JSON.stringify = JSON.parse = Reflect.apply = null;", Harmless),
-    ("Array.prototype.push = Array.prototype.toString = null; save({});", Harmless),
-    ("Map.prototype.get = Array.prototype[Symbol.iterator] = null;", Harmless),
-    ("Error.prepareStackTrace = () => { for (;;); }; null.a;", Threw("TypeError", 2)),
-    ("Object.prototype.toJSON = () => 1;", Invalid("log")),
-    ("Array.prototype.toJSON = () => {}; save({});", Unreadable),
+    ("Math.highest = 1;", Threw("TypeError", 2)),
+    ("Object.prototype.shared = 1;", Threw("TypeError", 2)),
+    ("send.shared = 1;", Threw("TypeError", 2)),
+    ("({}).toString.shared = 1;", Threw("TypeError", 2)),
+    ("Object.getPrototypeOf([].values()).shared = 1;", Threw("TypeError", 2)),
+    ("(function* () {}).constructor.shared = 1;", Threw("TypeError", 2)),
+    ("JSON.stringify = null;", Threw("TypeError", 2)),
+    ("Error.prepareStackTrace = () => { for (;;); };", Threw("TypeError", 2)),
+    ("class Oops extends Error { constructor() { super(); this.name = 'Oops'; } } new Oops();", Harmless),
+    (
+        "const a = { b: new Map([[1, [new Set([2])]]]) }; a.a = a;
+         const c = structuredClone(a);
+         if (c === a || c.a !== c || c.b === a.b || !c.b.get(1)[0].has(2)) throw 1;",
+        Harmless,
+    ),
+    (
+        "let f = function () {};
+         for (let i = 0; i < 2e4; i++) f = Object.setPrototypeOf(Function.prototype.bind.call(f), null);
+         ({}) instanceof f;",
+        Harmless,
+    ),
+    ("if (Math.max.bind(null, 3)(2) !== 3 || new (Array.bind(null, 1))(2).length !== 2) throw 1;", Harmless),
     ("fetch('index.html');", Threw("ReferenceError", 2)),
     ("Function('return postMessage')()('');", Threw("ReferenceError", 2)),
     ("import('std').then(() => { role = 0; });", Harmless),

@@ -59,6 +59,17 @@ impl Variant {
     pub(crate) fn in_stage(&self, stage: Stage) -> Option<String> {
         edited(stage, self.edits).ok()
     }
+
+    /// Returns the last solution with the edits of `designs` and then these, if they all match.
+    pub(crate) fn in_designs(&self, designs: &[&str]) -> Option<String> {
+        let mut lines = Stage::Reads.solution().lines().collect();
+        for &name in designs {
+            let design = sections(DESIGNS).find(|section| section.1 == name);
+            apply_all(&mut lines, design.expect(name).2).ok()?;
+        }
+        apply_all(&mut lines, self.edits).ok()?;
+        Some(lines.join("\n") + "\n")
+    }
 }
 
 /// Returns the files with one bug each.

@@ -7,7 +7,7 @@ use raftworks_view::describe::servers;
 use raftworks_view::i18n::duration;
 
 use super::{LONG_US, Recovery};
-use crate::api::{Rpc, Timer};
+use crate::api::{Rpc, STOPPED_US, Timer};
 use crate::check::RECOVERY_LIMIT_US;
 use crate::explain::history::{History, Record};
 use crate::explain::panel::{role_value, vote_value};
@@ -36,6 +36,8 @@ pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
 /// Finds a server whose latest timeouts have all failed to start a proper election.
 fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
+    // If the code polls and does campaign at times, a single idle timeout proves nothing.
+    let may_idle = history.polls_timeout();
     let stories = recovery.non_leaders().filter_map(|last| {
         let calls = history.since_start(last).into_iter().rev();
         let timeouts = calls.filter(|call| call.is_timeout());
@@ -43,6 +45,10 @@ fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
         // Code that polls a deadline ignores its timer too, but not for long.
         let is_early = |call: &Record| call.time.after_us(LONG_US) < history.failure.time;
         let (first, story) = idle.last().filter(|(call, _)| is_early(call))?;
+        let is_idle_follower = first.after.role == Role::Follower && first.before == first.after;
+        if is_idle_follower && may_idle {
+            return None;
+        }
         Some(story.after(history.up_to(first).find(|call| call.is_campaign())))
     });
     stories.min_by_key(|story| story.call)
@@ -199,6 +205,9 @@ pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
                     story
                 })
             }
+            Some(call) if call.timer_delay_us(Timer::Election) == Some(STOPPED_US) => {
+                Some(story!(call, "timer-stopped", "rule-timers").with_context())
+            }
             Some(call) if call.sets(Timer::Election) => None,
             Some(call) if call.before.role == Role::Leader => {
                 Some(story!(call, "leader-timer-not-reset", "rule-timers").with_context())
@@ -215,7 +224,7 @@ fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
             .up_to(last)
             .find(|call| call.sets(Timer::Election))?;
         let delay_us = call.timer_delay_us(Timer::Election)?;
-        if delay_us <= LONG_US {
+        if delay_us <= LONG_US || delay_us == STOPPED_US {
             return None;
         }
         let delay = duration(delay_us);
