@@ -134,6 +134,11 @@ class Editor {
     } finally {
       this.#isUpdating = false;
     }
+    // A new stage appends its stubs, which would be out of sight.
+    const oldEnd = state.doc.length;
+    if (!changes.touchesRange(0, oldEnd - 1)) {
+      this.#pendingReveal = () => this.#view.dispatch({ effects: this.#scrollToTop(Math.min(oldEnd, this.#view.state.doc.length), 0) });
+    }
   }
 
   #reveal() {

@@ -2,7 +2,7 @@
 //
 // The line numbers of a test result refer to the text that was tested. The user may have edited it
 // since, and can still step through the run, so every mark is mapped through those edits.
-import { syntaxTree } from "@codemirror/language";
+import { syntaxTree, syntaxTreeAvailable } from "@codemirror/language";
 import { ChangeSet, RangeSet, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, GutterMarker, gutterLineClass, lineNumberMarkers } from "@codemirror/view";
 
@@ -103,9 +103,18 @@ function stepMarkers(state) {
   return RangeSet.of([new StepMarker(step, "step is-between").range(first.from), new StepMarker("", "").range(second.from)]);
 }
 
+// Returns the position of the first error that the editor's own parser sees. Later ones are often
+// only consequences of it.
+function firstParseError(state) {
+  if (!syntaxTreeAvailable(state)) return undefined;
+  const cursor = syntaxTree(state).cursor();
+  while (!cursor.type.isError) if (!cursor.next()) return undefined;
+  return cursor.from;
+}
+
 // Underlines the word or character at the error, or else the last one before it.
 function errorUnderline(state) {
-  const position = errorPosition(state);
+  const position = errorPosition(state) ?? firstParseError(state);
   if (position === undefined) return Decoration.none;
   const isBlank = !state.sliceDoc(position, position + 1).trim();
   const start = isBlank ? state.sliceDoc(0, position).trimEnd().length - 1 : position;
@@ -150,5 +159,6 @@ export const marks = [
   forRows(EditorView.decorations, (classes) => Decoration.line({ class: classes })),
   forRows(gutterLineClass, (classes) => new RowMarker(classes)),
   lineNumberMarkers.compute([result], stepMarkers),
-  EditorView.decorations.compute([result], errorUnderline),
+  // `todos` changes whenever the syntax tree does.
+  EditorView.decorations.compute([result, todos], errorUnderline),
 ];

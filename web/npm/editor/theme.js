@@ -1,11 +1,14 @@
 // The editor's styles. Custom properties inherit into the shadow root, so they follow the
-// playground's theme. There are no syntax colors, because a color identifies a term.
+// playground's theme.
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { EditorView } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
 const highlighting = HighlightStyle.define([
   { tag: tags.comment, class: "comment" },
+  { tag: tags.keyword, class: "keyword" },
+  { tag: [tags.string, tags.regexp], class: "string" },
+  { tag: [tags.number, tags.bool, tags.null], class: "literal" },
   { tag: tags.function(tags.definition(tags.variableName)), class: "strong" },
 ]);
 
@@ -24,6 +27,9 @@ const text = {
   ".cm-line": { padding: "0 0 0 1px" },
   ".cm-content ::selection": { background: "color-mix(in srgb, var(--ink) 22%, transparent)" },
   ".comment": { color: "var(--muted)" },
+  ".keyword": { color: "var(--keyword)" },
+  ".string": { color: "var(--string)" },
+  ".literal": { color: "var(--literal)" },
   ".strong": { fontWeight: "700" },
   ".todo": { background: "var(--stage)" },
   ".todo .comment": { color: "inherit" },
@@ -66,7 +72,7 @@ const marks = {
     textAlign: "center",
   },
   ".step.is-between": { top: "calc(var(--row) - 10px)" },
-  ".syntax-error": { textDecoration: "underline wavy var(--ink) 1.5px", textDecorationSkipInk: "none", textUnderlineOffset: "3px" },
+  ".syntax-error": { textDecoration: "underline wavy var(--bad) 1.5px", textDecorationSkipInk: "none", textUnderlineOffset: "3px" },
 };
 
 const popups = {

@@ -1,8 +1,8 @@
 //! The brief: the text next to the editor, which has the task, the progress of a test or its result.
 
 use raftworks_stages::explain::{Explanation, Notice, PassSummary, Step, Text, progress_text};
-use raftworks_stages::task::{Task, TaskRule};
-use raftworks_stages::{Progress, Totals, t};
+use raftworks_stages::task::{HANDLERS, Task, TaskRule};
+use raftworks_stages::{Progress, Stage, Totals, t};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::scenarios;
 use yew::prelude::*;
@@ -13,11 +13,14 @@ use super::state::{Brief, HINTS, Outcome, State, Test, TestResult};
 use super::tested_run::LANGUAGE;
 use super::text::{quote, rich};
 use super::view::Frame;
+use super::{file, scenario_list};
 use crate::components::caption::notices;
 use crate::components::icons::{Icon, icon};
 
 /// The number of characters above which a headline is set smaller.
 const LONG_HEADLINE_CHARS: usize = 44;
+/// The tutorial's suggestions for after the last stage.
+const NEXT_STEPS_URL: &str = "book/write-your-own-raft.html#next-steps";
 
 /// Renders the brief. `jump` moves the editor to a function, or to its mark for `None`.
 pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
@@ -43,7 +46,7 @@ pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -
     // The key makes new text start at the top.
     let text = html! {
         <div key={format!("{name}-{id}")} class="brief-text" tabindex="0" role="group"
-            aria-labelledby="brief-headline">{ content }</div>
+            aria-labelledby="brief-headline">{ content }{ scenario_results(frame) }</div>
     };
     html! {
         <section class="brief" data-part="brief" data-brief={name}>
@@ -51,6 +54,21 @@ pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -
             <>{ for [text] }</>
             <div class="button-row">{ for buttons(frame) }</div>
         </section>
+    }
+}
+
+/// Lists the scenarios, unless the code could not be tested at all.
+fn scenario_results(frame: &Frame<'_>) -> Html {
+    let stage = frame.code.stage;
+    let result = frame
+        .state
+        .result()
+        .filter(|result| result.outcome.run().is_some());
+    match (frame.state.brief(), result) {
+        (Brief::Progress(test), _) => scenario_list::render(stage, &test.scenarios, true),
+        (_, Some(result)) => scenario_list::render(stage, &result.scenarios, false),
+        (Brief::Task, None) => scenario_list::render(stage, &[], false),
+        (Brief::Result(_), None) => Html::default(),
     }
 }
 
@@ -106,12 +124,14 @@ fn headline(class: Option<&'static str>, text: &Text) -> Html {
 }
 
 fn task(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
-    let task = Task::of(frame.code.stage);
+    let stage = frame.code.stage;
+    let task = Task::of(stage);
     let rule = |rule: &TaskRule| {
         let function = rule.function;
+        let is_new = stage != Stage::Election && HANDLERS.contains(&(function, stage));
         html! {
             <div>
-                <dt><button type="button" data-function={function} onclick={jump.reform(move |_| Some(function))}><code>{ function }</code></button></dt>
+                <dt><button type="button" data-function={function} onclick={jump.reform(move |_| Some(function))}><code>{ function }</code></button>{ scenario_list::new_tag(is_new) }</dt>
                 <dd>{ rich(&Text::new(rule.text, LANGUAGE)) }{ " " }<span class="muted">{ rule.section }</span></dd>
             </div>
         }
@@ -264,6 +284,16 @@ fn buttons(frame: &Frame<'_>) -> Vec<Html> {
     };
     let mut buttons = match &*result.outcome {
         Outcome::Failed(_) => vec![hint_button(result.hint)],
+        Outcome::Passed(..) if result.code.stage.next().is_none() => {
+            let source = result.code.source.clone();
+            vec![
+                html! { <a key="next-steps" class="pill is-line" data-command="next-steps" href={NEXT_STEPS_URL} target="_blank" rel="noopener">{ t!("tab-next-steps") }</a> },
+                link("play-with-cluster", t!("tab-play"), frame.play()),
+                link("download-code", t!("tab-download"), move || {
+                    file::download(&source);
+                }),
+            ]
+        }
         Outcome::Passed(..) => {
             let play = link("play-with-cluster", t!("tab-play"), frame.play());
             next_stage_button(frame).into_iter().chain([play]).collect()

@@ -22,6 +22,7 @@ mod file;
 mod play;
 mod runner;
 mod sandbox;
+mod scenario_list;
 mod share;
 mod stage_menu;
 mod state;

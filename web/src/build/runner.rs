@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::{
-    Job, JobResult, ProgramError, Progress, Report, SEEDS, Session, Stage, Trial,
+    Job, JobResult, ProgramError, Progress, Report, SEEDS, ScenarioResult, Session, Stage, Trial,
 };
 use yew::Callback;
 
@@ -25,12 +25,14 @@ thread_local! {
     static SPARE_POOL: RefCell<Option<WorkerPool<Worker, Work>>> = const { RefCell::new(None) };
 }
 
-/// News from a [`TestRun`]. All events end the run, except for `Progress` and
+/// News from a [`TestRun`]. All events end the run, except for `Progress`, `Scenarios` and
 /// `Unavailable(Disconnected)`.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum TestEvent {
     /// The run has advanced.
     Progress(Progress),
+    /// The results of the scenarios so far. This precedes each of the other events.
+    Scenarios(Vec<ScenarioResult>),
     /// The engine cannot be loaded. A failed download is retried until the run is dropped.
     Unavailable(Unavailable),
     /// The code cannot be compiled.
@@ -98,12 +100,14 @@ enum Work {
 impl Runner {
     /// Changes the state of a run that is not over, and then emits the event that `change` returns.
     fn update(&self, change: impl FnOnce(&mut State) -> TestEvent) {
-        let Some(event) = self.state.borrow_mut().as_mut().map(change) else {
+        let change = |state: &mut State| (change(state), state.session.scenarios());
+        let Some((event, scenarios)) = self.state.borrow_mut().as_mut().map(change) else {
             return;
         };
         if event.is_last() {
             self.stop();
         }
+        self.on_event.emit(TestEvent::Scenarios(scenarios));
         self.on_event.emit(event);
     }
 
@@ -236,7 +240,9 @@ impl TestEvent {
     pub(crate) fn is_last(&self) -> bool {
         !matches!(
             self,
-            TestEvent::Progress(_) | TestEvent::Unavailable(Unavailable::Disconnected)
+            TestEvent::Progress(_)
+                | TestEvent::Scenarios(_)
+                | TestEvent::Unavailable(Unavailable::Disconnected)
         )
     }
 }

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use raftworks_stages::javascript::LoadError;
-use raftworks_stages::{ProgramError, Progress, Report, Stage, Totals, Trial};
+use raftworks_stages::{ProgramError, Progress, Report, ScenarioResult, Stage, Totals, Trial};
 
 use super::bundles::Unavailable;
 use super::runner::TestEvent;
@@ -64,6 +64,8 @@ pub(super) struct Test {
     code: Code,
     /// The latest progress, once there is any.
     pub(super) progress: Option<Progress>,
+    /// The results of the scenarios so far.
+    pub(super) scenarios: Rc<[ScenarioResult]>,
     /// Whether the engine's download has failed and is being retried.
     pub(super) is_disconnected: bool,
     /// Whether the test has lasted long enough for its progress to be shown.
@@ -77,6 +79,8 @@ pub(super) struct TestResult {
     /// The code that was tested.
     pub(super) code: Code,
     pub(super) outcome: Rc<Outcome>,
+    /// The results of the scenarios, up to the first failure.
+    pub(super) scenarios: Rc<[ScenarioResult]>,
     /// The number of the hint on display, or 0.
     pub(super) hint: usize,
     /// Whether all steps are listed.
@@ -200,6 +204,7 @@ impl State {
             id: self.last_id,
             code,
             progress: None,
+            scenarios: Rc::default(),
             is_disconnected: false,
             is_slow: false,
         });
@@ -228,6 +233,10 @@ impl State {
                 test.progress = Some(progress);
                 return None;
             }
+            TestEvent::Scenarios(scenarios) => {
+                test.scenarios = scenarios.into();
+                return None;
+            }
             TestEvent::Unavailable(Unavailable::Disconnected) => return None,
             TestEvent::Unavailable(reason) => Outcome::Unavailable(reason),
             TestEvent::LoadError(error) => Outcome::NotLoaded(error),
@@ -239,9 +248,13 @@ impl State {
             Outcome::NotLoaded(_) => Pane::Code,
             _ => Pane::Cluster,
         };
+        let Test {
+            code, scenarios, ..
+        } = self.test.take()?;
         let result = TestResult {
             id,
-            code: self.test.take()?.code,
+            code,
+            scenarios,
             outcome: Rc::new(outcome),
             hint: 0,
             is_unfolded: false,
@@ -339,7 +352,9 @@ impl Outcome {
     pub(super) fn error_position(&self) -> Option<(u32, u32)> {
         match *self {
             Outcome::NotLoaded(LoadError::Syntax { line, column, .. }) => Some((line, column)),
-            Outcome::NotLoaded(LoadError::Async { line }) => Some((line, 1)),
+            Outcome::NotLoaded(LoadError::Async { line } | LoadError::TypeScript { line }) => {
+                Some((line, 1))
+            }
             _ => None,
         }
     }

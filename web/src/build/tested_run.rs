@@ -204,7 +204,7 @@ pub(super) mod tests {
     }
 
     fn failure_of(program: Rc<dyn Program>) -> Counterexample {
-        match Session::new(Stage::Election, 0, None).run(|_| Ok(Rc::clone(&program))) {
+        match Session::new(Stage::Election, 0..0, None).run(|_| Ok(Rc::clone(&program))) {
             Report::Failed(failure) => failure,
             report => panic!("{report:?}"),
         }

@@ -45,7 +45,7 @@ use crate::platform;
 use crate::platform::{FrameScheduler, Listener, TaskTimer, VisibilityWatcher};
 
 /// Number of events at which playback stops, to bound memory use.
-const MAX_EVENTS: u64 = 5_000_000;
+const MAX_EVENTS: u64 = Run::MAX_EVENTS;
 
 /// Rate at which a view is notified of changes during playback.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -101,6 +101,11 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_failure(browser)?;
     let headline = browser.text(HEADLINE)?;
     check(&headline, headline.contains("removed"))?;
+    wait_for_text(
+        browser,
+        "[data-part=scenarios] summary",
+        "of 11 scenarios passed",
+    )?;
     wait_for_text(browser, "[data-part=announcement]", &headline)?;
     check_eq(
         "the filled buttons",
@@ -122,6 +127,9 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let passed = "return !!document.querySelector('[data-brief=pass]')";
     browser.wait_up_to(STAGE_TIMEOUT, "the stage to pass", passed)?;
     wait_for_text(browser, HEADLINE, "Stage 3 passed.")?;
+    let results =
+        "return document.querySelectorAll('[data-part=scenarios] [data-status=passed]').length";
+    check_eq("the passed scenarios", browser.run(results)?, json!(11))?;
     check_eq(
         "the filled buttons",
         filled_buttons(browser)?,
@@ -140,6 +148,11 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for(browser, "[data-brief=task] .brief-text:focus")?;
     wait_for_text(browser, "[data-part=where]", "stage 4 of 8")?;
     check_eq("the code", saved_file(browser)?, passing)?;
+    wait_for_text(
+        browser,
+        "[data-part=scenarios] summary",
+        "12 scenarios, 1 of them new",
+    )?;
     let passed = "return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(button => button.dataset.stage)";
     check_eq("the passed stages", browser.run(passed)?, json!(["3"]))
 }

@@ -145,6 +145,14 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     prepend(browser, "let a b;")?;
+    expect(
+        browser,
+        "an underline before any test",
+        "all('.syntax-error').length === 1",
+    )?;
+    let is_colored =
+        "getComputedStyle(all('.keyword')[0]).color !== getComputedStyle(all('.cm-line')[0]).color";
+    expect(browser, "a colored keyword", is_colored)?;
     // An emoji is one column but two UTF-16 code units. WebDriver cannot type it.
     browser.press(&["Home"])?;
     browser.run("document.execCommand('insertText', false, '/*🚣🚣*/')")?;

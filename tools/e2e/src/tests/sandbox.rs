@@ -45,6 +45,7 @@ fn expected_text(outcome: Outcome<'_>) -> String {
     match outcome {
         Outcome::Syntax(line, _) => format!("Line {line} has a syntax error."),
         Outcome::Async(line) => format!("Line {line} declares an async function."),
+        Outcome::TypeScript(line) => format!("Line {line} looks like TypeScript."),
         Outcome::TooLarge => "too large or too complex".into(),
         Outcome::Threw(name, line) => format!("threw a {name} on line {line}."),
         Outcome::ThrewValue(text) => format!("in onStart.{text}"),

@@ -367,7 +367,7 @@ mod tests {
     }
 
     fn trial(stage: Stage) -> Trial {
-        Trial::all(stage, 1).last().unwrap()
+        Trial::all(stage, 1..2).last().unwrap()
     }
 
     #[test]
