@@ -45,7 +45,7 @@ fn report(arguments: &str) -> Value {
     let output = run(&format!("test --json --stage {arguments}"));
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     exits_with(i32::from(report["ok"] != true), &output);
-    assert_eq!(report.as_object().expect("an object").len(), 12);
+    assert_eq!(report.as_object().expect("an object").len(), 13);
     assert_documented(&report);
     report
 }
@@ -81,7 +81,7 @@ fn assert_passes_like_javascript(program: &str, seeds: u32) {
     file("raft.js", Stage::Reads.solution().as_bytes());
     for stage in Stage::ALL {
         let [theirs, ours] = [program, "raft.js"]
-            .map(|code| report(&format!("{stage} --seed-count {seeds} {code}")));
+            .map(|code| report(&format!("{stage} --seeds 1..{} {code}", seeds + 1)));
         assert_eq!(theirs["status"], "passed", "{theirs:#}");
         let count = |name| theirs["totals"][name].as_u64().expect(name);
         assert_eq!(count("seeds") + count("inconclusive"), u64::from(seeds));
@@ -97,13 +97,13 @@ fn a_pass_has_the_digest_of_the_library_with_any_number_of_threads() {
     let source = Stage::Commit.solution();
     file("raft.js", source.as_bytes());
     let load = |_| Ok(std::rc::Rc::new(Script::load(QuickJs::new()?, source).unwrap()) as _);
-    let Report::Passed(pass) = Session::new(Stage::Commit, 5, None).run(load) else {
+    let Report::Passed(pass) = Session::new(Stage::Commit, 1..6, None).run(load) else {
         panic!("the solution fails");
     };
     let verdict = format!("PASSED: stage 4, {} scenarios and 5 seeds", pass.scenarios);
     for threads in [1, 7] {
         let output = run(&format!(
-            "test --stage 4 --seed-count 5 --threads {threads} raft.js"
+            "test --stage 4 --seeds 1..6 --threads {threads} raft.js"
         ));
         let text = exits_with(0, &output);
         assert!(
@@ -124,7 +124,7 @@ fn a_stage_with_too_many_inconclusive_runs_is_not_passed() {
         "function onHeartbeatTimeout() {",
         resign,
     );
-    let arguments = "4 --seed-count 20 raft.js";
+    let arguments = "4 --seeds 1..21 raft.js";
     let report = report(arguments);
     assert_eq!(
         (&report["status"], &report["ok"]),
@@ -246,10 +246,136 @@ fn a_file_that_cannot_run_fails_with_a_report() {
 }
 
 #[test]
+fn the_default_seeds_are_those_of_the_playground_and_others_give_other_runs() {
+    file("raft.js", Stage::Election.solution().as_bytes());
+    let digest = |seeds: &str| report(&format!("1 {seeds}raft.js"))["digest"].clone();
+    assert_eq!(digest(""), digest(&format!("--seeds {SEEDS:?} ")));
+    assert_ne!(digest("--seeds 1..3 "), digest("--seeds 5000..5002 "));
+    for seeds in ["5", "3..1", "0..1000001"] {
+        exits_with(2, &run(&format!("test --stage 1 --seeds {seeds} raft.js")));
+    }
+}
+
+#[test]
+fn all_stages_are_tested_and_reported_as_text_json_and_junit() {
+    file("raft.js", Stage::Commit.solution().as_bytes());
+    let arguments = "test --stage all --seeds 1..3 --junit results.xml raft.js";
+    let text = exits_with(1, &run(arguments));
+    assert_contains(
+        &text,
+        &["PASSED: stage 4,", "FAILED: stage 5,", "FAILED: stage 8,"],
+    );
+    assert_eq!(text.matches("Hint: ").count(), 1, "{text}");
+    assert!(text.ends_with("4 of 8 stages passed\n"), "{text}");
+
+    let json = exits_with(1, &run(&format!("{arguments} --json")));
+    let stages: Vec<Value> = serde_json::from_str(&json).expect("an array");
+    let xml = read("results.xml");
+    let xml = roxmltree::Document::parse(&xml).expect("XML");
+    let suites: Vec<_> = xml
+        .descendants()
+        .filter(|node| node.has_tag_name("testsuite"))
+        .collect();
+    assert_eq!((stages.len(), suites.len()), (8, 8));
+    for (stage, suite) in stages.iter().zip(suites) {
+        let count = |tag| {
+            suite
+                .descendants()
+                .filter(|node| node.has_tag_name(tag))
+                .count()
+        };
+        let scenarios = stage["scenarios"].as_array().expect("the scenarios");
+        assert_eq!(count("testcase"), scenarios.len() + 1);
+        assert_eq!(count("failure") == 0, stage["ok"] == true, "{stage:#}");
+        for (attribute, tag) in [
+            ("tests", "testcase"),
+            ("failures", "failure"),
+            ("skipped", "skipped"),
+        ] {
+            assert_eq!(
+                suite.attribute(attribute),
+                Some(count(tag).to_string().as_str())
+            );
+        }
+        let failed = scenarios
+            .iter()
+            .find(|scenario| scenario["status"] == "failed");
+        assert_eq!(
+            failed.map_or(&Value::Null, |scenario| &scenario["name"]),
+            &stage["run"]["scenario"]
+        );
+    }
+}
+
+#[test]
+fn the_time_limit_ends_the_tests_without_a_pass() {
+    file("raft.js", Stage::Election.solution().as_bytes());
+    let arguments = "1 --seeds 0..1000000 --time-limit 200ms raft.js";
+    assert_eq!(report(arguments)["status"], "timed_out");
+    let text = exits_with(1, &run(&format!("test --stage {arguments}")));
+    assert_contains(
+        &text,
+        &[
+            "200ms",
+            "INCONCLUSIVE: stage 1, the time limit was reached\n",
+        ],
+    );
+}
+
+#[test]
+fn a_crash_of_the_javascript_engine_still_gives_a_result() {
+    file("raft.js", Stage::Election.solution().as_bytes());
+    // The system kills each process that has used one second of CPU time.
+    let script = r#"ulimit -t 1; exec "$0" test --json --stage 1 --seeds 0..1000000 raft.js"#;
+    let mut command = Command::new("sh");
+    command
+        .args(["-c", script, env!("CARGO_BIN_EXE_raftworks")])
+        .current_dir(temp_path(""));
+    let json = exits_with(1, &command.output().expect("the shell runs"));
+    let report: Value = serde_json::from_str(&json).expect("JSON");
+    assert_eq!(report["status"], "aborted");
+    assert_contains(
+        report["message"].as_str().expect("a message"),
+        &["engine crashed"],
+    );
+}
+
+#[test]
+fn the_grading_script_writes_a_row_for_each_student() {
+    let _ = std::fs::remove_dir_all(temp_path(""));
+    std::fs::create_dir_all(temp_path("submissions")).expect("a directory");
+    file(
+        "submissions/ada.js",
+        Stage::Replication.solution().as_bytes(),
+    );
+    file("submissions/bob, jr.js", b"let a = ;");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/grading/grade.py");
+    let mut command = Command::new("python3");
+    command
+        .args([script, "submissions", "--seeds", "1..3"])
+        .current_dir(temp_path(""));
+    command.env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"));
+    let table = exits_with(0, &command.output().expect("Python runs"));
+    let mut reader = csv::Reader::from_reader(table.as_bytes());
+    let rows: Vec<_> = reader.records().map(|row| row.expect("a row")).collect();
+    let rows: Vec<_> = rows
+        .iter()
+        .map(|row| [&row[0], &row[1], &row[4], &row[5]])
+        .collect();
+    assert_eq!(
+        rows,
+        [
+            ["ada", "3", "passed", "failed"],
+            ["bob, jr", "0", "not_loaded", "not_loaded"]
+        ]
+    );
+}
+
+#[test]
 fn a_file_in_another_encoding_gets_a_report() {
     let latin_1 = [b"// \xa75.2\n", Stage::Election.solution().as_bytes()].concat();
     file("raft.js", &latin_1);
-    assert_eq!(report("1 --seed-count 0 raft.js")["status"], "passed");
+    assert_eq!(report("1 --seeds 0..0 raft.js")["status"], "passed");
     file("raft.js", b"\xff\xfel\0e\0t\0 \0a\0");
     assert_eq!(report("1 raft.js")["status"], "not_loaded");
 }
@@ -378,7 +504,7 @@ class Raft(";
         "raft.py",
         PYTHON_SOLUTION.replace("class Raft(", classes).as_bytes(),
     );
-    let report = report(&format!("7 --seed-count 0 {PYTHON}"));
+    let report = report(&format!("7 --seeds 0..0 {PYTHON}"));
     assert_eq!(report["status"], "passed", "{report:#}");
 }
 
@@ -534,6 +660,6 @@ fn with_all_seeds_python_and_go_pass_like_javascript() {
     ] {
         new_project(language);
         file(name, source.as_bytes());
-        assert_passes_like_javascript(program, SEEDS);
+        assert_passes_like_javascript(program, SEEDS.end - 1);
     }
 }

@@ -38,19 +38,11 @@ pub(super) struct Subject {
 type Opened = (Subject, Result<Code, Outcome>);
 
 impl Code {
-    /// Reads and compiles a JavaScript file.
-    pub(super) fn script(path: &Path, stage: Stage) -> Result<Opened, String> {
-        reject_other_language(path, stage)?;
-        // Graders need a report for every file, whatever its size or encoding.
-        let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
-        let source = source.strip_prefix('\u{feff}').unwrap_or(&source);
+    /// Compiles a JavaScript file.
+    pub(super) fn script(subject: Subject) -> Result<Opened, String> {
+        let source = subject.source.as_deref().unwrap_or_default();
         let engine = QuickJs::new().map_err(|error| error.to_string())?;
         let code = Script::load(engine, source).map(|_| Code::Script(source.into()));
-        let subject = Subject {
-            name: input::name(path),
-            language: SourceLanguage::JavaScript,
-            source: Some(source.to_owned()),
-        };
         Ok((subject, code.map_err(Outcome::NotLoaded)))
     }
 
@@ -92,6 +84,15 @@ impl Code {
     }
 }
 
+/// Reads a JavaScript file.
+pub(super) fn read_script(path: &Path, stage: Stage) -> Result<Subject, String> {
+    reject_other_language(path, stage)?;
+    // Graders need a report for every file, whatever its size or encoding.
+    let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
+    let source = source.strip_prefix('\u{feff}').unwrap_or(&source);
+    Ok(Subject::script(input::name(path), source.to_owned()))
+}
+
 /// Catches the attempt to test a Python or Go file as JavaScript.
 fn reject_other_language(path: &Path, stage: Stage) -> Result<(), String> {
     let name = input::name(path);
@@ -108,6 +109,14 @@ fn reject_other_language(path: &Path, stage: Stage) -> Result<(), String> {
 }
 
 impl Subject {
+    pub(super) fn script(name: String, source: String) -> Subject {
+        Subject {
+            name,
+            language: SourceLanguage::JavaScript,
+            source: Some(source),
+        }
+    }
+
     fn of(process: &HandlerProcess) -> Subject {
         Subject {
             name: process.name().to_owned(),

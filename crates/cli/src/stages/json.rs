@@ -1,23 +1,24 @@
 //! The output of `raftworks test --json`, which `docs/json.md` describes. Graders depend on it, so
 //! every field is always present, and fields are only ever added.
 
-use raftworks_stages::explain::{CallPanel, Notice, PassSummary, StateValue, Text};
+use raftworks_fuzz::Verdict;
+use raftworks_stages::explain::{CallPanel, Notice, PassSummary, StateValue, Text, scenario_title};
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::Origin;
-use raftworks_stages::{Stage, Totals, Trial};
-use serde::Serialize;
+use raftworks_stages::{ScenarioResult, Stage, Totals, Trial};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::code::Subject;
 use super::{FailedRun, Outcome};
 
-#[derive(Default, Serialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub(super) struct TestReport {
-    stage: u8,
+    pub(super) stage: u8,
     name: String,
-    ok: bool,
-    status: &'static str,
-    headline: String,
+    pub(super) ok: bool,
+    status: Status,
+    pub(super) headline: String,
     details: String,
     message: Option<String>,
     line: Option<u32>,
@@ -25,39 +26,105 @@ pub(super) struct TestReport {
     run: Value,
     totals: Value,
     failure: Value,
+    pub(super) scenarios: Vec<ScenarioReport>,
 }
 
-pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> TestReport {
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Status {
+    Passed,
+    #[default]
+    Failed,
+    Inconclusive,
+    NotLoaded,
+    NotRepeatable,
+    Aborted,
+    TimedOut,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct ScenarioReport {
+    name: String,
+    pub(super) title: String,
+    pub(super) status: ScenarioStatus,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum ScenarioStatus {
+    Passed,
+    Failed,
+    Inconclusive,
+    NotRun,
+}
+
+impl TestReport {
+    pub(super) fn verdict(&self) -> Verdict {
+        match self.status {
+            Status::Passed => Verdict::Passed,
+            Status::Inconclusive | Status::TimedOut => Verdict::Inconclusive,
+            Status::Failed | Status::NotLoaded | Status::NotRepeatable | Status::Aborted => {
+                Verdict::Failed
+            }
+        }
+    }
+}
+
+pub(super) fn report(
+    stage: Stage,
+    subject: &Subject,
+    outcome: &Outcome,
+    scenarios: &[ScenarioResult],
+) -> TestReport {
     let report = match outcome {
         Outcome::Passed(pass) => passed(pass, subject),
         Outcome::Inconclusive(totals) => TestReport {
             digest: Some(format!("{:016x}", totals.digest)),
             run: run_name(&totals.example.0),
             totals: counts(totals, &[]),
-            ..notice("inconclusive", Notice::inconclusive(totals))
+            ..notice(Status::Inconclusive, Notice::inconclusive(totals))
         },
         Outcome::Failed(run) => failed(run),
         Outcome::NotLoaded(error) => TestReport {
             line: match *error {
-                LoadError::Syntax { line, .. } | LoadError::Async { line } => Some(line),
+                LoadError::Syntax { line, .. }
+                | LoadError::Async { line }
+                | LoadError::TypeScript { line } => Some(line),
                 LoadError::TooLarge => None,
             },
-            ..notice("not_loaded", Notice::load_error(error))
+            ..notice(Status::NotLoaded, Notice::load_error(error))
         },
         Outcome::NotRepeatable(trial) => TestReport {
             run: run_name(trial),
-            ..notice("not_repeatable", Notice::not_repeatable(trial))
+            ..notice(Status::NotRepeatable, Notice::not_repeatable(trial))
         },
-        Outcome::Aborted(error) => notice("aborted", Notice::program_error(error)),
+        Outcome::Aborted(error) => notice(Status::Aborted, Notice::program_error(error)),
+        Outcome::TimedOut(limit) => {
+            notice(Status::TimedOut, Notice::timed_out(&format!("{limit:?}")))
+        }
         Outcome::AbortedRun(run) => TestReport {
-            status: "aborted",
+            status: Status::Aborted,
             ..failed(run)
         },
     };
     TestReport {
         stage: stage.number(),
         name: subject.name.clone(),
+        scenarios: scenarios.iter().map(scenario).collect(),
         ..report
+    }
+}
+
+fn scenario(result: &ScenarioResult) -> ScenarioReport {
+    ScenarioReport {
+        name: result.key.to_owned(),
+        title: scenario_title(result.key).to_owned(),
+        status: match result.verdict {
+            Some(Verdict::Passed) => ScenarioStatus::Passed,
+            Some(Verdict::Failed) => ScenarioStatus::Failed,
+            Some(Verdict::Inconclusive) => ScenarioStatus::Inconclusive,
+            None => ScenarioStatus::NotRun,
+        },
     }
 }
 
@@ -65,7 +132,7 @@ fn passed(pass: &Totals, subject: &Subject) -> TestReport {
     let summary = PassSummary::new(pass, subject.language);
     TestReport {
         ok: true,
-        status: "passed",
+        status: Status::Passed,
         headline: summary.headline,
         details: summary.details.to_string(),
         digest: Some(format!("{:016x}", pass.digest)),
@@ -92,7 +159,7 @@ fn failed(run: &FailedRun) -> TestReport {
     let mark = explanation.mark.as_ref();
     let panel = explanation.call_panel(&run.replay, explanation.moment());
     TestReport {
-        status: "failed",
+        status: Status::Failed,
         headline: explanation.headline.to_string(),
         details: explanation.details.to_string(),
         message: explanation.quote.clone(),
@@ -137,7 +204,7 @@ fn run_name(trial: &Trial) -> Value {
     }
 }
 
-fn notice(status: &'static str, notice: Notice) -> TestReport {
+fn notice(status: Status, notice: Notice) -> TestReport {
     TestReport {
         status,
         headline: notice.headline.to_string(),

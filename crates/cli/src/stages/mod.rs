@@ -1,33 +1,40 @@
-//! `raftworks test`: runs the tests of one stage on a learner's Raft, as the Build tab does.
+//! `raftworks test`: runs the tests of the stages on a learner's Raft, as the Build tab does.
 //!
 //! Anything that the learner's code can cause, including a syntax error or a crash, is a failed
 //! test with a report. Only a wrong command line is an error.
 //!
 //! - `code`: runs a JavaScript file or a program.
+//! - `child`: tests a JavaScript file in a process that may crash.
 //! - `workers`: performs the jobs of a session on threads.
-//! - `text` and `json`: format the outcome.
+//! - `text`, `json` and `junit`: format the outcome.
 //! - `new`: writes a starting project.
 
+mod child;
 mod code;
 mod json;
+mod junit;
 pub(crate) mod new;
 mod text;
 mod workers;
 
 use std::ffi::OsString;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::{ArgGroup, Args};
 use code::{Code, Subject};
-use raftworks_fuzz::Verdict;
 use raftworks_harness::{Pool, ProgramCommand};
 use raftworks_scenario::recording::ReportedFailure;
 use raftworks_stages::explain::Explanation;
 use raftworks_stages::javascript::LoadError;
 use raftworks_stages::trial::{MAX_SEEDS, Origin};
-use raftworks_stages::{ProgramError, Replay, Report, SEEDS, Session, Stage, Totals, Trial};
+use raftworks_stages::{
+    ProgramError, Replay, Report, ScenarioResult, Session, Stage, Totals, Trial,
+};
+use serde::{Deserialize, Serialize};
 
+use crate::input::io_error;
 use crate::output;
 use crate::program::{DEFAULT_OUTPUT_DIR, parse_timeout};
 use crate::recording_file::{playable, write_recording};
@@ -40,12 +47,12 @@ use crate::recording_file::{playable, write_recording};
 pub(crate) struct TestArguments {
     /// JavaScript file to test
     file: Option<PathBuf>,
-    /// Stage to test, from 1 to 8
-    #[arg(long, value_name = "N", value_parser = parse_stage)]
-    stage: Stage,
-    /// Number of random runs after the stage's scenarios
-    #[arg(long, value_name = "N", default_value_t = SEEDS, value_parser = clap::value_parser!(u32).range(..=i64::from(MAX_SEEDS)))]
-    seed_count: u32,
+    /// Stage to test: a number from 1 to 8, or all
+    #[arg(long = "stage", value_name = "N", value_parser = parse_stages)]
+    stages: Stages,
+    /// Seeds of the random runs after the stage's scenarios (the end is excluded)
+    #[arg(long, value_name = "A..B", default_value = "1..201", value_parser = parse_seeds)]
+    seeds: Range<u32>,
     /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
@@ -55,12 +62,36 @@ pub(crate) struct TestArguments {
     /// Real time that one handler may take [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = parse_timeout)]
     reply_timeout: Option<Duration>,
+    /// Real time that all tests together may take
+    #[arg(long, value_name = "TIME", default_value = "10min", value_parser = parse_timeout)]
+    time_limit: Duration,
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
+    /// Also write the result to a file as JUnit XML
+    #[arg(long, value_name = "FILE")]
+    junit: Option<PathBuf>,
+    #[command(flatten)]
+    child: child::ChildArguments,
     /// Program to test in place of a JavaScript file, and its arguments
     #[arg(last = true)]
     command: Vec<OsString>,
+}
+
+#[derive(Clone, Copy)]
+enum Stages {
+    One(Stage),
+    All,
+}
+
+/// The result of a stage in each output format.
+#[derive(Serialize, Deserialize)]
+struct StageReport {
+    /// Everything before the verdict.
+    text: String,
+    /// The text after `PASSED`, `FAILED` or `INCONCLUSIVE`.
+    summary: String,
+    json: json::TestReport,
 }
 
 /// The result of a test.
@@ -77,6 +108,8 @@ enum Outcome {
     Aborted(ProgramError),
     /// The program stopped working at the last call of this run.
     AbortedRun(Box<FailedRun>),
+    /// The tests reached this time limit.
+    TimedOut(Duration),
 }
 
 /// A failing run with its explanation.
@@ -94,37 +127,125 @@ fn parse_stage(text: &str) -> Result<Stage, String> {
     stage.ok_or_else(|| "expected a number from 1 to 8".to_owned())
 }
 
+fn parse_stages(text: &str) -> Result<Stages, String> {
+    if text == "all" {
+        return Ok(Stages::All);
+    }
+    parse_stage(text)
+        .map(Stages::One)
+        .map_err(|error| error + ", or all")
+}
+
+/// Parses a range such as `1..201`. An empty one leaves only the scenarios.
+fn parse_seeds(text: &str) -> Result<Range<u32>, String> {
+    let ends = text.split_once("..");
+    let seeds = ends.and_then(|(start, end)| Some(start.parse().ok()?..end.parse().ok()?));
+    seeds
+        .filter(|seeds| seeds.start <= seeds.end && seeds.end <= MAX_SEEDS)
+        .ok_or_else(|| {
+            format!("expected a range such as 1..201 that ends at {MAX_SEEDS} or before")
+        })
+}
+
 pub(crate) fn run(arguments: &TestArguments) -> Result<u8, String> {
+    if let Some((stage, time_left)) = arguments.child.task() {
+        return child::reply(&test_stage(arguments, stage, time_left));
+    }
+    let stages = match arguments.stages {
+        Stages::One(stage) => vec![stage],
+        Stages::All => Stage::ALL.to_vec(),
+    };
+    let file = arguments.file.as_deref();
+    let script = file
+        .map(|path| code::read_script(path, stages[0]))
+        .transpose()?;
+    let start = Instant::now();
+    let mut reports: Vec<StageReport> = Vec::new();
+    for stage in stages {
+        let time_left = arguments.time_limit.saturating_sub(start.elapsed());
+        let report = match &script {
+            Some(subject) => child::test_stage(subject, stage, time_left)?,
+            None => test_stage(arguments, stage, time_left)?,
+        };
+        if !arguments.json {
+            print_stage(&report, arguments.stages, &reports)?;
+        }
+        reports.push(report);
+    }
+    if let Some(path) = &arguments.junit {
+        std::fs::write(path, junit::report(&reports))
+            .map_err(|error| io_error("write", path, &error))?;
+    }
+    conclude(arguments, &reports)
+}
+
+/// Prints the result of a stage. Of several stages, only the first one that is not passed is
+/// explained, because the later ones usually fail for the same reason.
+fn print_stage(
+    report: &StageReport,
+    stages: Stages,
+    earlier: &[StageReport],
+) -> Result<(), String> {
+    let is_first_problem = !report.json.ok && earlier.iter().all(|report| report.json.ok);
+    if matches!(stages, Stages::One(_)) || is_first_problem {
+        output::print(&report.text)?;
+    }
+    output::verdict(report.json.verdict(), &report.summary).map(drop)
+}
+
+/// Prints the result of all stages together, and returns the exit code.
+fn conclude(arguments: &TestArguments, reports: &[StageReport]) -> Result<u8, String> {
+    let results: Vec<_> = reports.iter().map(|report| &report.json).collect();
+    let passed = results.iter().filter(|result| result.ok).count();
+    match (arguments.stages, arguments.json) {
+        (Stages::One(_), false) => {}
+        (Stages::One(_), true) => output::print_json(results[0])?,
+        (Stages::All, false) => {
+            output::print(&format!("{passed} of {} stages passed\n", results.len()))?;
+        }
+        (Stages::All, true) => output::print_json(&results)?,
+    }
+    Ok(output::success_if(passed == results.len()))
+}
+
+/// Tests one stage in this process.
+fn test_stage(
+    arguments: &TestArguments,
+    stage: Stage,
+    time_left: Duration,
+) -> Result<StageReport, String> {
+    let deadline = Instant::now().checked_add(time_left);
     let timeout = arguments
         .reply_timeout
         .unwrap_or(ProgramCommand::REPLY_TIMEOUT);
     let (subject, code) = match (&arguments.file, arguments.command.split_first()) {
-        (Some(path), _) => Code::script(path, arguments.stage)?,
+        (Some(path), _) => Code::script(child::receive_script(path)?)?,
         (None, Some((program, rest))) => {
             Code::process(ProgramCommand::new(program, rest).reply_timeout(timeout))?
         }
         (None, None) => return Err("expected a file or a command".to_owned()),
     };
+    let mut session = Session::new(stage, arguments.seeds.clone(), None);
     let outcome = match code {
-        Ok(code) => test(arguments, &subject, &code, timeout)?,
+        Ok(code) => run_session(arguments, &mut session, &subject, &code, timeout, deadline)?,
         Err(outcome) => outcome,
     };
-    let verdict = outcome.verdict();
-    if arguments.json {
-        output::print_json(&json::report(arguments.stage, &subject, &outcome))?;
-        return Ok(output::success_if(verdict == Verdict::Passed));
-    }
-    output::print(&text::report(arguments.stage, &subject, &outcome))?;
-    output::verdict(verdict, &text::verdict(arguments.stage, &outcome))
+    Ok(StageReport::new(
+        stage,
+        &subject,
+        &outcome,
+        &session.scenarios(),
+    ))
 }
 
-fn test(
+fn run_session(
     arguments: &TestArguments,
+    session: &mut Session,
     subject: &Subject,
     code: &Code,
     timeout: Duration,
+    deadline: Option<Instant>,
 ) -> Result<Outcome, String> {
-    let mut session = Session::new(arguments.stage, arguments.seed_count, None);
     let threads = arguments
         .threads
         .map_or(Pool::default().threads, usize::from);
@@ -135,7 +256,7 @@ fn test(
     // A recording may be shared, so it does not name the file's directory.
     let name = subject.name.rsplit(std::path::is_separator).next();
     let (name, directory) = (name.unwrap_or_default(), &arguments.output_dir);
-    Ok(match workers::run(&mut session, code, pool) {
+    Ok(match workers::run(session, code, pool, deadline) {
         Report::Passed(totals) => Outcome::Passed(totals),
         Report::Inconclusive(totals) => Outcome::Inconclusive(totals),
         Report::Failed(failure) => {
@@ -145,6 +266,9 @@ fn test(
             Outcome::Failed(Box::new(run))
         }
         Report::NotRepeatable(trial) => Outcome::NotRepeatable(trial),
+        Report::Error(error) if error == workers::time_is_up() => {
+            Outcome::TimedOut(arguments.time_limit)
+        }
         Report::Error(error) => match session.aborted_run(name) {
             Some(replay) => {
                 let mut run = FailedRun::new(replay, None, subject, directory)?;
@@ -157,16 +281,17 @@ fn test(
     })
 }
 
-impl Outcome {
-    fn verdict(&self) -> Verdict {
-        match self {
-            Outcome::Passed(_) => Verdict::Passed,
-            Outcome::Inconclusive(_) => Verdict::Inconclusive,
-            Outcome::Failed(_)
-            | Outcome::NotLoaded(_)
-            | Outcome::NotRepeatable(_)
-            | Outcome::Aborted(_)
-            | Outcome::AbortedRun(_) => Verdict::Failed,
+impl StageReport {
+    fn new(
+        stage: Stage,
+        subject: &Subject,
+        outcome: &Outcome,
+        scenarios: &[ScenarioResult],
+    ) -> StageReport {
+        StageReport {
+            text: text::report(stage, subject, outcome),
+            summary: text::verdict(stage, outcome),
+            json: json::report(stage, subject, outcome, scenarios),
         }
     }
 }

@@ -30,6 +30,7 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Stri
         Outcome::NotLoaded(error) => not_loaded(error, subject),
         Outcome::NotRepeatable(trial) => notice(&Notice::not_repeatable(trial)),
         Outcome::Aborted(error) => notice(&Notice::program_error(error)),
+        Outcome::TimedOut(limit) => notice(&Notice::timed_out(&format!("{limit:?}"))),
     };
     let paragraphs = [title]
         .into_iter()
@@ -59,6 +60,7 @@ pub(super) fn verdict(stage: Stage, outcome: &Outcome) -> String {
         Outcome::NotLoaded(_) => "the file cannot run".to_owned(),
         Outcome::NotRepeatable(_) => "the failure is not repeatable".to_owned(),
         Outcome::Aborted(_) => "the tests could not finish".to_owned(),
+        Outcome::TimedOut(_) => "the time limit was reached".to_owned(),
     };
     format!("stage {stage}, {detail}")
 }
@@ -198,7 +200,9 @@ fn not_loaded(error: &LoadError, subject: &Subject) -> Vec<String> {
             };
             Some(diagnostic.render())
         }
-        LoadError::Async { line } => excerpt(&headline, &subject.name, source, &(line..=line)),
+        LoadError::Async { line } | LoadError::TypeScript { line } => {
+            excerpt(&headline, &subject.name, source, &(line..=line))
+        }
         LoadError::TooLarge => None,
     };
     marked.map_or_else(

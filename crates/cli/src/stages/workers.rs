@@ -4,6 +4,7 @@
 //! watchdog therefore also limits the real time of each handler.
 
 use std::rc::Rc;
+use std::time::Instant;
 
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_harness::{Hang, Pool, watch};
@@ -13,10 +14,16 @@ use raftworks_stages::{Job, JobResult, Program, ProgramError, Progress, Report, 
 
 use super::code::Code;
 
-/// Runs `session` to its end. A JavaScript handler may take the pool's `step_timeout`.
-pub(super) fn run(session: &mut Session, code: &Code, pool: Pool) -> Report {
+/// Runs `session` to its end. A JavaScript handler may take the pool's `step_timeout`. After
+/// `deadline`, every call fails with [`time_is_up`].
+pub(super) fn run(
+    session: &mut Session,
+    code: &Code,
+    pool: Pool,
+    deadline: Option<Instant>,
+) -> Report {
     let code = code.clone();
-    let mut workers = pool.start(move || new_worker(code.clone()));
+    let mut workers = pool.start(move || new_worker(code.clone(), deadline));
     let bar = progress_bar();
     loop {
         if let Some(report) = session.report() {
@@ -42,6 +49,11 @@ pub(super) fn run(session: &mut Session, code: &Code, pool: Pool) -> Report {
     }
 }
 
+/// Returns the error of a call after the deadline.
+pub(super) fn time_is_up() -> ProgramError {
+    ProgramError::Failed("the time limit is reached".to_owned())
+}
+
 /// Creates a progress bar, which is hidden unless standard error is a terminal.
 fn progress_bar() -> ProgressBar {
     let style = ProgressStyle::with_template("{bar:30} {wide_msg}");
@@ -57,37 +69,54 @@ fn show(bar: &ProgressBar, progress: &Progress) {
 }
 
 /// Returns the function that performs one thread's jobs, with a program of its own.
-fn new_worker(code: Code) -> impl FnMut(Job) -> JobResult {
+fn new_worker(code: Code, deadline: Option<Instant>) -> impl FnMut(Job) -> JobResult {
     let mut program = None;
     move |job| {
         if job.needs_fresh_program() {
             program = None;
         }
-        match program.get_or_insert_with(|| launch(&code, &job)) {
+        match program.get_or_insert_with(|| launch(&code, &job, deadline)) {
             Ok(program) => job.perform(program),
             Err(error) => job.fail(error.clone()),
         }
     }
 }
 
-fn launch(code: &Code, job: &Job) -> Result<Rc<dyn Program>, ProgramError> {
-    let program = code.launch(job.needs_isolation())?;
-    Ok(match code {
-        Code::Script(_) => Rc::new(Watched(program)),
+fn launch(
+    code: &Code,
+    job: &Job,
+    deadline: Option<Instant>,
+) -> Result<Rc<dyn Program>, ProgramError> {
+    Ok(Rc::new(Timed {
+        program: code.launch(job.needs_isolation())?,
+        deadline,
         // The connection to a process times each reply, and can quote its standard error.
-        Code::Process(_) => program,
-    })
+        needs_watchdog: matches!(code, Code::Script(_)),
+    }))
 }
 
-/// A program whose calls the watchdog times.
-struct Watched(Rc<dyn Program>);
+/// A program whose calls are limited in real time.
+struct Timed {
+    program: Rc<dyn Program>,
+    deadline: Option<Instant>,
+    needs_watchdog: bool,
+}
 
-impl Program for Watched {
+impl Program for Timed {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
-        watch(invocation.handler, || self.0.call(invocation))
+        if self
+            .deadline
+            .is_some_and(|deadline| Instant::now() >= deadline)
+        {
+            Err(time_is_up())
+        } else if self.needs_watchdog {
+            watch(invocation.handler, || self.program.call(invocation))
+        } else {
+            self.program.call(invocation)
+        }
     }
 
     fn drop_node(&self, node: u64) {
-        self.0.drop_node(node);
+        self.program.drop_node(node);
     }
 }
