@@ -7,7 +7,10 @@ use raftworks_harness::{Failure, FailureKind, Harness, Property, Report};
 
 /// Asserts that the default search violates `property` first, and that the failure shrinks well.
 pub fn assert_found(harness: Harness, property: Property) {
-    let report = harness.threads(1).fuzz();
+    let report = harness
+        .threads(1)
+        .shrink_time_limit(std::time::Duration::MAX)
+        .fuzz();
     println!("{report}");
     assert!(violation(&report, property).steps() <= 10);
     assert!(report.elapsed() < Duration::from_secs(60));

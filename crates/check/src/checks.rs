@@ -352,6 +352,10 @@ impl Observer for Checks {
         self.safety.on_external_write(server, write);
     }
 
+    fn on_external_snapshot_durable(&mut self, node: &ExternalNode) {
+        self.safety.on_external_snapshot_durable(node);
+    }
+
     fn on_external_send(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {
         self.safety.on_external_send(from, to, info);
     }

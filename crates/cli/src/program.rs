@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use indicatif::ProgressBar;
 use raftworks_fuzz::external::Filter;
 use raftworks_harness::{Failure, FailureKind, Harness, ProgramCommand, Report, Trial};
 use raftworks_scenario::Scenario;
@@ -34,6 +33,9 @@ pub(crate) struct ProgramArguments {
     /// Real time that the program may take for one reply [default: 10s]
     #[arg(long, value_name = "TIME", requires = "command", value_parser = parse_timeout)]
     reply_timeout: Option<Duration>,
+    /// Real time that shrinking one failure may take [default: 30s]
+    #[arg(long, value_name = "TIME", requires = "command", value_parser = parse_timeout)]
+    shrink_time_limit: Option<Duration>,
     /// Program to test in place of raftworks-core, and its arguments
     #[arg(last = true)]
     command: Vec<OsString>,
@@ -62,6 +64,12 @@ impl ProgramArguments {
         let mut harness = Harness::with_implementation(program)
             .output_dir(self.output_dir())
             .run_command(self.run_command());
+        if let Some(reason) = harness.implementation().capabilities().invalid_number() {
+            return Err(reason.to_owned());
+        }
+        if let Some(limit) = self.shrink_time_limit {
+            harness = harness.shrink_time_limit(limit);
+        }
         harness = self
             .ignore
             .iter()
@@ -166,19 +174,14 @@ pub(crate) fn source_name(harness: &Harness) -> String {
     )
 }
 
-/// Confirms, shrinks and saves the failure of `trial`, and shows a spinner meanwhile. If its
-/// scenario `is_random`, a later seed may replace one that does not shrink well.
+/// Confirms, shrinks and saves the failure of `trial`. If its scenario `is_random`, a later seed may
+/// replace one that does not shrink well.
 pub(crate) fn explain(harness: &Harness, trial: &Trial, is_random: bool) -> Report {
-    let message = format!("shrinking seed {}", trial.result.seed);
-    let spinner = ProgressBar::new_spinner().with_message(message);
-    spinner.enable_steady_tick(Duration::from_millis(100));
-    let report = if is_random {
+    if is_random {
         harness.explain_seed(trial)
     } else {
         harness.explain(trial)
-    };
-    spinner.finish_and_clear();
-    report
+    }
 }
 
 /// Returns the `implementation` field of `--json`.

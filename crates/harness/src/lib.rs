@@ -15,6 +15,7 @@
 
 mod adapter;
 mod conformance;
+mod declared;
 mod determinism;
 mod harness;
 mod node;
@@ -38,7 +39,7 @@ pub use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 pub use raftworks_scenario::Scenario;
 pub use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Membership, MembershipModel, MessageInfo,
-    NodeRole, Progress, Setup, Status,
+    NodeRole, Progress, Setup, Status, Timeouts,
 };
 pub use report::{Failure, FailureCount, Report};
 pub use trial::{SeedResult, Trial};

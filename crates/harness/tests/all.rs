@@ -2,6 +2,7 @@
 
 mod conformance;
 mod core_adapter;
+mod declarations;
 mod explanations;
 mod fixtures;
 mod guide;

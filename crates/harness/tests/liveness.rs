@@ -134,3 +134,26 @@ fn liveness_is_not_checked_without_a_status_or_with_fixed_timeouts() {
     let fixed = format!("election-timeout 200ms\n{RESTART_ALL}");
     assert_not_checked(&run(&harness_for::<Textbook<false>>(), &fixed));
 }
+
+#[test]
+fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_succeeds() {
+    let loses_some_writes = Tampered {
+        drops: |_, input| matches!(input, Input::Propose(number) if number % 3 == 0),
+        ..Tampered::new::<Textbook<false>>()
+    };
+    let report = harness(loses_some_writes)
+        .shrink_runs(0)
+        .seeds(0..200)
+        .fuzz();
+    assert_contains(&report, "expected responses to clients: a write on server");
+
+    let loses_some_reads = Tampered {
+        drops: |_, input| matches!(input, Input::Read(number) if number % 3 == 0),
+        ..Tampered::new::<CoreNode>()
+    };
+    let report = harness(loses_some_reads)
+        .shrink_runs(0)
+        .seeds(0..200)
+        .fuzz();
+    assert_contains(&report, "expected responses to clients: a read on server");
+}

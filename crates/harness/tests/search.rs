@@ -1,6 +1,8 @@
 //! Tests of the search for failures: its scenarios, and how it shrinks, saves and reports them.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::atomic::AtomicBool;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -454,4 +456,66 @@ fn a_step_with_endless_outputs_fails_before_the_memory_runs_out() {
         &report,
         "more than 100000 outputs, so it probably loops forever",
     );
+}
+
+#[test]
+fn a_shrunk_scenario_fails_with_the_bug_and_passes_without_it() {
+    let report = harness_for::<Textbook<true>>().fuzz();
+    let path = report.failure().unwrap().scenario_path.as_ref().unwrap();
+    let with_bug = harness_for::<Textbook<true>>().run_file(path);
+    assert_eq!(with_bug.verdict(), Verdict::Failed);
+    harness_for::<Textbook<false>>()
+        .run_file(path)
+        .assert_passed();
+}
+
+#[test]
+fn a_failure_is_on_disk_while_it_is_shrunk() {
+    static WAS_SAVED: AtomicBool = AtomicBool::new(false);
+    fn directory() -> PathBuf {
+        PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("saved-before-shrinking")
+    }
+    fn unshrunk_files() -> usize {
+        let files = std::fs::read_dir(directory())
+            .into_iter()
+            .flatten()
+            .flatten();
+        files
+            .filter(|file| file.file_name().to_string_lossy().contains("unshrunk"))
+            .count()
+    }
+    let _ = std::fs::remove_dir_all(directory());
+    let library = Tampered {
+        start: |_, _| {
+            if !WAS_SAVED.load(Ordering::Relaxed) && unshrunk_files() == 2 {
+                WAS_SAVED.store(true, Ordering::Relaxed);
+            }
+        },
+        ..Tampered::new::<Textbook<true>>()
+    };
+    let report = harness(library).output_dir(directory()).fuzz();
+    assert!(WAS_SAVED.load(Ordering::Relaxed), "{report}");
+    assert_eq!(unshrunk_files(), 0);
+}
+
+#[test]
+fn shrinking_ends_at_its_time_limit() {
+    let report = harness_for::<Textbook<true>>()
+        .shrink_time_limit(Duration::ZERO)
+        .fuzz();
+    assert!(report.failure().unwrap().steps() > 10, "{report}");
+    assert_contains(&report, "Shrinking stopped early");
+}
+
+#[test]
+fn the_suggested_pattern_sets_aside_only_that_way_to_fail() {
+    let harness = harness_for::<Textbook<true>>().seeds(0..100);
+    let report = harness.clone().shrink_runs(0).fuzz().to_string();
+    let (_, rest) = report.split_once(".set_aside(\"").unwrap();
+    let (pattern, _) = rest.split_once('"').unwrap();
+    assert!(
+        pattern.starts_with("server N, whose log ends with entry N of term N"),
+        "{pattern}"
+    );
+    harness.set_aside(pattern).fuzz().assert_passed();
 }

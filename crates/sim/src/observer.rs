@@ -174,6 +174,9 @@ pub trait Observer {
     /// A write is about to become durable.
     fn on_external_write(&mut self, server: ServerId, write: &PendingWrite) {}
 
+    /// The snapshot in a node's latest report is durable, whatever its pending writes contain.
+    fn on_external_snapshot_durable(&mut self, node: &ExternalNode) {}
+
     /// A node sends a message to another.
     fn on_external_send(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {}
 

@@ -11,13 +11,18 @@
 //! - A removed server keeps disrupting the others (dissertation §4.2.3).
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
+use raftworks_sim::host::ExternalNode;
 use raftworks_sim::{Client, Host, Invocation, PendingOperation, SimNode, World};
 
 use super::guarantee::has_healthy_disk;
-use super::{LivenessFailure, LivenessRequirement, LivenessVerdict, RequirementResult};
+use super::{LivenessFailure, LivenessRequirement, LivenessVerdict, Operation, RequirementResult};
 
 /// The number of maximum election timeouts that a cluster gets to elect a leader.
 const ELECTION_ROUNDS: u64 = 30;
+
+/// The number of maximum election timeouts without an action after which a leader must answer every
+/// request. Until then, it may still be busy with a transfer or a membership change.
+const QUIET_ROUNDS: u64 = 4;
 
 /// The liveness check for one stretch of a recovery phase without further actions.
 #[derive(Clone, Debug)]
@@ -34,7 +39,21 @@ pub(super) struct ExternalLiveness {
     highest_term: Term,
     /// The last time at which a removed server started an election.
     disrupted_at: Option<Time>,
+    /// The time of the last action other than a request.
+    quiet_since: Time,
+    duty: Option<Duty>,
     verdict: Option<LivenessVerdict>,
+}
+
+/// The requests that an established leader must answer. A client's retry would hide a missing answer.
+#[derive(Clone, Copy, Debug)]
+struct Duty {
+    leader: ServerId,
+    term: Term,
+    /// The highest number of a request that was pending when the leader became established.
+    after: u64,
+    /// The highest number that was pending when the cluster had recovered. Clients do not stop.
+    until: Option<u64>,
 }
 
 impl ExternalLiveness {
@@ -54,12 +73,28 @@ impl ExternalLiveness {
             written: None,
             highest_term: Term(0),
             disrupted_at: None,
+            quiet_since: world.now(),
+            duty: None,
             verdict: None,
         };
         if !check.is_guaranteed(world) {
             check.decide(Vec::new());
         }
         Some(check)
+    }
+
+    /// Starts over after a client's request, so that the check waits for that one too.
+    pub(super) fn restart(&mut self, world: &World) {
+        if let Some(check) = ExternalLiveness::new(world) {
+            *self = ExternalLiveness {
+                quiet_since: self.quiet_since,
+                duty: self.duty.map(|duty| Duty {
+                    until: None,
+                    ..duty
+                }),
+                ..check
+            };
+        }
     }
 
     pub(super) fn verdict(&self) -> Option<&LivenessVerdict> {
@@ -75,11 +110,16 @@ impl ExternalLiveness {
         self.watch_for_disruption(world);
         if let Some(leader) = self.leader(world) {
             self.led_at = Some(now);
+            self.update_duty(leader, now);
             if self.written.is_none() && !self.has_pending_write(world) {
                 self.written = Some((now, leader.node().last_applied()));
+                if let Some(duty) = &mut self.duty {
+                    duty.until = Some(highest_pending(leader));
+                }
             }
             if let Some((written_at, index)) = self.written
                 && self.laggards(world, leader, index).next().is_none()
+                && self.unanswered(leader).is_none()
             {
                 return self.decide(vec![
                     met(LivenessRequirement::Leader, written_at),
@@ -101,6 +141,44 @@ impl ExternalLiveness {
             met_at: None,
             failure: Some(failure),
         }]);
+    }
+
+    /// Begins the duty of `leader` once it is established, and ends that of any other.
+    fn update_duty(&mut self, leader: &Host, now: Time) {
+        let node = leader.node();
+        self.duty
+            .take_if(|duty| (duty.leader, duty.term) != (leader.id(), node.term()));
+        let quiet_us = QUIET_ROUNDS * node.config().election_timeout_max_us;
+        // A leader cannot serve reads before it has committed an entry of its term (§8).
+        let has_committed = node
+            .log()
+            .get(node.commit_index())
+            .is_some_and(|entry| entry.term == node.term());
+        if self.duty.is_none() && has_committed && now >= self.quiet_since.after_us(quiet_us) {
+            self.duty = Some(Duty {
+                leader: leader.id(),
+                term: node.term(),
+                after: highest_pending(leader),
+                until: None,
+            });
+        }
+    }
+
+    /// Returns the kind of a request that `leader` must still answer, if there is one.
+    fn unanswered(&self, leader: &Host) -> Option<Operation> {
+        let duty = self.duty?;
+        let node = leader.node().external()?;
+        let numbers = duty.after + 1..=duty.until?;
+        if node
+            .unanswered_proposals()
+            .any(|number| numbers.contains(&number))
+        {
+            return Some(Operation::Write(duty.leader));
+        }
+        let mut reads = node.unanswered_reads();
+        reads
+            .any(|number| numbers.contains(&number))
+            .then_some(Operation::Read(duty.leader))
     }
 
     fn hosts<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Host> {
@@ -223,6 +301,15 @@ impl ExternalLiveness {
             };
             return (LivenessRequirement::Responses, failure);
         };
+        if let Some(leader) = self.leader(world)
+            && self.laggards(world, leader, last).next().is_none()
+            && let Some(operation) = self.unanswered(leader)
+        {
+            return (
+                LivenessRequirement::Responses,
+                LivenessFailure::Operation(operation),
+            );
+        }
         let applied = |host: &Host| (host.id(), host.node().last_applied());
         let applied = self.hosts(world).map(applied).collect();
         let failure = LivenessFailure::Convergence { last, applied };
@@ -238,6 +325,16 @@ impl ExternalLiveness {
             results,
         });
     }
+}
+
+/// Returns the highest number of a request that `host` has not answered, or 0.
+fn highest_pending(host: &Host) -> u64 {
+    let pending = |node: &ExternalNode| {
+        node.unanswered_proposals()
+            .chain(node.unanswered_reads())
+            .max()
+    };
+    host.node().external().and_then(pending).unwrap_or(0)
 }
 
 fn met(requirement: LivenessRequirement, time: Time) -> RequirementResult {

@@ -61,8 +61,8 @@ impl RecoveryMonitor {
     fn on_action(&mut self, world: &World, action: &Action) {
         if action.is_request() {
             // The check of an external implementation waits for the writes pending at its start.
-            if matches!(self.checker, Some(Check::External(_))) {
-                self.checker = Check::start(world);
+            if let Some(Check::External(checker)) = &mut self.checker {
+                checker.restart(world);
             }
             return;
         }

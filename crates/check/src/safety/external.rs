@@ -52,6 +52,8 @@ pub(super) struct ExternalRecord {
     highest_commit: Index,
     /// The last entry of the node's snapshot.
     snapshot: Position,
+    /// The last entry of a snapshot that became durable before the log was replaced.
+    durable_snapshot: Option<Position>,
     /// The latest vote request from each candidate.
     vote_requests: Vec<VoteRequest>,
     /// Whether the node has ever reported a vote. Some libraries do not reveal it.
@@ -243,11 +245,35 @@ impl Checker {
         }
         let record = &mut self.servers[server_slot(server)];
         record.hard_state = write.hard_state.unwrap_or(record.hard_state);
-        let Some(log) = write.log else { return };
-        record.durable.truncate_from(log.first);
-        for entry in &write.entries {
-            let hashed = record.durable.append(entry);
-            self.ghost_entries.add_holder(entry.index, hashed, server);
+        // A write from before a durable snapshot may continue a log that the snapshot has replaced.
+        if let Some(log) = write.log
+            && (record.external.durable_snapshot.is_none()
+                || log.first.0 <= record.durable.len() + 1)
+        {
+            record.durable.truncate_from(log.first);
+            for entry in &write.entries {
+                let hashed = record.durable.append(entry);
+                self.ghost_entries.add_holder(entry.index, hashed, server);
+            }
+        }
+        self.cover_durable_snapshot(server);
+    }
+
+    /// Records that the snapshot of `node` is durable, although its log has not been replaced yet.
+    pub(crate) fn on_external_snapshot_durable(&mut self, node: &ExternalNode) {
+        let server = node.config.id;
+        self.record_mut(server).external.durable_snapshot = Some(node.log.base());
+        self.cover_durable_snapshot(server);
+    }
+
+    /// Replaces the durable log with the prefix that such a snapshot covers, unless it contains that.
+    fn cover_durable_snapshot(&mut self, server: ServerId) {
+        let record = self.record(server);
+        if let Some(last) = record.external.durable_snapshot
+            && !record.durable.has_position(last)
+            && let Some(prefix) = self.prefix_up_to(server, last)
+        {
+            self.record_mut(server).durable = prefix;
         }
     }
 }

@@ -215,16 +215,15 @@ impl Fuzzer<'_> {
                 print(text)
             }
         };
-        print_text(&program.properties(throughput.seeds < self.totals.seeds()))?;
         let limit = directory.map_or(1, |_| usize::MAX);
         let explained = program.explain(&self.source, failures, limit);
         print_text(
-            &(explained
+            &explained
                 .iter()
                 .map(Report::failure_text)
-                .collect::<String>()
-                + "\n"),
+                .collect::<String>(),
         )?;
+        print_text(&(program.properties(throughput.seeds < self.totals.seeds()) + "\n"))?;
         Ok(explained)
     }
 }

@@ -55,7 +55,7 @@ pub enum PanicOrigin {
 /// Selects the failures to report.
 ///
 /// A *pattern* is the key, name or number of a property, the word `liveness`, or else any part of a
-/// failure's description, such as a panic message. Adapter errors are always reported.
+/// failure's description or [signature](Failure::signature), such as a panic message. Adapter errors are always reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Filter {
     /// Patterns of the failures that a run continues past, if it can.
@@ -106,13 +106,34 @@ impl Failure {
         failure
     }
 
+    /// Returns the first line of the description `detail`, with `N` in place of each number or list of
+    /// numbers. As a pattern, it matches one way to violate a property, whatever the servers and terms.
+    pub fn signature(detail: &str) -> String {
+        let mut signature = String::new();
+        for character in detail.lines().next().unwrap_or_default().chars() {
+            if !character.is_ascii_digit() {
+                signature.push(character);
+                continue;
+            }
+            let before = signature.trim_end_matches([',', ' ']);
+            match before.strip_suffix('N') {
+                Some(_) => signature.truncate(before.len()),
+                None => signature.push('N'),
+            }
+        }
+        signature
+    }
+
     fn matches(&self, pattern: &str) -> bool {
         match Property::from_name(pattern) {
             Some(property) => self.kind.property() == Some(property),
             None if pattern.eq_ignore_ascii_case(liveness::NAME) => {
                 self.kind == FailureKind::Liveness
             }
-            None => !pattern.is_empty() && self.detail.contains(pattern),
+            None if pattern.is_empty() => false,
+            None => {
+                self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern)
+            }
         }
     }
 }

@@ -44,8 +44,15 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
             "the adapter declares `{declared}`, which requires `{needed}`"
         ));
     }
+    if !capabilities.supports_size(3) {
+        return Err("the conformance test needs a cluster of three servers".to_owned());
+    }
     let harness = harness.clone().shrink_runs(0);
-    for check in CHECKS.iter().filter(|check| (check.applies)(&capabilities)) {
+    let applies = |check: &&Check| {
+        (check.applies)(&capabilities)
+            && capabilities.supports_size(scenario(check, &capabilities).cluster.servers)
+    };
+    for check in CHECKS.iter().filter(applies) {
         match run_check(&harness, check, report)? {
             Verdict::Passed => report.checks.push(check.name),
             Verdict::Failed => break,
@@ -130,9 +137,12 @@ fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<Stri
     Ok(advice(check, kind, &harness.implementation.capabilities()))
 }
 
+fn scenario(check: &Check, capabilities: &Capabilities) -> Scenario {
+    Scenario::parse(&(check.scenario)(capabilities)).expect("the built-in scenarios are valid")
+}
+
 fn run_trials(harness: &Harness, check: &Check) -> Result<Vec<Trial>, String> {
-    let text = (check.scenario)(&harness.implementation.capabilities());
-    let scenario = Scenario::parse(&text).expect("the built-in scenarios are valid");
+    let scenario = scenario(check, &harness.implementation.capabilities());
     let with_seed = |seed| {
         harness.attach(&Scenario {
             seed,

@@ -5,15 +5,17 @@ use std::io::{self, ErrorKind, Write as _};
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
 
 use raftworks_fuzz::external;
 use raftworks_fuzz::external::FailureKind;
 use raftworks_fuzz::shrink::{ShrinkTarget, Shrinker};
 use raftworks_scenario::Scenario;
 use raftworks_scenario::recording::Recording;
-use raftworks_sim::external::NodeErrorKind;
+use raftworks_sim::external::{Capabilities, External, NodeErrorKind};
 
 use super::{Harness, environment};
+use crate::declared::Declared;
 use crate::report::{Failure, Report, shorten};
 use crate::sync::lock;
 use crate::trial::Trial;
@@ -24,6 +26,10 @@ const SHORT_SCENARIO_STEPS: usize = 10;
 /// The number of seeds in which it looks, and of the failures that it shrinks.
 const EXTRA_SEEDS: u64 = 2_000;
 const EXTRA_FAILURES: usize = 3;
+/// The real time between two lines about the progress of shrinking.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
+/// The number of seeds with which a scenario is tried over ordered connections.
+const ORDERED_SEEDS: u64 = 20;
 
 /// The result of shrinking.
 struct Shrunk {
@@ -103,51 +109,83 @@ impl Harness {
             | FailureKind::Unsupported => None,
             _ => self.nondeterminism(trial),
         };
+        let mut failure = Failure::new(trial, first);
+        failure.nondeterminism = nondeterminism;
         // Shrinking relies on each candidate failing the same way whenever it runs.
-        let shrunk = match nondeterminism {
-            None => self.shortest(trial, &first.kind, report),
-            Some(_) => None,
-        };
+        let can_shrink = failure.nondeterminism.is_none()
+            && self.shrink_runs > 0
+            && first.kind.shrink_target().is_some();
+        let mut unshrunk_files = Vec::new();
+        let mut shrunk = None;
+        if can_shrink {
+            // The test may be killed while it shrinks. An error shows again in the final write.
+            let mut unshrunk = failure.clone();
+            _ = self.save(&mut unshrunk, trial.recording.as_ref(), " unshrunk");
+            unshrunk_files.extend(
+                unshrunk
+                    .scenario_path
+                    .into_iter()
+                    .chain(unshrunk.recording_path),
+            );
+            shrunk = self.shortest(trial, &first.kind, report);
+        }
         let shown = shrunk.as_ref().map_or(trial, |shrunk| &shrunk.trial);
-        let found = shown.result.failure.as_ref().unwrap_or(first);
-        let mut failure = Failure {
-            seed: trial.result.seed,
-            kind: found.kind.clone(),
-            detail: found.detail.clone(),
-            cause: found.cause.clone(),
-            time_us: found.time.0,
-            scenario: Scenario {
-                implementation: None,
-                ..Scenario::clone(&shown.scenario)
-            },
-            original_steps: shrunk.as_ref().map(|shrunk| shrunk.original_steps),
-            nondeterminism,
-            scenario_path: None,
-            recording_path: None,
-            earlier: shown
-                .result
-                .ignored
-                .iter()
-                .map(|known| known.kind.name())
-                .collect(),
-            servers: shown.servers.clone(),
-            advice: None,
-        };
+        if let Some(shrunk) = &shrunk {
+            failure = Failure::new(shown, shown.result.failure.as_ref().unwrap_or(first));
+            failure.seed = trial.result.seed;
+            failure.original_steps = Some(shrunk.original_steps);
+            failure.needs_disorder = self.needs_disorder(shown, &first.kind);
+        }
         // The finding matters more than its files, so a failed write is only a note.
-        if failure.kind != FailureKind::Unsupported
-            && let Err(note) = self.save(&mut failure, shown.recording.as_ref())
-        {
-            report.notes.push(note);
+        if failure.kind != FailureKind::Unsupported {
+            match self.save(&mut failure, shown.recording.as_ref(), "") {
+                Ok(()) => unshrunk_files
+                    .iter()
+                    .for_each(|path| _ = std::fs::remove_file(path)),
+                Err(note) => report.notes.push(note),
+            }
         }
         report.run_command.clone_from(&self.run_command);
         report.failure = Some(failure);
     }
 
+    /// Returns whether the run of `trial` has a duplicated or reordered message, and its scenario does
+    /// not fail with `kind` over ordered connections.
+    fn needs_disorder(&self, trial: &Trial, kind: &FailureKind) -> bool {
+        if !trial.has_disorder {
+            return false;
+        }
+        let ordered = External::new(Declared {
+            inner: self.implementation.clone(),
+            capabilities: Capabilities {
+                ordered_connections: true,
+                // The inner implementation scales its clocks already.
+                timeouts: None,
+                ..self.implementation.capabilities()
+            },
+        });
+        (0..ORDERED_SEEDS).all(|offset| {
+            let scenario = Scenario {
+                seed: trial.scenario.seed.wrapping_add(offset),
+                implementation: Some(ordered.clone()),
+                ..Scenario::clone(&trial.scenario)
+            };
+            let again = self.trial(&Arc::new(scenario));
+            again.is_ok_and(|again| {
+                again
+                    .result
+                    .failure
+                    .is_none_or(|failure| failure.kind != *kind)
+            })
+        })
+    }
+
     /// Shrinks `trial`. Greedy shrinking can get stuck on a long scenario, so a search then tries
     /// the next failures of the same kind too.
     fn shortest(&self, trial: &Trial, kind: &FailureKind, report: &mut Report) -> Option<Shrunk> {
+        let start = Instant::now();
         let seed = trial.result.seed;
-        let mut best = self.shrunk(trial, kind)?;
+        let mut best = self.shrunk(trial, kind, start)?;
         let mut seeds = seed.saturating_add(1)..seed.saturating_add(EXTRA_SEEDS);
         // A scenario that the user gave must not be replaced by a random one.
         let is_search = report.first_seed.is_some();
@@ -157,11 +195,11 @@ impl Harness {
             if !is_search || !is_stuck {
                 break;
             }
-            let Some(next) = self.next_failure(seeds.clone(), kind) else {
+            let Some(next) = self.next_failure(seeds.clone(), kind, start) else {
                 break;
             };
             seeds.start = next.result.seed + 1;
-            if let Some(shrunk) = self.shrunk(&next, kind)
+            if let Some(shrunk) = self.shrunk(&next, kind, start)
                 && shrunk.steps() < best.steps()
             {
                 best = shrunk;
@@ -182,7 +220,7 @@ impl Harness {
     }
 
     /// Returns the run of the lowest of `seeds` that fails with `kind`.
-    fn next_failure(&self, seeds: Range<u64>, kind: &FailureKind) -> Option<Trial> {
+    fn next_failure(&self, seeds: Range<u64>, kind: &FailureKind, start: Instant) -> Option<Trial> {
         let harness = self.clone();
         let kind = kind.clone();
         let run = move |seed| {
@@ -196,7 +234,7 @@ impl Harness {
         // A hang only ends this extra search.
         _ = self.pool.run(seeds, run, |_, trial| {
             found = trial;
-            if found.is_some() || self.is_stopped() {
+            if found.is_some() || self.must_stop_shrinking(start) {
                 return ControlFlow::Break(());
             }
             ControlFlow::Continue(())
@@ -204,12 +242,14 @@ impl Harness {
         found
     }
 
-    /// Shrinks `trial`, if its `kind` of failure can be shrunk.
-    fn shrunk(&self, trial: &Trial, kind: &FailureKind) -> Option<Shrunk> {
-        if self.shrink_runs == 0 {
-            return None;
-        }
-        let (smallest, is_minimal) = self.minimize(&trial.scenario, kind.shrink_target()?)?;
+    fn must_stop_shrinking(&self, start: Instant) -> bool {
+        self.is_stopped() || start.elapsed() >= self.shrink_time_limit
+    }
+
+    /// Shrinks `trial`, if its `kind` of failure can be shrunk. The time limit counts from `start`.
+    fn shrunk(&self, trial: &Trial, kind: &FailureKind, start: Instant) -> Option<Shrunk> {
+        let (smallest, is_minimal) =
+            self.minimize(&trial.scenario, kind.shrink_target()?, start)?;
         // The shrinker keeps only the scenario, and a report needs its whole run.
         let shrunk = self.trial(&smallest).ok()?;
         if shrunk.result.failure.as_ref()?.kind != *kind {
@@ -228,6 +268,7 @@ impl Harness {
         &self,
         scenario: &Arc<Scenario>,
         target: ShrinkTarget,
+        start: Instant,
     ) -> Option<(Arc<Scenario>, bool)> {
         // The worker publishes its progress, so that a candidate that hangs loses nothing.
         let progress = Arc::new(Mutex::new(None));
@@ -241,19 +282,37 @@ impl Harness {
             else {
                 return;
             };
+            *lock(&published) = Some((Arc::clone(shrinker.best()), shrinker.is_done()));
+            let mut reported_at = Instant::now();
             while !shrinker.is_done()
                 && shrinker.runs() < harness.shrink_runs
-                && !harness.is_stopped()
+                && !harness.must_stop_shrinking(start)
             {
                 let is_done = shrinker.step(1);
                 *lock(&published) = Some((Arc::clone(shrinker.best()), is_done));
+                if reported_at.elapsed() >= PROGRESS_INTERVAL {
+                    reported_at = Instant::now();
+                    let (seed, steps, runs) =
+                        (scenario.seed, shrinker.best().steps.len(), shrinker.runs());
+                    // Unlike `eprintln!`, this shows during a test, and survives a closed pipe.
+                    _ = writeln!(
+                        io::stderr(),
+                        "shrinking seed {seed}: {steps} steps left after {runs} runs"
+                    );
+                }
             }
         });
         lock(&progress).take()
     }
 
-    /// Writes the scenario and the recording of `failure`, and stores their paths in it.
-    fn save(&self, failure: &mut Failure, recording: Option<&Recording>) -> Result<(), String> {
+    /// Writes the scenario and the recording of `failure`, and stores their paths in it. Their names end
+    /// with `suffix`.
+    fn save(
+        &self,
+        failure: &mut Failure,
+        recording: Option<&Recording>,
+        suffix: &str,
+    ) -> Result<(), String> {
         let directory = self
             .output_dir
             .clone()
@@ -261,7 +320,7 @@ impl Harness {
         let name = self.implementation.name();
         // The scenario's own seed gives a replay the same name.
         let seed = failure.scenario.seed;
-        let stem = file_stem(&format!("{name} {} {seed}", failure.kind.name()));
+        let stem = file_stem(&format!("{name} {} {seed}{suffix}", failure.kind.name()));
         let summary = failure.detail.lines().next().unwrap_or_default();
         let comment =
             format!("{name}: {}: {summary}", failure.kind.name()).replace(char::is_control, " ");

@@ -19,11 +19,13 @@ use raftworks_fuzz::swarm;
 use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 use raftworks_sim::external::{External, Implementation};
 
+use crate::declared::Declared;
 use crate::report::Report;
 use crate::trial::{SeedResult, Trial};
 use crate::{Adapter, Pool, RaftNode};
 
 const DEFAULT_SHRINK_RUNS: u64 = 20_000;
+const DEFAULT_SHRINK_TIME_LIMIT: Duration = Duration::from_secs(30);
 
 /// Tests one Raft implementation.
 ///
@@ -45,6 +47,7 @@ pub struct Harness {
     pub(crate) seeds: Option<Range<u64>>,
     pub(crate) time_limit: Option<Duration>,
     pub(crate) shrink_runs: u64,
+    pub(crate) shrink_time_limit: Duration,
     pub(crate) output_dir: Option<PathBuf>,
     pub(crate) run_command: Option<String>,
     stop: Arc<AtomicBool>,
@@ -66,12 +69,13 @@ impl Harness {
     /// [`Program`](crate::Program).
     pub fn with_implementation(implementation: impl Implementation + 'static) -> Harness {
         Harness {
-            implementation: External::new(implementation),
+            implementation: Declared::wrap(External::new(implementation)),
             filter: Filter::default(),
             pool: Pool::default(),
             seeds: None,
             time_limit: None,
             shrink_runs: DEFAULT_SHRINK_RUNS,
+            shrink_time_limit: DEFAULT_SHRINK_TIME_LIMIT,
             output_dir: None,
             run_command: None,
             stop: Arc::default(),
@@ -85,7 +89,7 @@ impl Harness {
         self
     }
 
-    /// Sets the real time after which a search ends. Shrinking a failure takes extra time.
+    /// Sets the real time after which a search ends. Shrinking has [its own](Harness::shrink_time_limit).
     pub fn time_limit(mut self, limit: Duration) -> Harness {
         self.time_limit = Some(limit);
         self
@@ -100,8 +104,8 @@ impl Harness {
     /// Lets each run and the search continue past a known failure. Can be called repeatedly.
     ///
     /// `pattern` is a property's key, such as `log-matching`, or `liveness`, or else any part of
-    /// the failure's description, such as a panic message. A run cannot continue past a panic, but
-    /// the search does.
+    /// the failure's description, such as a panic message. `N` stands for the numbers in a
+    /// description. A run cannot continue past a panic, but the search does.
     pub fn ignore(mut self, pattern: &str) -> Harness {
         self.filter.ignored.push(pattern.to_owned());
         self
@@ -131,6 +135,13 @@ impl Harness {
     /// shrinking off.
     pub fn shrink_runs(mut self, runs: u64) -> Harness {
         self.shrink_runs = runs;
+        self
+    }
+
+    /// Sets the real time after which shrinking ends with the smallest scenario so far. The default is
+    /// 30 seconds.
+    pub fn shrink_time_limit(mut self, limit: Duration) -> Harness {
+        self.shrink_time_limit = limit;
         self
     }
 
@@ -201,8 +212,12 @@ impl Harness {
     ) -> Report {
         let start = Instant::now();
         let mut report = Report::new(&*self.implementation);
-        let result =
-            environment::apply(self.clone()).and_then(|harness| test(&harness, &mut report));
+        let result = match self.implementation.capabilities().invalid_number() {
+            Some(reason) => Err(reason.to_owned()),
+            None => {
+                environment::apply(self.clone()).and_then(|harness| test(&harness, &mut report))
+            }
+        };
         report.error = result.err();
         report.elapsed = start.elapsed();
         report

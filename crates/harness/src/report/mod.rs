@@ -13,7 +13,7 @@ use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts, external};
 use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, Implementation};
 
-use crate::SeedResult;
+use crate::{SeedResult, Trial};
 
 /// The number of characters of a message or other foreign text that a report quotes.
 const MAX_QUOTED_CHARS: usize = 400;
@@ -81,6 +81,11 @@ pub struct Failure {
     pub recording_path: Option<PathBuf>,
     /// The likely mistake in the adapter, if the conformance test failed.
     pub advice: Option<String>,
+    /// Whether the run has a duplicated or reordered message, and the scenario passed over ordered
+    /// connections. This is tested only after shrinking.
+    pub needs_disorder: bool,
+    /// Sentences about the input and the values at the time of the failure.
+    pub(crate) circumstances: Vec<String>,
     /// The names of the ignored failures that came first in the same run.
     pub(crate) earlier: Vec<&'static str>,
     /// A description of each server at the time of the failure.
@@ -102,6 +107,31 @@ pub struct FailureCount {
 }
 
 impl Failure {
+    /// Describes the failure `found` in `trial`, before it is shrunk or saved.
+    pub(crate) fn new(trial: &Trial, found: &external::Failure) -> Failure {
+        let ignored = trial.result.ignored.iter();
+        Failure {
+            seed: trial.result.seed,
+            kind: found.kind.clone(),
+            detail: found.detail.clone(),
+            cause: found.cause.clone(),
+            time_us: found.time.0,
+            scenario: Scenario {
+                implementation: None,
+                ..Scenario::clone(&trial.scenario)
+            },
+            original_steps: None,
+            nondeterminism: None,
+            scenario_path: None,
+            recording_path: None,
+            advice: None,
+            needs_disorder: false,
+            circumstances: trial.circumstances.clone(),
+            earlier: ignored.map(|known| known.kind.name()).collect(),
+            servers: trial.servers.clone(),
+        }
+    }
+
     /// Returns the number of steps in the [scenario](Failure::scenario).
     pub fn steps(&self) -> usize {
         self.scenario.steps.len()

@@ -1,10 +1,10 @@
-//! Formats a [`Report`] as text: the totals, the properties, the failure and the verdict.
+//! Formats a [`Report`] as text: the totals, the failure, the properties and the verdict.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Formatter};
 
 use raftworks_check::{PROPERTIES, Property, Requirement, liveness};
-use raftworks_fuzz::external::{FailureKind, PanicOrigin};
+use raftworks_fuzz::external::{self, FailureKind, PanicOrigin};
 use raftworks_scenario::Scenario;
 
 use super::{Failure, FailureCount, Report, shorten};
@@ -14,17 +14,23 @@ const WIDTH: usize = 100;
 
 const NEVER_EXERCISED: &str = "Not exercised by these runs.";
 
+const NEEDS_DISORDER: &str = "This failure appears to need a duplicated or reordered message: the run has \
+    one, and the scenario did not fail in this way over ordered connections. If the library requires a \
+    transport such as TCP, declare `ordered_connections`.";
+
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if self.seeds() > 0 {
             self.write_totals(f)?;
-            self.write_properties(f)?;
         }
-        self.write_remarks(f)?;
-        self.write_inconclusive(f)?;
         match &self.failure {
             Some(failure) => self.write_failure(f, failure)?,
             None => write_counts(f, "Failures", &self.counts)?,
+        }
+        self.write_inconclusive(f)?;
+        self.write_remarks(f)?;
+        if self.seeds() > 0 {
+            self.write_properties(f)?;
         }
         write!(f, "\n{}: {}", self.verdict(), self.summary())
     }
@@ -41,11 +47,15 @@ impl<F: Fn(&mut Formatter<'_>) -> fmt::Result> fmt::Display for Section<F> {
 
 /// Parts of the report, for programs that print their own totals and verdict.
 impl Report {
-    /// Formats the checked and unchecked properties, the known failures and the warnings.
+    /// Formats each kind of failure, the known failures, the warnings, and the checked and unchecked
+    /// properties.
     pub fn properties_text(&self) -> String {
         let write = |f: &mut Formatter<'_>| {
-            self.write_properties(f)?;
-            self.write_remarks(f)
+            if self.seeds() > 1 {
+                write_counts(f, "Failures", &self.counts)?;
+            }
+            self.write_remarks(f)?;
+            self.write_properties(f)
         };
         Section(write).to_string()
     }
@@ -208,8 +218,12 @@ impl Report {
     fn write_failure(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         writeln!(f, "\n{}", headline(failure))?;
         write_indented(f, &failure.detail)?;
-        if let Some(cause) = &failure.cause {
-            write_wrapped(f, "  ", cause)?;
+        for sentence in failure.cause.iter().chain(&failure.circumstances) {
+            write_wrapped(f, "  ", sentence)?;
+        }
+        if failure.needs_disorder {
+            writeln!(f)?;
+            write_wrapped(f, "", NEEDS_DISORDER)?;
         }
         if !failure.earlier.is_empty() {
             let names = failure.earlier.join("; ");
@@ -276,9 +290,9 @@ impl Report {
         }
         writeln!(f)?;
         let pattern = match &failure.kind {
-            FailureKind::Violation(property) => property.key(),
-            FailureKind::Panic(PanicOrigin::Location(location)) => location,
-            FailureKind::Liveness => "liveness",
+            FailureKind::Violation(_) => external::Failure::signature(&failure.detail),
+            FailureKind::Panic(PanicOrigin::Location(location)) => location.clone(),
+            FailureKind::Liveness => "liveness".to_owned(),
             _ => return Ok(()),
         };
         match self.first_seed {

@@ -1,5 +1,6 @@
 //! The result of one run, in a form that can leave the thread on which its nodes ran.
 
+mod circumstances;
 mod servers;
 
 use std::sync::Arc;
@@ -49,6 +50,10 @@ pub struct Trial {
     pub(crate) recording: Option<Recording>,
     /// A description of each server at the end.
     pub(crate) servers: Vec<String>,
+    /// Sentences about the input and the values at the time of the failure.
+    pub(crate) circumstances: Vec<String>,
+    /// Whether a node has received a duplicated or reordered message.
+    pub(crate) has_disorder: bool,
 }
 
 /// The steps of one server from a start to the next crash.
@@ -112,6 +117,10 @@ impl Trial {
             scenario: Arc::clone(world.scenario()),
             recording,
             servers: servers::describe(world, &lives),
+            circumstances: (outcome.failure.iter())
+                .flat_map(|failure| circumstances::describe(world, &lives, failure))
+                .collect(),
+            has_disorder: world.disordered_messages() > 0,
             lives,
         }
     }

@@ -73,6 +73,7 @@ impl RaftNode for CoreNode {
         membership: MembershipModel::OnAppend,
         learners: true,
         joint_changes: true,
+        ..Capabilities::NONE
     };
 
     fn start(setup: &Setup, disk: &[Record], io: &mut Io<Self>) -> Self {

@@ -4,6 +4,9 @@ use crate::action::{Action, DiskFault, Fault, MemberChange};
 use crate::settings::{ClusterSettings, MemberSettings, Setting};
 use crate::{Protection, Rules};
 
+/// The largest cluster that a library may require.
+const MAX_DECLARED_SERVERS: u64 = 15;
+
 /// The features of an implementation and its adapter. Start from [`Capabilities::NONE`], so that
 /// new fields do not break your code.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
@@ -41,6 +44,31 @@ pub struct Capabilities {
     pub learners: bool,
     /// The node replaces several members at once, through joint consensus.
     pub joint_changes: bool,
+    /// The servers talk over connections such as TCP. A message is then never duplicated or
+    /// overtaken, and is lost only if its link is cut or overflows, or its receiver is down.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub ordered_connections: bool,
+    /// The smallest and largest number of servers, if the library limits it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster_sizes: Option<[u64; 2]>,
+    /// The library's timeouts, if it cannot use those of [`Setup`](super::Setup).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeouts: Option<Timeouts>,
+}
+
+/// The timeouts that a library uses in every run, in microseconds.
+///
+/// Scenarios keep their usual times. The harness instead speeds up or slows down the library's clock,
+/// so that its shortest election timeout lasts as long as the scenario's.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Timeouts {
+    /// The shortest election timeout.
+    pub election_min_us: u64,
+    /// The longest election timeout.
+    pub election_max_us: u64,
+    /// The interval between a leader's heartbeats.
+    pub heartbeat_us: u64,
 }
 
 /// The time at which a membership change takes effect on a server.
@@ -74,6 +102,9 @@ impl Capabilities {
         membership: MembershipModel::Fixed,
         learners: false,
         joint_changes: false,
+        ordered_connections: false,
+        cluster_sizes: None,
+        timeouts: None,
     };
 
     /// Returns whether `action` can be performed on this implementation. The simulator skips other
@@ -83,6 +114,7 @@ impl Capabilities {
             Action::Restart(_) | Action::Wipe(_) | Action::Fault(Fault::RollBack(_)) => {
                 self.persistence
             }
+            Action::Drop(_) | Action::Duplicate(_) | Action::Hold(_) => !self.ordered_connections,
             Action::TimeOut(_) | Action::Campaign(_) => self.forced_elections,
             Action::Snapshot(_) | Action::Switch(Setting::Snapshots(_)) => self.snapshots,
             Action::Transfer { .. } => self.transfers,
@@ -97,6 +129,33 @@ impl Capabilities {
             | Action::Attack(_) => false,
             _ => true,
         }
+    }
+
+    /// Returns whether a cluster may have this number of servers.
+    pub fn supports_size(&self, servers: u64) -> bool {
+        self.cluster_sizes
+            .is_none_or(|[min, max]| (min..=max).contains(&servers))
+    }
+
+    /// Returns the reason why the declared numbers cannot be used, if there is one.
+    pub fn invalid_number(&self) -> Option<&'static str> {
+        if !(1..=MAX_DECLARED_SERVERS).any(|servers| self.supports_size(servers)) {
+            return Some("`cluster_sizes` must include a size from 1 to 15");
+        }
+        let Timeouts {
+            election_min_us,
+            election_max_us,
+            heartbeat_us,
+        } = self.timeouts?;
+        let is_ordered = 0 < heartbeat_us
+            && heartbeat_us < election_min_us
+            && election_min_us <= election_max_us;
+        if !is_ordered || election_max_us / 100 > election_min_us {
+            return Some(
+                "`timeouts` must have 0 < heartbeat_us < election_min_us <= election_max_us <= 100 * election_min_us",
+            );
+        }
+        None
     }
 
     fn supports_change(&self, change: &MemberChange) -> bool {
@@ -122,6 +181,7 @@ impl Capabilities {
         let options = &cluster.options;
         let members = cluster.members.as_ref();
         let unsupported = [
+            (!self.supports_size(cluster.servers), "servers"),
             (!cluster.logs.is_empty(), "log"),
             (
                 members.is_some_and(|members| !self.supports_members(members)),

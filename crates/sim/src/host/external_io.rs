@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use raftworks_core::{Index, Time};
+use raftworks_core::{Index, ServerId, Time};
 
 use crate::chunked_vec::ChunkedVec;
 use crate::external::{Capabilities, External, Input, NodeError, StepResult, Tape};
@@ -29,6 +29,12 @@ pub(crate) struct ExternalCluster {
     /// The tapes of the nodes that have crashed.
     pub(crate) finished_tapes: ChunkedVec<Tape>,
     pub(crate) error: Option<NodeError>,
+    /// The number of messages that the nodes have sent.
+    pub(crate) sent: u64,
+    /// The highest sequence number that has been delivered, by sender and receiver.
+    pub(crate) delivered: BTreeMap<(ServerId, ServerId), u64>,
+    /// The number of deliveries of a duplicate, or of a message that a later one had overtaken.
+    pub(crate) disordered: u64,
 }
 
 /// The inputs and outputs of one node that are in progress. A crash discards them.
@@ -40,6 +46,9 @@ pub(crate) struct NodeIo {
     /// The step that is blocked on a sync, and the position of its next output.
     pub(crate) held: Option<(Arc<StepResult>, usize)>,
     pub(crate) inbox: VecDeque<(Input<Opaque>, MessageInfo)>,
+    /// The inputs that the node has worked on in the event `inputs_event`.
+    pub(crate) inputs: Vec<Input<MessageInfo>>,
+    pub(crate) inputs_event: u64,
     pub(crate) unsynced: Unsynced,
     /// Whether there is a report that the observer has not seen.
     pub(crate) is_unchecked: bool,
@@ -67,6 +76,9 @@ impl ExternalCluster {
             finished_tapes: ChunkedVec::default(),
             events: 0,
             error: None,
+            sent: 0,
+            delivered: BTreeMap::new(),
+            disordered: 0,
         }
     }
 

@@ -11,8 +11,8 @@ use raftworks_core::{
 };
 
 use crate::external::{
-    Capabilities, EntryInfo, EntryKind, LogChange, Membership, MembershipModel, NodeError,
-    NodeErrorKind, NodeRole, Status,
+    Capabilities, EntryInfo, EntryKind, Input, LogChange, Membership, MembershipModel, MessageInfo,
+    NodeError, NodeErrorKind, NodeRole, Status,
 };
 use crate::host::external_io::NodeIo;
 use crate::host::{Disk, ExternalCluster, FollowerProgress, ReportedLog};
@@ -68,6 +68,26 @@ pub(crate) struct LogDelta {
 }
 
 impl ExternalNode {
+    /// Returns the inputs that the node has worked on in the event with this number. There can be
+    /// several, because they wait while the node is blocked on a sync.
+    pub fn inputs_in(&self, event: u64) -> &[Input<MessageInfo>] {
+        if self.io.inputs_event == event {
+            &self.io.inputs
+        } else {
+            &[]
+        }
+    }
+
+    /// Returns the numbers of the proposals that the node has neither applied nor rejected, in order.
+    pub fn unanswered_proposals(&self) -> impl Iterator<Item = u64> {
+        self.io.proposals.keys().copied()
+    }
+
+    /// Returns the numbers of the reads that the node has neither answered nor rejected, in order.
+    pub fn unanswered_reads(&self) -> impl Iterator<Item = u64> {
+        self.io.reads.keys().copied()
+    }
+
     /// Returns the state that a node is expected to recover from `disk`. It is shown until the node
     /// starts and reports its own.
     pub(crate) fn stopped(

@@ -144,4 +144,8 @@ pub struct ExternalMessage {
     pub info: MessageInfo,
     /// The message itself. Its `Debug` text is the implementation's own.
     pub payload: Opaque,
+    /// The position among all messages of the run. A duplicate has that of its original.
+    pub(crate) sequence: u64,
+    /// Whether it travels over an [ordered connection](crate::external::Capabilities).
+    pub(crate) is_ordered: bool,
 }

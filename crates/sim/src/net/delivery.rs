@@ -7,7 +7,7 @@
 //! Messages are large and each call that takes one by value copies it, so those functions are
 //! force-inlined. WebAssembly builds are the exception, because download size matters more there.
 
-use raftworks_core::ServerId;
+use raftworks_core::{ServerId, Time};
 
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind, LossReason};
@@ -40,6 +40,7 @@ impl Network {
         };
         let duplicate_ppm = self.links[link_index].settings.duplicate_ppm;
         let duplicate = duplicate_ppm > 0
+            && ordered_sequence(&packet).is_none()
             && cx.rng.chance(
                 Purpose::Duplication,
                 self.message_rng_key(id),
@@ -101,6 +102,12 @@ impl Network {
             latency_us,
             outcome: mut delivery,
         } = link.sample_transit(cx.rng, key, cx.now, bytes);
+        // A connection sends a lost or damaged message again.
+        if matches!(delivery, DeliveryOutcome::Lost | DeliveryOutcome::Corrupt)
+            && ordered_sequence(&packet).is_some()
+        {
+            delivery = DeliveryOutcome::Arrives;
+        }
         if self.is_client_partitioned(cx, id.from, id.to) {
             delivery = DeliveryOutcome::Cut;
         }
@@ -151,10 +158,10 @@ impl Network {
         [endpoints, id.kind as u64, id.term.0, u64::from(id.number)]
     }
 
-    /// Buffers an arriving message if its receiver is paused or slow. Returns whether it did, in
-    /// which case no event occurs.
+    /// Buffers an arriving message if its receiver is paused or slow, or if it has overtaken another
+    /// on an ordered connection. Returns whether it did, in which case no event occurs.
     #[inline]
-    pub(crate) fn buffer_if_paused_or_slow(
+    pub(crate) fn postpone_delivery(
         &mut self,
         cx: &Context,
         hosts: &mut [Host],
@@ -169,6 +176,15 @@ impl Network {
         let host = &mut hosts[host_index(to)];
         if message.outcome != DeliveryOutcome::Arrives || !host.up {
             return false;
+        }
+        if let Some(time) =
+            ordered_sequence(&message.packet).and_then(|_| self.time_in_order(cx, slot))
+        {
+            if let Some(message) = self.queue.get_mut(slot) {
+                (message.arrives_at, message.ends_at) = (time, time);
+            }
+            self.queue.reschedule(slot);
+            return true;
         }
         if host.paused {
             self.buffered.push(slot);
@@ -187,6 +203,26 @@ impl Network {
         }
         self.queue.reschedule(slot);
         true
+    }
+
+    /// Returns a time after all earlier messages on an ordered connection, if any is still in flight.
+    #[cold]
+    fn time_in_order(&self, cx: &Context, slot: u32) -> Option<Time> {
+        let message = self.queue.get(slot)?;
+        let sequence = ordered_sequence(&message.packet)?;
+        let (mut latest, mut count) = (cx.now, 0);
+        for (other, due) in self.queue.scheduled() {
+            if let Some(other) = self.queue.get(other)
+                && (other.id.from, other.id.to) == (message.id.from, message.id.to)
+                && other.outcome == DeliveryOutcome::Arrives
+                && ordered_sequence(&other.packet).is_some_and(|other| other < sequence)
+            {
+                latest = latest.max(due);
+                count += 1;
+            }
+        }
+        // Simultaneous messages do not arrive in the order of sending, so each gets a microsecond.
+        (count > 0).then(|| latest.after_us(count))
     }
 
     /// Schedules the messages that were buffered while `server` was paused, in order of arrival.
@@ -259,6 +295,15 @@ impl Network {
         cx.event.cause = Some(sent_in);
         self.link_mut(id.from, id.to).in_flight -= 1;
         Some((id, packet))
+    }
+}
+
+/// Returns the sequence number of a packet that travels over an ordered connection.
+#[inline]
+fn ordered_sequence(packet: &Packet) -> Option<u64> {
+    match packet {
+        Packet::External(message) if message.is_ordered => Some(message.sequence),
+        _ => None,
     }
 }
 

@@ -51,7 +51,7 @@ impl World {
             if let NextEvent::Message(slot) = next
                 && self
                     .network
-                    .buffer_if_paused_or_slow(&self.cx, &mut self.hosts, slot)
+                    .postpone_delivery(&self.cx, &mut self.hosts, slot)
             {
                 continue;
             }

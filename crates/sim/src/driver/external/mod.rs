@@ -151,9 +151,15 @@ impl Driver<'_> {
     }
 
     pub(crate) fn deliver_external(&mut self, from: ServerId, sent: &ExternalMessage) {
-        if self.is_inbox_full() {
+        // A connection makes the sender wait instead of dropping a message.
+        if self.is_inbox_full() && !sent.is_ordered {
             return;
         }
+        let link = (from, self.hosts[self.index].id);
+        let cluster = self.cluster_mut();
+        let highest = cluster.delivered.entry(link).or_default();
+        cluster.disordered += u64::from(sent.sequence <= *highest);
+        *highest = sent.sequence.max(*highest);
         let input = Input::Message {
             from: from.0,
             message: sent.payload.clone(),
@@ -169,6 +175,11 @@ impl Driver<'_> {
 
     /// Continues the step that was blocked on a sync.
     pub(super) fn resume_after_sync(&mut self) {
+        let now = self.cx.events;
+        let io = &mut self.external_node().io;
+        // Only the last input is unfinished.
+        io.inputs.drain(..io.inputs.len().saturating_sub(1));
+        io.inputs_event = now;
         self.run_node(|driver| match driver.external_node().io.held.take() {
             Some((result, next)) => driver.perform_outputs(&result, next),
             None => Ok(()),
@@ -214,6 +225,10 @@ impl Driver<'_> {
             self.observer.on_external_delivery(from, id, info);
         }
         let before = Before::of(node);
+        if std::mem::replace(&mut node.io.inputs_event, self.cx.events) != self.cx.events {
+            node.io.inputs.clear();
+        }
+        node.io.inputs.push(input.map_message(|_| info));
         let tape = node
             .io
             .tape
@@ -231,6 +246,8 @@ impl Driver<'_> {
         }
         if self.is_durable_without_sync(trigger, &result) {
             self.assume_durable();
+        } else if matches!(trigger, Trigger::Flushed) && delta.snapshot_kept_log.is_some() {
+            self.assume_snapshot_durable();
         }
         self.perform_outputs(&result, 0)
     }
@@ -345,7 +362,10 @@ impl Driver<'_> {
         }
         self.show_observer();
         self.observer.on_external_send(from, to, info);
+        self.cluster_mut().sent += 1;
         let packet = Packet::External(Arc::new(ExternalMessage {
+            sequence: self.cluster().sent,
+            is_ordered: self.cluster().capabilities.ordered_connections,
             sender_term: self.external_node().term,
             info,
             payload: payload.clone(),

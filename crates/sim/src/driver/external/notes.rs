@@ -196,7 +196,11 @@ fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut 
         let compacted_to = last.index;
         match trigger {
             Trigger::Compact => note(Note::SnapshotTaken { last, compacted_to }),
-            Trigger::Message(..) => note(Note::SnapshotInstalled { last, kept_log }),
+            // A library may also compact its own log while it handles any other message.
+            Trigger::Message(_, MessageInfo::InstallSnapshot { .. }) => {
+                note(Note::SnapshotInstalled { last, kept_log });
+            }
+            Trigger::Message(..) if !kept_log => note(Note::SnapshotInstalled { last, kept_log }),
             _ => {}
         }
     }

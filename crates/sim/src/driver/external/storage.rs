@@ -1,9 +1,9 @@
 //! The disk of an external node.
 //!
 //! The node's records are opaque, so the simulator cannot tell what they contain. It assumes that a
-//! sync makes the whole state durable that the node reported in that step. This can only
-//! overestimate what is durable, and so causes no false alarm. A node that did not write what it
-//! promised is caught at its next restart.
+//! sync makes the whole state durable that the node reported in that step. It also assumes that a
+//! snapshot is durable if the node installs it in response to a completed flush. A node that did not
+//! write what it promised is caught at its next restart.
 
 use raftworks_core::{Index, Install, LogWrite, SnapshotWrite, WriteId};
 
@@ -127,6 +127,14 @@ impl Driver<'_> {
         let write = self.unsynced_state();
         self.hosts[self.index].disk.begin(write);
         self.complete_external_write();
+    }
+
+    /// Treats the snapshot that the node has just installed as durable, although its log on the disk
+    /// has not been replaced yet. A restart would recover from that snapshot.
+    pub(super) fn assume_snapshot_durable(&mut self) {
+        self.show_observer();
+        let node = self.hosts[self.index].node.external_mut();
+        self.observer.on_external_snapshot_durable(node);
     }
 
     /// Replaces the assumed contents of the disk with the state that the node has recovered.

@@ -1,0 +1,148 @@
+//! Tests what a library can declare about its transport, its cluster sizes and its timeouts.
+
+use std::collections::BTreeMap;
+
+use raftworks_harness::{Capabilities, FailureKind, Input, Io, RaftNode, Setup, Timeouts, Verdict};
+
+use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};
+
+/// Not Raft: a node that sends numbered messages in bursts, and panics unless they arrive in order.
+struct Counter<const ORDERED: bool> {
+    peers: Vec<u64>,
+    sent: u64,
+    received: BTreeMap<u64, u64>,
+}
+
+impl<const ORDERED: bool> RaftNode for Counter<ORDERED> {
+    type Message = u64;
+    type Record = ();
+
+    const NAME: &'static str = "counter";
+    const CAPABILITIES: Capabilities = Capabilities {
+        ordered_connections: ORDERED,
+        ..Capabilities::NONE
+    };
+
+    fn start(setup: &Setup, _: &[()], io: &mut Io<Self>) -> Self {
+        io.wake_after(1);
+        let peers = setup
+            .voters
+            .iter()
+            .copied()
+            .filter(|&id| id != setup.id)
+            .collect();
+        Counter {
+            peers,
+            sent: 0,
+            received: BTreeMap::new(),
+        }
+    }
+
+    fn step(&mut self, input: Input<u64>, io: &mut Io<Self>) {
+        match input {
+            Input::Timer => {
+                for &peer in self.peers.iter().chain(&self.peers) {
+                    self.sent += 1;
+                    io.send(peer, self.sent);
+                }
+                io.wake_after(30_000);
+            }
+            Input::Message { from, message } => {
+                let previous = self.received.insert(from, message).unwrap_or(0);
+                assert!(message > previous, "out of order");
+            }
+            _ => {}
+        }
+    }
+}
+
+#[test]
+fn no_fault_duplicates_or_reorders_messages_on_an_ordered_connection() {
+    harness_for::<Counter<true>>()
+        .seeds(0..300)
+        .fuzz()
+        .assert_passed();
+}
+
+#[test]
+fn an_ordered_connection_loses_messages_only_while_it_is_broken() {
+    let ordered = Tampered {
+        capabilities: Capabilities {
+            ordered_connections: true,
+            ..Textbook::<false>::CAPABILITIES
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    let text = "servers 3\nloss 100%\nuntil 2s\nexpect leader by 1s";
+    let harness = harness(ordered);
+    harness.run(&scenario(text)).assert_passed();
+    let partitioned = harness.run(&scenario(&format!("{text}\nat 0s partition 1 | 2 | 3")));
+    assert_eq!(
+        partitioned.failure().unwrap().kind,
+        FailureKind::Expectation
+    );
+}
+
+#[test]
+fn a_report_says_whether_the_failure_needs_a_duplicated_or_reordered_message() {
+    let report = harness_for::<Counter<false>>().fuzz();
+    assert_contains(&report, "appears to need a duplicated or reordered message");
+    assert_contains(&report, "a message from server");
+
+    let report = harness_for::<Textbook<true>>().fuzz();
+    assert!(!report.failure().unwrap().needs_disorder, "{report}");
+    assert_contains(&report, "RequestVote { term:");
+}
+
+#[test]
+fn searching_and_shrinking_keep_to_the_declared_cluster_sizes() {
+    let library = Tampered {
+        capabilities: Capabilities {
+            cluster_sizes: Some([5, 7]),
+            ..Textbook::<true>::CAPABILITIES
+        },
+        ..Tampered::new::<Textbook<true>>()
+    };
+    let harness = harness(library);
+    assert_eq!(
+        harness.fuzz().failure().unwrap().scenario.cluster.servers,
+        5
+    );
+    assert_eq!(
+        harness.run(&scenario("servers 3")).failure().unwrap().kind,
+        FailureKind::Unsupported
+    );
+    assert_contains(&harness.conformance(), "needs a cluster of three servers");
+}
+
+#[test]
+fn a_library_with_its_own_timeouts_is_tested_at_its_own_pace() {
+    let slow = |timeouts| Tampered {
+        capabilities: Capabilities {
+            timeouts,
+            ..Textbook::<false>::CAPABILITIES
+        },
+        start: |setup, _| {
+            setup.election_timeout_min_us = 10_000_000;
+            setup.election_timeout_max_us = 20_000_000;
+            setup.heartbeat_us = 1_000_000;
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    assert_eq!(harness(slow(None)).conformance().verdict(), Verdict::Failed);
+
+    let timeouts = Timeouts {
+        election_min_us: 10_000_000,
+        election_max_us: 20_000_000,
+        heartbeat_us: 1_000_000,
+    };
+    let declared = harness(slow(Some(timeouts)));
+    declared.conformance().assert_passed();
+    declared.seeds(0..100).fuzz().assert_passed();
+
+    let invalid = harness(slow(Some(Timeouts {
+        heartbeat_us: 0,
+        ..timeouts
+    })));
+    assert_contains(&invalid.fuzz().error().unwrap(), "`timeouts` must have");
+}
