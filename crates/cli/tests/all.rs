@@ -17,6 +17,7 @@ mod options;
 mod program;
 mod program_errors;
 mod program_schema;
+mod pysyncobj;
 mod real_clusters;
 mod render;
 mod run;

@@ -8,6 +8,7 @@ use std::process::Command;
 
 use crate::TaskResult;
 use crate::install::prerequisites::{ETCD_SOURCE, GO, require};
+use crate::install::tools;
 use crate::process::{cargo, run};
 
 const CURRENT: &str = "adapters";
@@ -40,7 +41,16 @@ pub(crate) fn test_current() -> TaskResult {
     for manifest in manifests(CURRENT)? {
         run(&mut adapter_command("test", &manifest))?;
     }
-    Ok(())
+    test_pysyncobj()
+}
+
+/// Tests the adapter for PySyncObj, and reproduces its known bug with and without the simulator.
+fn test_pysyncobj() -> TaskResult {
+    let folder = tools::python(&["pysyncobj==0.3.17"], "needed to test its adapter")?;
+    let mut test = cargo(&["test", "--workspace", "--quiet", "--test", "all"]);
+    test.env("PYSYNCOBJ_PYTHON", folder.join("python"));
+    run(test.args(["--", "--ignored", "pysyncobj::"]))?;
+    run(Command::new(folder.join("python")).arg("adapters/pysyncobj/lost_write.py"))
 }
 
 /// Tests the solutions in Python and Go with all seeds of every stage.

@@ -1,0 +1,16 @@
+//! Prints the events per second on one thread. The optional argument is the number of seeds.
+
+use raftworks_harness::{Harness, RaftNode};
+use sailing_adapter::Sailing;
+
+fn main() {
+    let seeds = std::env::args().nth(1);
+    let seeds = seeds.map_or(5_000, |text| {
+        text.parse().expect("expected a number of seeds")
+    });
+    let harness = Harness::new::<Sailing>().seeds(0..seeds).threads(1);
+    let report = harness.count_failures();
+    assert_eq!(report.error(), None);
+    let rate = report.events() as f64 / report.elapsed().as_secs_f64();
+    println!("{}: {rate:.0} events/s", Sailing::NAME);
+}

@@ -1,0 +1,32 @@
+//! Tests the adapter for PySyncObj. `cargo xtask test --only adapters` installs the library, and
+//! names an interpreter that has it in `PYSYNCOBJ_PYTHON`.
+
+#![cfg(unix)]
+
+use std::process::Output;
+
+use crate::common::python::{assert_contains, command, exits_with, install};
+
+fn fuzz(arguments: &str, options: &[&str]) -> Output {
+    install(include_str!("../../../adapters/pysyncobj/adapter.py"));
+    let python = std::env::var("PYSYNCOBJ_PYTHON").expect("PYSYNCOBJ_PYTHON is set");
+    let mut command = command(&format!("fuzz {arguments}"), &[&python, "raft.py"]);
+    command.args(options).output().expect("the command runs")
+}
+
+#[test]
+#[ignore = "needs PySyncObj"]
+fn the_adapter_conforms_and_passes_without_snapshots() {
+    exits_with(0, &fuzz("--conformance", &["--no-snapshots"]));
+    exits_with(0, &fuzz("--seeds 0..30", &["--no-snapshots"]));
+}
+
+#[test]
+#[ignore = "needs PySyncObj"]
+fn the_first_failure_is_the_known_bug() {
+    let text = exits_with(1, &fuzz("--shrink-time-limit 1s", &[]));
+    assert_contains(
+        &text,
+        &["State Machine Safety", "InstallSnapshot {", "Expected "],
+    );
+}
