@@ -42,6 +42,7 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let end = run.scenario().until;
     let at = resolve_time_option(&mut run, end, "at", &arguments.at)?;
     run.seek_time(at);
+    crate::run_length::check(&run)?;
     let link = share_link::encode(&ShareLink::from_run(
         &run,
         ScenarioSource::from_text(text),

@@ -20,6 +20,7 @@ mod progress;
 mod recording_file;
 mod render;
 mod run;
+mod run_length;
 mod scenario_or_link;
 mod shell;
 mod shrink;
@@ -103,11 +104,12 @@ enum Command {
     /// Create a project for writing your own Raft
     #[command(after_help = examples!("new --lang js", "new --lang python my-raft"))]
     New(stages::new::NewArguments),
-    /// Test your own Raft against one of the eight stages
+    /// Test your own Raft against the eight stages
     #[command(after_help = examples!(
         "test --stage 3 raft.js",
         "test --stage 3 -- python3 raft.py",
         "test --stage 8 --json -- go run .",
+        "test --stage all --seeds 5000..5500 --junit results.xml raft.js",
     ))]
     Test(stages::TestArguments),
     /// Check the logs of etcd or raft-rs for safety violations

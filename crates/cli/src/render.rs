@@ -147,6 +147,7 @@ fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
     let end = run.scenario().until.max(link_time.unwrap_or_default());
     let range = time_range(&mut run, arguments, end, link_time)?;
     run.seek_time(range.0);
+    crate::run_length::check_until(&run, range.1)?;
     Ok(record(run, &arguments.options(range)))
 }
 

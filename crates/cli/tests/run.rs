@@ -438,3 +438,18 @@ fn summarizes_an_attack() {
         "{attack}"
     );
 }
+
+#[test]
+fn a_run_with_too_many_events_ends_with_an_error() {
+    let path = file(
+        "endless.raft",
+        b"servers 1\nuntil 60min\nat 0s every 1us heal\n",
+    );
+    let output = raftworks(&["run", &path]);
+    assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
+    assert!(
+        stderr(&output).contains("limit of 5000000 events"),
+        "{}",
+        stderr(&output)
+    );
+}

@@ -11,7 +11,7 @@ use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
 use raftworks_harness::{Harness, Trial};
-use raftworks_scenario::{Directive, ExpectationChecker, Scenario, ScenarioWorld};
+use raftworks_scenario::{Directive, ExpectationChecker, Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Action, Protection, Rule, Setting};
 use serde_json::{Value, json};
 
@@ -313,7 +313,7 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     checker.observe(&world);
     let mut recovery = RecoveryMonitor::default();
-    while world.next_event_by(scenario.until).is_some() {
+    while world.events() < Run::MAX_EVENTS && world.next_event_by(scenario.until).is_some() {
         checker.observe(&world);
         recovery.observe(&world);
     }
@@ -346,8 +346,9 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         );
     }
     let expectations = checker.finish(&world);
+    let is_cut_short = world.events() >= Run::MAX_EVENTS;
     for expectation in &expectations {
-        if Verdict::of_expectation(expectation) != Verdict::Failed {
+        if is_cut_short || Verdict::of_expectation(expectation) != Verdict::Failed {
             continue;
         }
         let time_us = expectation.decided_at.map_or(world.now().0, |time| time.0);
@@ -363,7 +364,11 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         events: world.events(),
         digest: world.digest().value(),
         coverage: world.coverage(),
-        inconclusive: InconclusiveReason::of_run(&world, &recovery, &expectations),
+        inconclusive: if is_cut_short {
+            Some(InconclusiveReason::EventLimit)
+        } else {
+            InconclusiveReason::of_run(&world, &recovery, &expectations)
+        },
         failures,
         program: None,
     }

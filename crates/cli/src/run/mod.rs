@@ -219,6 +219,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     if let Some(log) = log {
         log.finish()?;
     }
+    crate::run_length::check(&run)?;
     let until = until.max(run.world().now());
     let expectations = checker.finish(run.world());
     let program = program.map(|monitor| monitor.finish(run.world(), &expectations));

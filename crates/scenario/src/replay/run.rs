@@ -34,7 +34,7 @@ use raftworks_sim::{Action, Effect, Event, EventKind, Fault};
 use crate::replay::event_index::EventIndex;
 use crate::{RunAction, Scenario, ScenarioWorld};
 
-/// Number of events between checkpoints. Replaying this many takes a few milliseconds.
+/// Number of events between checkpoints of a small cluster. Replaying this many takes a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
 
 /// The kind of event that a [`RunMark`] records.
@@ -89,7 +89,9 @@ pub struct Run {
     scenario: Arc<Scenario>,
     seed: u64,
     actions: Vec<RunAction>,
-    /// Cluster states after 0, `CHECKPOINT_EVENTS`, 2 × `CHECKPOINT_EVENTS`, … events.
+    /// The number of events between checkpoints.
+    checkpoint_events: u64,
+    /// Cluster states after 0, `checkpoint_events`, 2 × `checkpoint_events`, … events.
     checkpoints: Vec<Arc<ScenarioWorld>>,
     world: ScenarioWorld,
     /// Cluster state at the frontier, saved when the playhead moves away from it.
@@ -102,6 +104,10 @@ pub struct Run {
 }
 
 impl Run {
+    /// The number of events after which [`Run::next_event_by`] and [`Run::seek_time`] stop. It bounds
+    /// the memory of a run.
+    pub const MAX_EVENTS: u64 = 5_000_000;
+
     /// Creates a run without user actions, with the playhead at the start.
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> Run {
         Run::replay(scenario, seed, Vec::new())
@@ -120,7 +126,10 @@ impl Run {
         });
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         world.record_downtime();
+        // A checkpoint copies every link, so its size grows with the square of the cluster's.
+        let endpoints = scenario.cluster.servers + scenario.cluster.clients.len() as u64;
         Run {
+            checkpoint_events: CHECKPOINT_EVENTS * (endpoints * endpoints / 200).max(1),
             scenario,
             seed,
             actions,
@@ -265,7 +274,7 @@ impl Run {
             if let Some(index) = &mut self.event_index {
                 index.observe(&self.world, violations, caption);
             }
-            if self.frontier.is_multiple_of(CHECKPOINT_EVENTS) {
+            if self.frontier.is_multiple_of(self.checkpoint_events) {
                 self.checkpoints.push(Arc::new(self.world.clone()));
             }
         }
@@ -288,7 +297,7 @@ impl Run {
     /// }
     /// ```
     pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
-        if self.next_time()? > deadline {
+        if self.next_time()? > deadline || self.moment() >= Run::MAX_EVENTS {
             return None;
         }
         self.step_forward()
@@ -297,9 +306,9 @@ impl Run {
     /// Moves the playhead to just after the first `moment` events, simulating them if necessary.
     /// Stops early if the run ends.
     pub fn seek(&mut self, moment: u64) {
-        let index = (moment / CHECKPOINT_EVENTS) as usize;
+        let index = (moment / self.checkpoint_events) as usize;
         let index = index.min(self.checkpoints.len() - 1);
-        let base = index as u64 * CHECKPOINT_EVENTS;
+        let base = index as u64 * self.checkpoint_events;
         // Events cannot be undone, so going back needs a checkpoint. Going forward uses one only as
         // a shortcut.
         if moment < self.moment() || base > self.moment() {
@@ -315,7 +324,7 @@ impl Run {
                 .checkpoints
                 .partition_point(|world| world.now() <= time);
             let index = after.saturating_sub(1);
-            let base = index as u64 * CHECKPOINT_EVENTS;
+            let base = index as u64 * self.checkpoint_events;
             if time < self.world.now() || base > self.moment() {
                 self.restore_checkpoint(index);
             }
@@ -326,7 +335,7 @@ impl Run {
     /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
     fn restore_checkpoint(&mut self, index: usize) {
         let checkpoint = ScenarioWorld::clone(&self.checkpoints[index]);
-        debug_assert_eq!(checkpoint.events(), index as u64 * CHECKPOINT_EVENTS);
+        debug_assert_eq!(checkpoint.events(), index as u64 * self.checkpoint_events);
         let previous = std::mem::replace(&mut self.world, checkpoint);
         if previous.events() == self.frontier {
             self.latest = Some(Arc::new(previous));
@@ -368,7 +377,7 @@ impl Run {
         let moment = self.moment();
         self.actions.retain(|action| action.number < moment);
         self.checkpoints
-            .truncate((moment / CHECKPOINT_EVENTS) as usize + 1);
+            .truncate((moment / self.checkpoint_events) as usize + 1);
         while self.marks.last().is_some_and(|mark| mark.number >= moment) {
             self.marks.truncate(self.marks.len() - 1);
         }
@@ -530,7 +539,7 @@ impl Run {
         for base in distinct {
             let mut cursor = self.cursor_at(base);
             let mut was_true = vec![false; count];
-            while cursor.moment() < moment.min(base + CHECKPOINT_EVENTS)
+            while cursor.moment() < moment.min(base + self.checkpoint_events)
                 && let Some(world) = cursor.step(self)
             {
                 for condition in (0..count).filter(|condition| bases[*condition] == Some(base)) {
@@ -547,7 +556,7 @@ impl Run {
 
     /// Returns the last checkpoint at or before `moment`.
     pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
-        let index = (moment / CHECKPOINT_EVENTS) as usize;
+        let index = (moment / self.checkpoint_events) as usize;
         &self.checkpoints[index.min(self.checkpoints.len() - 1)]
     }
 }
