@@ -153,7 +153,9 @@
 //! }
 //!
 //! let (mut disk, mut words) = (Saved::default(), Vec::new());
-//! let config = Config::recommended(ServerId(1));
+//! let mut config = Config::recommended(ServerId(1));
+//! // A single server has no slow follower to keep entries for.
+//! config.trailing_entries = 0;
 //! let initial = Configuration::new(vec![ServerId(1)])?;
 //! let mut server = Server::new(config.clone(), initial.clone(), disk.clone(), 1, Time(0))?;
 //! server.campaign(Time(0));
