@@ -158,6 +158,8 @@ fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("document.execCommand('insertText', false, '/*🚣🚣*/')")?;
     expect_first_line(browser, "/*🚣🚣*/let a b;")?;
     browser.press(RUN_TESTS)?;
+    // The underline is there already, but only the result moves the cursor to it.
+    expect_on_page(browser, "Line 1 has a syntax error.")?;
     expect(browser, "the underline", "text('.syntax-error') === 'b'")?;
     browser.type_text("= ")?;
     expect_first_line(browser, "/*🚣🚣*/let a = b;")?;
