@@ -1151,6 +1151,9 @@ no-new-term = S{ $server } timed out, but started no new term.
     .mark = no election
     .question = This follower has not heard from a leader. What must it do to become one itself?
 
+cause-early-timeout = The test fired this timer early, and the handler did not set it again.
+    .question = Should this call start an election? If your code waits for a deadline of its own instead, what wakes it up then?
+
 # Optional: $handler $role $server
 no-candidate = S{ $server } started a new term, but did not become a candidate.
     .details = After `{ $handler }`, its `role` was `"{ $role }"`.

@@ -44,14 +44,39 @@ fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
         let idle = timeouts.map_while(|call| Some((call, bad_campaign(history, call)?)));
         // Code that polls a deadline ignores its timer too, but not for long.
         let is_early = |call: &Record| call.time.after_us(LONG_US) < history.failure.time;
+        let idle = idle.filter(|(call, _)| !has_heard_since_timer_was_set(history, call));
         let (first, story) = idle.last().filter(|(call, _)| is_early(call))?;
         let is_idle_follower = first.after.role == Role::Follower && first.before == first.after;
         if is_idle_follower && may_idle {
             return None;
         }
+        let story = if is_idle_follower && is_early_and_last(history, first) {
+            story.because(cause!("cause-early-timeout"))
+        } else {
+            story
+        };
         Some(story.after(history.up_to(first).find(|call| call.is_campaign())))
     });
     stories.min_by_key(|story| story.call)
+}
+
+/// Returns whether the server has heard from its leader between setting its timer and `timeout`.
+/// Code that then only moves a deadline or sets a flag is right to ignore this timeout.
+fn has_heard_since_timer_was_set(history: &History<'_>, timeout: &Record) -> bool {
+    let earlier = history.up_to(timeout).skip(1);
+    earlier
+        .take_while(|call| !call.sets(Timer::Election))
+        .any(|call| {
+            call.append_request()
+                .is_some_and(|(_, request)| request.term == call.after.term)
+        })
+}
+
+/// Returns whether a scenario has fired the timer before its time, and `timeout` did not set it again.
+fn is_early_and_last(history: &History<'_>, timeout: &Record) -> bool {
+    let deadline = |call: &Record| Some(call.time.after_us(call.timer_delay_us(Timer::Election)?));
+    let deadline = history.up_to(timeout).find_map(deadline);
+    !timeout.sets(Timer::Election) && deadline.is_some_and(|deadline| timeout.time < deadline)
 }
 
 fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
