@@ -147,6 +147,12 @@ fn errors_point_at_the_block_or_the_file() {
         ("play file=bad.raft", SCENARIO, "b.md:3:3", "must be empty"),
         ("play", "", "b.md:3:3", "contains no scenario"),
         ("play start=soon", SCENARIO, "b.md:3:3", "invalid start"),
+        (
+            "play start=1min",
+            "servers 1\nuntil 60min\nat 0s every 1us heal\n",
+            "b.md:3:3",
+            "limit of 5000000 events",
+        ),
         ("play seed=x", SCENARIO, "b.md:3:3", "invalid seed"),
         ("play wide", SCENARIO, "b.md:3:3", "unknown option \"wide\""),
         ("loop", SCENARIO, "b.md:3:3", "unexpected option \"loop\""),

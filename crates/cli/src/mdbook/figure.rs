@@ -61,6 +61,8 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     };
     let (start, end) = (time("start")?, time("end")?);
 
+    crate::run_length::check_until(&run, start.max(end).unwrap_or_default())?;
+
     check_player_options(options)?;
 
     let mut html = String::from("<raft-playground");
