@@ -16,7 +16,7 @@ pub struct HandwrittenMutant {
 }
 
 /// All handwritten mutants. A mutant's ID is its position in this list, starting from 1.
-pub const MUTANTS: [HandwrittenMutant; 30] = [
+pub const MUTANTS: [HandwrittenMutant; 31] = [
     HandwrittenMutant {
         name: "read-joins-earlier-round",
         description: "A read joins a confirmation round that started before the read arrived.",
@@ -219,6 +219,13 @@ pub const MUTANTS: [HandwrittenMutant; 30] = [
         file: "durability",
         original: "Some(self.unwritten.map_or(first, |other| other.min(first)))",
         replacement: "Some(first)",
+    },
+    HandwrittenMutant {
+        name: "forced-term-is-the-next",
+        description: "A forced entry takes the next term, which another server may have used.",
+        file: "forced_reconfiguration",
+        original: "term.0.saturating_add(SKIPPED_TERMS)",
+        replacement: "term.0.saturating_add(1)",
     },
     HandwrittenMutant {
         name: "second-transfer-returns-lease",
