@@ -27,7 +27,8 @@ class Node:
 
     Define on_start(disk), on_timer(), on_message(sender, message), on_propose(command) and, as
     the capabilities require, on_flushed(token), on_read(read), on_lease_read(read), on_compact(),
-    on_election_timeout(), on_transfer_leadership(target) and on_change_membership(change).
+    on_election_timeout(), on_transfer_leadership(target), on_change_membership(change),
+    on_pause_apply() and on_resume_apply().
 
     Handlers can use self.setup (the fields of `start`), self.now_us and self.random. With the
     matching capabilities, also define:

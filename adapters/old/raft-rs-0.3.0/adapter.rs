@@ -104,7 +104,8 @@ impl<const TRUSTS_MUST_SYNC: bool> RaftRs<TRUSTS_MUST_SYNC> {
                 self.ticker.tick(&mut self.raw, io);
             }
             Input::ElectionTimeout if self.raw.raft.promotable() => drop(self.raw.campaign()),
-            Input::ElectionTimeout | Input::Flushed(_) => {}
+            Input::ElectionTimeout | Input::Flushed(_) | Input::PauseApply | Input::ResumeApply => {
+            }
             Input::Message { message, .. } => drop(self.raw.step(message)),
             Input::Propose(command) => {
                 if self.raw.propose(Vec::new(), encode(command)).is_err() {

@@ -30,6 +30,8 @@ pub(crate) struct HostState {
     pub(crate) is_saving_vote: bool,
     /// Whether the node must refuse reads because its state machine may be out of date.
     pub(crate) is_recovering: bool,
+    /// The tasks that wait for the state machine, if it is paused. Dropping a sender wakes its task.
+    pub(crate) paused_appliers: Option<Vec<oneshot::Sender<()>>>,
 }
 
 impl Host {
@@ -44,6 +46,7 @@ impl Host {
             next_call: u64::from(incarnation) << 32,
             is_saving_vote: false,
             is_recovering: false,
+            paused_appliers: None,
         })))
     }
 
@@ -66,6 +69,16 @@ impl Host {
     pub(crate) fn flush_then(&self, callback: impl FnOnce() + Send + 'static) {
         self.lock().flushes.push_back(Box::new(callback));
         self.io(|io| io.flush(0));
+    }
+
+    /// Waits while the state machine is paused. The node's other tasks keep running.
+    pub(crate) async fn wait_for_state_machine(&self) {
+        let (sender, receiver) = oneshot::channel();
+        match &mut self.lock().paused_appliers {
+            Some(waiting) => waiting.push(sender),
+            None => return,
+        }
+        _ = receiver.await;
     }
 
     /// Waits until all records so far are durable. The node's other tasks keep running.

@@ -84,6 +84,7 @@ impl RaftNode for OpenRaft {
         membership: MembershipModel::OnAppend,
         learners: true,
         joint_changes: true,
+        background_apply: true,
         ..Capabilities::NONE
     };
 
@@ -209,6 +210,8 @@ fn handle(raft: Raft, host: Host, input: Input<Message>) {
             spawn(async move { raft.trigger().transfer_leader(to).await });
         }
         Input::Compact => spawn(async move { raft.trigger().snapshot().await }),
+        Input::PauseApply => host.lock().paused_appliers = Some(Vec::new()),
+        Input::ResumeApply => host.lock().paused_appliers = None,
     }
 }
 

@@ -204,6 +204,7 @@ impl RaftStateMachine<Types> for Host {
         S: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin + Send,
     {
         while let Some((Entry { log_id, payload }, responder)) = entries.try_next().await? {
+            self.wait_for_state_machine().await;
             self.lock().store.applied.last_log_id = Some(log_id);
             let command = match payload {
                 EntryPayload::Blank => None,

@@ -43,6 +43,9 @@ pub struct RaftRs {
     is_flushing: bool,
     /// The number of each `Ready` that is not yet durable, and the messages that wait for it.
     unpersisted: VecDeque<(u64, Vec<Message>)>,
+    /// The committed entries that wait for the state machine.
+    unapplied: VecDeque<Entry>,
+    is_apply_paused: bool,
     forwarded_reads: BTreeSet<Vec<u8>>,
     disabled: Option<Workaround>,
 }
@@ -67,6 +70,7 @@ impl RaftNode for RaftRs {
         membership: MembershipModel::OnApply,
         learners: true,
         joint_changes: true,
+        background_apply: true,
         ..Capabilities::NONE
     };
 
@@ -76,10 +80,10 @@ impl RaftNode for RaftRs {
 
     fn step(&mut self, input: Input<Message>, io: &mut Io<Self>) {
         self.handle_input(input, io);
-        self.advance_apply();
+        self.apply_committed(io);
         while self.raw.has_ready() {
             self.handle_ready(io);
-            self.advance_apply();
+            self.apply_committed(io);
         }
         // One flush covers all the writes that were made during the previous one.
         if !self.is_flushing
@@ -124,6 +128,8 @@ impl RaftRs {
             writes_in_background: setup.cluster_seed & 1 == 1,
             is_flushing: false,
             unpersisted: VecDeque::new(),
+            unapplied: VecDeque::new(),
+            is_apply_paused: false,
             forwarded_reads: BTreeSet::new(),
             disabled: None,
         }
@@ -189,6 +195,8 @@ impl RaftRs {
             }
             Input::TransferLeadership(target) => self.raw.transfer_leader(target),
             Input::Compact => self.write(Record::Compact(self.raw.store().take_snapshot()), io),
+            Input::PauseApply => self.is_apply_paused = true,
+            Input::ResumeApply => self.is_apply_paused = false,
         }
     }
 
@@ -242,14 +250,13 @@ impl RaftRs {
         } else {
             committed.extend(self.finish_blocking_write(ready, io));
         }
-        for entry in &committed {
-            self.apply(entry, io);
-        }
+        self.unapplied.extend(committed);
     }
 
     fn store_ready(&mut self, ready: &mut Ready, io: &mut Io<Self>) {
         let snapshot = (!ready.snapshot().is_empty()).then(|| ready.snapshot().clone());
         if let Some(snapshot) = &snapshot {
+            self.unapplied.clear();
             io.restore(snapshot.get_metadata().index);
         }
         let (entries, hard_state) = (ready.take_entries(), ready.hs().cloned());
@@ -302,8 +309,14 @@ impl RaftRs {
         }
     }
 
-    /// Reports the applied index to raft-rs, which accepts a snapshot's only once that is durable.
-    fn advance_apply(&mut self) {
+    /// Applies the entries that wait, and reports the applied index to raft-rs.
+    fn apply_committed(&mut self, io: &mut Io<Self>) {
+        while !self.is_apply_paused
+            && let Some(entry) = self.unapplied.pop_front()
+        {
+            self.apply(&entry, io);
+        }
+        // raft-rs accepts the index of a snapshot only once that is durable.
         let applied = self.raw.store().applied;
         if applied <= self.raw.raft.raft_log.persisted {
             self.raw.advance_apply_to(applied);

@@ -18,7 +18,8 @@ ODD = {"z": 2**70 + 1, "a": [0.1 + 0.2, None, "\u00e9\n"]}
 
 class Other(Node):
     capabilities = dict(reports_status=True, reports_log=True, persistence=True, reads=True,
-        lease_reads=True, transfers=True, membership="on_apply", learners=True, joint_changes=True)
+        lease_reads=True, transfers=True, membership="on_apply", learners=True, joint_changes=True,
+        background_apply=True)
 
     def on_start(self, disk):
         assert all(repr(record) == repr(ODD) for record in disk)
@@ -33,6 +34,8 @@ class Other(Node):
 
     def on_lease_read(self, read): self.reject(read)
     def on_change_membership(self, change): pass
+    def on_pause_apply(self): pass
+    def on_resume_apply(self): pass
     def on_transfer_leadership(self, target): raise NotImplementedError
 
     def status(self):
@@ -46,6 +49,7 @@ serve(Other, "other", "1")
 
 const OTHER_SCENARIO: &str = "servers 3\noption lease drift 1%\nuntil 1s\nat 100ms read x lease to 1\n\
     at 200ms remove 3 by 1\nat 210ms add learner 3 by 1\nat 220ms reconfigure 1 2 by 1\n\
+    at 230ms pause-apply 1\nat 240ms resume-apply 1\n\
     at 300ms crash 2\nat 400ms restart 2\nat 500ms transfer 2 by 1\n";
 
 const EXAMPLE_SCENARIO: &str = "servers 3\nuntil 700ms\nat 10ms timeout 1\nat 100ms crash 3\n\
@@ -161,7 +165,12 @@ fn real_traffic_matches_the_schema_and_covers_it() {
 
 #[test]
 fn the_reference_names_every_type_and_field() {
-    let (schema, page) = (schema(), include_str!("../../../docs/protocol.md"));
+    // The protocol refers to the guide for the fields that are the same in Rust.
+    let page = concat!(
+        include_str!("../../../docs/protocol.md"),
+        include_str!("../../../docs/test-your-raft.md")
+    );
+    let schema = schema();
     let mut names: BTreeSet<&str> = ["input", "output", "message_info"]
         .iter()
         .flat_map(|name| declared_types(&schema["$defs"][name]))

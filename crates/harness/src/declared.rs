@@ -7,7 +7,7 @@ use raftworks_sim::external::{
 };
 
 /// An implementation with the given capabilities. If they include its own timeouts, the clocks of its
-/// nodes are scaled to match.
+/// nodes are scaled to match. Scaling them a second time changes nothing.
 pub(crate) struct Declared {
     pub(crate) inner: External,
     pub(crate) capabilities: Capabilities,

@@ -8,6 +8,7 @@ mod fixtures;
 mod guide;
 mod interrupted_step;
 mod liveness;
+mod planted;
 mod pool;
 mod resumed_leader;
 mod rules;

@@ -3,7 +3,7 @@
 #[path = "../examples/textbook/adapter.rs"]
 mod adapter;
 #[path = "../examples/textbook/raft.rs"]
-mod raft;
+pub(crate) mod raft;
 
 use std::path::PathBuf;
 

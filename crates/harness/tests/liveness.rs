@@ -40,6 +40,7 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
     assert_contains(&report, "Violated: Liveness Checked:");
     assert_contains(&report, "no leader within");
     assert_contains(&report, "; sent nothing");
+    assert_contains(&report, r#".set_aside("no leader within")"#);
 
     let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
     assert_eq!(again.failure().unwrap().detail, failure.detail);
@@ -146,6 +147,7 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .seeds(0..200)
         .fuzz();
     assert_contains(&report, "expected responses to clients: a write on server");
+    assert_contains(&report, r#"("a write on server N did not complete")"#);
 
     let loses_some_reads = Tampered {
         drops: |_, input| matches!(input, Input::Read(number) if number % 3 == 0),
@@ -156,4 +158,5 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .seeds(0..200)
         .fuzz();
     assert_contains(&report, "expected responses to clients: a read on server");
+    assert_contains(&report, r#"("a read on server N did not complete")"#);
 }

@@ -45,9 +45,22 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
 
 /// Keywords that start a [`Fault`](raftworks_sim::Fault). `crash` also does if it specifies
 /// which writes survive.
-pub(super) const FAULT_VERBS: [&str; 13] = [
-    "clog", "unclog", "flap", "bridge", "ring", "chain", "delay", "deliver", "slow", "backup",
-    "rollback", "disk", "clock",
+pub(super) const FAULT_VERBS: [&str; 15] = [
+    "clog",
+    "unclog",
+    "flap",
+    "bridge",
+    "ring",
+    "chain",
+    "delay",
+    "deliver",
+    "slow",
+    "backup",
+    "rollback",
+    "disk",
+    "clock",
+    "pause-apply",
+    "resume-apply",
 ];
 
 /// Disk fault keywords, each with the tag that the parser matches on.

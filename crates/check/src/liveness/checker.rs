@@ -404,6 +404,7 @@ impl LivenessChecker {
             within_us,
             returns,
             roles: roles.collect(),
+            removed_voter: None,
         }
     }
 }

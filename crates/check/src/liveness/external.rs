@@ -283,6 +283,21 @@ impl ExternalLiveness {
         time > Some(self.since.after_us(self.limit_us / 2))
     }
 
+    /// Returns a server that has left its configuration, and one with an older log that still counts
+    /// it as a voter. If the first does not campaign, neither may be able to win (dissertation
+    /// §4.2.2).
+    fn removed_voter(&self, world: &World) -> Option<(ServerId, ServerId)> {
+        self.hosts(world)
+            .filter(|host| !host.node().configuration().is_voter(host.id()))
+            .find_map(|removed| {
+                let behind = self.hosts(world).find(|other| {
+                    other.node().configuration().is_voter(removed.id())
+                        && other.node().log().last() < removed.node().log().last()
+                })?;
+                Some((removed.id(), behind.id()))
+            })
+    }
+
     fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
         // Blame the earliest stage of recovery, because the later ones depend on it.
         if !self.is_recent(self.led_at) {
@@ -291,6 +306,7 @@ impl ExternalLiveness {
                 within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
                 returns: None,
                 roles: self.hosts(world).map(role).collect(),
+                removed_voter: self.removed_voter(world),
             };
             return (LivenessRequirement::Leader, failure);
         }
@@ -345,7 +361,7 @@ fn met(requirement: LivenessRequirement, time: Time) -> RequirementResult {
     }
 }
 
-/// Returns the largest group of `healed` servers that run with healthy disks, are fully connected
+/// Returns the largest group of `healed` servers that have no fault, are fully connected
 /// and receive from no other server. It is empty if there is no such group.
 fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
     let running = || world.hosts().iter().filter(|host| host.is_running());
@@ -353,7 +369,8 @@ fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
         let can_send = |&from: &ServerId| world.link(from, to).is_none_or(|link| !link.cut);
         running().map(Host::id).filter(can_send).collect()
     };
-    let is_healthy = |id| healed.contains(&id) && world.host(id).is_some_and(has_healthy_disk);
+    let has_no_fault = |host: &Host| has_healthy_disk(host) && !host.is_apply_paused();
+    let is_healthy = |id| healed.contains(&id) && world.host(id).is_some_and(has_no_fault);
     // If every member hears from exactly the group, it is both fully connected and closed.
     let qualifies = |group: &Vec<ServerId>| {
         group

@@ -61,6 +61,9 @@ pub enum LivenessFailure {
         returns: Option<u32>,
         /// Role and term of each healed server.
         roles: Vec<(ServerId, Role, Term)>,
+        /// A server that is no voter in its own configuration, and a server with an older log in
+        /// whose configuration it is one. Only the check for external implementations sets it.
+        removed_voter: Option<(ServerId, ServerId)>,
     },
     /// A client received no response.
     Responses {
@@ -123,6 +126,7 @@ impl fmt::Display for LivenessFailure {
                 within_us,
                 returns,
                 roles,
+                removed_voter,
             } => {
                 write!(f, "no leader within {}", DisplayMicros(*within_us))?;
                 if let Some(times) = returns {
@@ -135,6 +139,13 @@ impl fmt::Display for LivenessFailure {
                 for (id, role, term) in roles {
                     write!(f, "{separator}server {id} is {role} in term {term}")?;
                     separator = ", ";
+                }
+                if let Some((removed, behind)) = removed_voter {
+                    write!(
+                        f,
+                        "; server {removed} no longer counts itself as a voter, but server \
+                         {behind}, whose log is older, still counts it"
+                    )?;
                 }
                 Ok(())
             }

@@ -9,6 +9,8 @@
 //!   is not above the match index.
 //! - Only the messages that make a promise need durable state: a granted vote, an acknowledgement,
 //!   and a leader's requests.
+//! - A node may drop an entry above its commit index that it has not stored, even if others have
+//!   committed it.
 //! - A change of the learners follows no rule, and joint consensus follows fewer.
 //!
 //! **Rules that make up for what the checker cannot see:**

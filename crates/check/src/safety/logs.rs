@@ -172,7 +172,10 @@ impl Checker {
         // committed in a term after the server's own may be removed, because a message from an
         // earlier leader can be delayed arbitrarily. Entries that a forced reconfiguration
         // overwrites are reported when it commits.
+        //
+        // An external node may also drop an entry that is not yet durable, as a crash would.
         let is_committed = committed.agrees_with(&record.memory, first)
+            && (self.external.is_none() || committed.agrees_with(&record.durable, first))
             && !self.forced.precede(term)
             && self
                 .committed

@@ -9,6 +9,16 @@ use raftworks_sim::external::{NodeError, NodeErrorKind};
 
 use crate::target::ShrinkTarget;
 
+/// Parts of the signatures of liveness failures, the most specific first.
+const LIVENESS_PATTERNS: [&str; 6] = [
+    "no longer counts itself as a voter",
+    "no leader within",
+    "a client received no response",
+    "not every server has applied",
+    "a write on server N did not complete",
+    "a read on server N did not complete",
+];
+
 /// A failure in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Failure {
@@ -122,6 +132,15 @@ impl Failure {
             }
         }
         signature
+    }
+
+    /// Returns a pattern for a liveness failure with the description `detail`. It matches the missed
+    /// requirement, whatever the state of the servers.
+    pub fn liveness_pattern(detail: &str) -> &'static str {
+        let signature = Failure::signature(detail);
+        let mut patterns = LIVENESS_PATTERNS.into_iter();
+        let pattern = patterns.find(|pattern| signature.contains(pattern));
+        pattern.unwrap_or("liveness")
     }
 
     fn matches(&self, pattern: &str) -> bool {

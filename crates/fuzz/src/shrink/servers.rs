@@ -145,6 +145,8 @@ fn renumber_fault(fault: &mut Fault, removed: ServerId) -> bool {
         Fault::Shape(Topology::Bridge(target))
         | Fault::Crash { target, .. }
         | Fault::Slow { target, .. }
+        | Fault::PauseApply(target)
+        | Fault::ResumeApply(target)
         | Fault::Backup(target)
         | Fault::RollBack(target)
         | Fault::Disk { target, .. }

@@ -50,7 +50,9 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| is_allowed(kind, capabilities, leases);
     let mut injector = FaultInjector::new(rng, &world, is_allowed);
-    injector.follows_late_messages = recovery_rng.split().percent(30);
+    if recovery_rng.split().percent(20) {
+        injector.focus_on_late_messages(is_allowed);
+    }
     let settle_at = Time(injector.choose_duration_us().min(MAX_CHAOS_US));
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world, _| {
@@ -70,6 +72,7 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
         FaultKind::Crash | FaultKind::Disk => capabilities.persistence,
         // A lease relies on election timeouts that do not expire early.
         FaultKind::Election => capabilities.forced_elections && !leases,
+        FaultKind::PauseApply => capabilities.background_apply,
         FaultKind::Transfer => capabilities.transfers,
         FaultKind::Snapshot => capabilities.snapshots,
         FaultKind::MembershipChange => capabilities.membership != MembershipModel::Fixed,

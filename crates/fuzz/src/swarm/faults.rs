@@ -22,6 +22,7 @@ pub(super) enum FaultKind {
     Crash,
     Pause,
     Slow,
+    PauseApply,
     Election,
     Cut,
     Clog,
@@ -45,7 +46,7 @@ pub(super) enum FaultKind {
 }
 
 /// The types of fault that are chosen at random, each with its relative frequency.
-pub(super) const FAULT_KINDS: [(FaultKind, u64); 19] = [
+pub(super) const FAULT_KINDS: [(FaultKind, u64); 20] = [
     (FaultKind::Crash, 4),
     (FaultKind::Pause, 1),
     (FaultKind::Slow, 1),
@@ -65,6 +66,7 @@ pub(super) const FAULT_KINDS: [(FaultKind, u64); 19] = [
     (FaultKind::Switch, 2),
     (FaultKind::MembershipChange, 5),
     (FaultKind::Request, 4),
+    (FaultKind::PauseApply, 4),
 ];
 
 /// The subject of a recent event. Faults are aimed at it more often than at anything else.
@@ -118,6 +120,12 @@ impl<'a> FaultGenerator<'a> {
                 let slow = |target, us| Action::Fault(Fault::Slow { target, us });
                 let us = self.rng.between(500, 5_000);
                 Some(Injection::new(slow(target.clone(), us), [slow(target, 0)]))
+            }
+            FaultKind::PauseApply => {
+                let target = self.group(|host| host.is_running() && !host.is_apply_paused())?;
+                let resume = Action::Fault(Fault::ResumeApply(target.clone()));
+                let pause = Action::Fault(Fault::PauseApply(target));
+                Some(Injection::new(pause, [resume]))
             }
             FaultKind::Election => self.election().map(once),
             FaultKind::Cut | FaultKind::Clog | FaultKind::Flap | FaultKind::Degrade => {

@@ -14,7 +14,7 @@ use std::mem::{Discriminant, discriminant};
 use raftworks_core::{Note, ServerId, Term, Time};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, ClusterSettings, DiskFault, Effect, EventKind, Fault, MemberSettings, MessageId,
+    Action, ClusterSettings, DiskFault, Effect, EventKind, Fault, Host, MemberSettings, MessageId,
     MessageKind, ReplyKind, Selector,
 };
 
@@ -51,8 +51,8 @@ pub(super) struct FaultInjector {
     faults: u64,
     /// Whether a reconfiguration was forced on a server that lacked the newest log.
     pub(super) may_lose_entries: bool,
-    /// Whether a second fault follows each held message, before its effects can be repaired.
-    pub(super) follows_late_messages: bool,
+    /// The faults of which one follows each held message, before its effects can be repaired.
+    second_faults: Vec<FaultKind>,
 }
 
 /// The timing of one run's faults.
@@ -147,7 +147,7 @@ impl FaultInjector {
             focus: Focus::default(),
             faults: 0,
             may_lose_entries: false,
-            follows_late_messages: false,
+            second_faults: Vec::new(),
         };
         // Drift threatens a lease only if it lasts, so start it right away.
         let leases = world.settings().options.lease_drift_ppm.is_some();
@@ -157,6 +157,17 @@ impl FaultInjector {
             }
         }
         injector
+    }
+
+    /// Makes held messages the most frequent fault, and follows each with a second fault.
+    pub(super) fn focus_on_late_messages(&mut self, is_allowed: impl Fn(FaultKind) -> bool) {
+        if !is_allowed(FaultKind::Hold) {
+            return;
+        }
+        let holds = self.kinds.len().max(1);
+        self.kinds.extend((0..holds).map(|_| FaultKind::Hold));
+        let kinds = [FaultKind::Crash, FaultKind::Election, FaultKind::Partition];
+        self.second_faults = kinds.into_iter().filter(|&kind| is_allowed(kind)).collect();
     }
 
     /// Returns a duration that suits the pace of the faults, in microseconds.
@@ -432,7 +443,7 @@ impl FaultInjector {
     /// Plans a fault for just after the arrival of a held message, if `repairs` let it continue.
     fn follow_late_message(&mut self, world: &ScenarioWorld, now: Time, repairs: &[Action]) {
         let (id, transit_us) = match repairs {
-            _ if !self.follows_late_messages => return,
+            _ if self.second_faults.is_empty() => return,
             [Action::Fault(Fault::Deliver(id))] => (*id, 0),
             [Action::Release(id)] => match world.in_flight_message(*id) {
                 Some(message) => (
@@ -446,14 +457,7 @@ impl FaultInjector {
             },
             _ => return,
         };
-        let mut kinds = self.kinds.clone();
-        kinds.retain(|kind| {
-            matches!(
-                kind,
-                FaultKind::Crash | FaultKind::Election | FaultKind::Partition
-            )
-        });
-        let Some(kind) = self.rng.pick(&kinds) else {
+        let Some(kind) = self.rng.pick(&self.second_faults) else {
             return;
         };
         let focus = Focus {
@@ -551,6 +555,12 @@ fn is_needed(world: &ScenarioWorld, repair: &Action) -> bool {
     match repair {
         Action::Restart(target) => selects(Selector::Down, target),
         Action::Resume(target) => selects(Selector::Paused, target),
+        Action::Fault(Fault::ResumeApply(target)) => {
+            let hosts = world.resolve(target).into_iter();
+            hosts
+                .filter_map(|id| world.host(id))
+                .any(Host::is_apply_paused)
+        }
         Action::Release(id) | Action::Fault(Fault::Deliver(id)) => {
             world.in_flight_message(*id).is_some()
         }

@@ -164,7 +164,11 @@ pub fn generate(
     let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     world.omit_packets();
     let mut recovery_rng = rng.split();
-    let is_allowed = |kind| profile.membership || kind != FaultKind::MembershipChange;
+    let is_allowed = |kind| match kind {
+        FaultKind::MembershipChange => profile.membership,
+        FaultKind::PauseApply => false,
+        _ => true,
+    };
     let mut injector = FaultInjector::new(rng, &world, is_allowed);
     let settle_at = Time(injector.choose_duration_us().min(profile.chaos_us));
     if profile.membership {

@@ -57,7 +57,7 @@ fn changes_membership(capabilities: &Capabilities) -> bool {
 }
 
 /// All checks, each after those that it builds on.
-pub(super) const CHECKS: [Check; 17] = [
+pub(super) const CHECKS: [Check; 18] = [
     Check {
         name: "timers",
         scenario: |_| three_servers(3, &["at 0s partition 1 | 2 | 3"]),
@@ -239,6 +239,24 @@ pub(super) const CHECKS: [Check; 17] = [
             )
         },
         advice: "`Input::TransferLeadership` must make its target the leader.",
+        ..DEFAULT
+    },
+    Check {
+        name: "background apply",
+        applies: |declared| declared.background_apply,
+        scenario: |_| {
+            three_servers(
+                7,
+                &[
+                    "at 1s pause-apply all",
+                    "then write x=1",
+                    "at 4s resume-apply all",
+                    "expect exactly 0 reply ok from 0s to 3s",
+                    "expect x=1 on all by 7s",
+                ],
+            )
+        },
+        advice: "Apply no entries after `Input::PauseApply`, and catch up on `Input::ResumeApply`.",
         ..DEFAULT
     },
     Check {

@@ -159,8 +159,6 @@ impl Harness {
             inner: self.implementation.clone(),
             capabilities: Capabilities {
                 ordered_connections: true,
-                // The inner implementation scales its clocks already.
-                timeouts: None,
                 ..self.implementation.capabilities()
             },
         });

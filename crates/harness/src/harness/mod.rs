@@ -17,7 +17,7 @@ use raftworks_fuzz::external::{Filter, Outcome};
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm;
 use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
-use raftworks_sim::external::{External, Implementation};
+use raftworks_sim::external::{Capabilities, External, Implementation};
 
 use crate::declared::Declared;
 use crate::report::Report;
@@ -115,6 +115,18 @@ impl Harness {
     /// consequences are not reported either.
     pub fn set_aside(mut self, pattern: &str) -> Harness {
         self.filter.set_aside.push(pattern.to_owned());
+        self
+    }
+
+    /// Uses only these capabilities, which must be among those that the implementation declares.
+    ///
+    /// If a known bug needs one feature, a search without that feature has no failure to exclude,
+    /// and so finds other bugs with the same symptom.
+    pub fn capabilities(mut self, capabilities: Capabilities) -> Harness {
+        self.implementation = External::new(Declared {
+            inner: self.implementation,
+            capabilities,
+        });
         self
     }
 

@@ -88,6 +88,8 @@ enum Body<'a> {
         target: u64,
     },
     Compact,
+    PauseApply,
+    ResumeApply,
     Drop,
 }
 
@@ -121,6 +123,8 @@ impl<'a> Request<'a> {
             Input::ChangeMembership(ref change) => Body::ChangeMembership { change },
             Input::TransferLeadership(target) => Body::TransferLeadership { target },
             Input::Compact => Body::Compact,
+            Input::PauseApply => Body::PauseApply,
+            Input::ResumeApply => Body::ResumeApply,
         };
         Request {
             body,

@@ -92,7 +92,7 @@ pub struct Failure {
     pub(crate) servers: Vec<String>,
 }
 
-/// The runs that had one kind of failure.
+/// The runs that had one kind of failure. Each way to miss liveness is counted separately.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct FailureCount {
@@ -318,7 +318,13 @@ fn warning_kind(warning: &Violation) -> WarningKind {
 
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
-        match counts.iter_mut().find(|count| count.kind == failure.kind) {
+        let pattern = external::Failure::liveness_pattern;
+        let is_same = |count: &&mut FailureCount| {
+            count.kind == failure.kind
+                && (failure.kind != FailureKind::Liveness
+                    || pattern(&count.first_detail) == pattern(&failure.detail))
+        };
+        match counts.iter_mut().find(is_same) {
             Some(count) => count.runs += 1,
             None => counts.push(FailureCount {
                 kind: failure.kind.clone(),

@@ -292,7 +292,9 @@ impl Report {
         let pattern = match &failure.kind {
             FailureKind::Violation(_) => external::Failure::signature(&failure.detail),
             FailureKind::Panic(PanicOrigin::Location(location)) => location.clone(),
-            FailureKind::Liveness => "liveness".to_owned(),
+            FailureKind::Liveness => {
+                external::Failure::liveness_pattern(&failure.detail).to_owned()
+            }
             _ => return Ok(()),
         };
         match self.first_seed {

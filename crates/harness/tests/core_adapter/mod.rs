@@ -101,6 +101,7 @@ impl RaftNode for CoreNode {
             }
             Input::TransferLeadership(to) => _ = server.transfer_leadership(now, ServerId(to)),
             Input::Compact => self.compact(io),
+            Input::PauseApply | Input::ResumeApply => unreachable!("not declared"),
         }
         self.poll(io);
     }

@@ -104,6 +104,8 @@ pub(super) enum RecordedInput {
     ChangeMembership(Box<Change>),
     TransferLeadership(u64),
     Compact,
+    PauseApply,
+    ResumeApply,
 }
 
 /// An [`Output`].
@@ -298,6 +300,8 @@ impl RecordedInput {
             }
             Some(Input::TransferLeadership(to)) => RecordedInput::TransferLeadership(*to),
             Some(Input::Compact) => RecordedInput::Compact,
+            Some(Input::PauseApply) => RecordedInput::PauseApply,
+            Some(Input::ResumeApply) => RecordedInput::ResumeApply,
         }
     }
 }

@@ -61,6 +61,8 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
             };
             Fault::Slow { target, us }
         }
+        "pause-apply" => Fault::PauseApply(selector(line)?),
+        "resume-apply" => Fault::ResumeApply(selector(line)?),
         "backup" => Fault::Backup(selector(line)?),
         "rollback" => Fault::RollBack(selector(line)?),
         "disk" => Fault::Disk {

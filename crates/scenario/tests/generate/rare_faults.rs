@@ -54,6 +54,8 @@ pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
         message().prop_map(Fault::Deliver),
         (selector(), surviving).prop_map(|(target, surviving)| Fault::Crash { target, surviving }),
         (selector(), 0..9_000_u64).prop_map(|(target, us)| Fault::Slow { target, us }),
+        selector().prop_map(Fault::PauseApply),
+        selector().prop_map(Fault::ResumeApply),
         selector().prop_map(Fault::Backup),
         selector().prop_map(Fault::RollBack),
         (selector(), disk).prop_map(|(target, fault)| Fault::Disk { target, fault }),

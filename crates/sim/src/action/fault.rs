@@ -60,6 +60,11 @@ pub enum Fault {
         /// The delay per input, in microseconds. Zero reverts the fault.
         us: u64,
     },
+    /// Keeps the servers' state machines from applying entries, while Raft itself keeps running.
+    /// Only for an external implementation that applies entries in the background.
+    PauseApply(Selector),
+    /// Undoes [`Fault::PauseApply`], as a restart does too.
+    ResumeApply(Selector),
     /// Backs up the servers' disks.
     Backup(Selector),
     /// Crashes the servers and restores their disks from backup. This is outside Raft's fault

@@ -283,6 +283,8 @@ impl Action {
             | Action::Fault(
                 Fault::Crash { target, .. }
                 | Fault::Slow { target, .. }
+                | Fault::PauseApply(target)
+                | Fault::ResumeApply(target)
                 | Fault::Backup(target)
                 | Fault::RollBack(target)
                 | Fault::Disk { target, .. }
@@ -439,7 +441,7 @@ pub enum FailedPrecondition {
     NotSigned,
     /// There are already this many servers, which is the simulator's limit.
     ServerLimit(u64),
-    /// The external implementation does not declare the feature that the action needs.
+    /// The implementation lacks the feature that the action needs.
     Unsupported,
 }
 

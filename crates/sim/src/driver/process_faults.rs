@@ -71,6 +71,9 @@ impl Driver<'_> {
         let host = &mut self.hosts[self.index];
         let changed = std::mem::take(&mut host.paused);
         self.network.release_buffered(self.cx, self.id());
+        if changed && self.external.is_some() {
+            self.drain_external();
+        }
         changed
     }
 }

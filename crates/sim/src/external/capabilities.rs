@@ -44,6 +44,11 @@ pub struct Capabilities {
     pub learners: bool,
     /// The node replaces several members at once, through joint consensus.
     pub joint_changes: bool,
+    /// The library keeps running while its state machine is busy. The node handles
+    /// [`Input::PauseApply`](super::Input::PauseApply) and
+    /// [`Input::ResumeApply`](super::Input::ResumeApply).
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub background_apply: bool,
     /// The servers talk over connections such as TCP. A message is then never duplicated or
     /// overtaken, and is lost only if its link is cut or overflows, or its receiver is down.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -102,6 +107,7 @@ impl Capabilities {
         membership: MembershipModel::Fixed,
         learners: false,
         joint_changes: false,
+        background_apply: false,
         ordered_connections: false,
         cluster_sizes: None,
         timeouts: None,
@@ -117,6 +123,7 @@ impl Capabilities {
             Action::Drop(_) | Action::Duplicate(_) | Action::Hold(_) => !self.ordered_connections,
             Action::TimeOut(_) | Action::Campaign(_) => self.forced_elections,
             Action::Snapshot(_) | Action::Switch(Setting::Snapshots(_)) => self.snapshots,
+            Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_)) => self.background_apply,
             Action::Transfer { .. } => self.transfers,
             Action::Change { change, .. } => self.supports_change(change),
             Action::AddServer => self.membership != MembershipModel::Fixed && self.learners,

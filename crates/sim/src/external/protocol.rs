@@ -71,6 +71,10 @@ pub enum Input<M> {
     TransferLeadership(u64),
     /// The node should take a snapshot at the last applied index and compact its log.
     Compact,
+    /// The state machine is busy. The node must apply no entries until [`Input::ResumeApply`].
+    PauseApply,
+    /// The state machine can apply entries again.
+    ResumeApply,
 }
 
 impl<M> Input<M> {
@@ -90,6 +94,8 @@ impl<M> Input<M> {
             Input::ChangeMembership(change) => Input::ChangeMembership(change.clone()),
             Input::TransferLeadership(target) => Input::TransferLeadership(*target),
             Input::Compact => Input::Compact,
+            Input::PauseApply => Input::PauseApply,
+            Input::ResumeApply => Input::ResumeApply,
         }
     }
 }

@@ -222,6 +222,8 @@ fn add_fault(digest: &mut Digest, fault: &Fault) {
             digest.add_all(&[7, surviving.writes.into(), surviving.torn.into()]);
         }
         Fault::Slow { us, .. } => digest.add_all(&[8, us]),
+        Fault::PauseApply(_) => digest.add(13),
+        Fault::ResumeApply(_) => digest.add(14),
         Fault::Backup(_) => digest.add(9),
         Fault::RollBack(_) => digest.add(10),
         Fault::Disk { fault, .. } => add_disk_fault(tagged(digest, 11), fault),

@@ -61,6 +61,7 @@ pub(crate) struct NodeIo {
     pub(crate) applied_by_node: Index,
     /// The applied index at the latest [`Input::Compact`].
     pub(crate) compacted_at: Index,
+    pub(crate) is_apply_paused: bool,
 }
 
 impl ExternalCluster {

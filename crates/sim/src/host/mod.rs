@@ -237,6 +237,13 @@ impl Host {
         self.slow_us
     }
 
+    /// Returns whether the server's state machine is paused.
+    pub fn is_apply_paused(&self) -> bool {
+        self.node
+            .external()
+            .is_some_and(|node| node.io.is_apply_paused)
+    }
+
     /// Returns whether a backup of the disk exists.
     pub fn has_backup(&self) -> bool {
         self.backup.is_some()

@@ -31,6 +31,8 @@ impl Display for Fault {
             Fault::Crash { target, surviving } => write!(f, "crash {target}{surviving}"),
             Fault::Slow { target, us: 0 } => write!(f, "slow {target} off"),
             Fault::Slow { target, us } => write!(f, "slow {target} {}", DisplayMicros(*us)),
+            Fault::PauseApply(target) => write!(f, "pause-apply {target}"),
+            Fault::ResumeApply(target) => write!(f, "resume-apply {target}"),
             Fault::Backup(target) => write!(f, "backup {target}"),
             Fault::RollBack(target) => write!(f, "rollback {target}"),
             Fault::Disk { target, fault } => write!(f, "disk {target} {fault}"),

@@ -29,7 +29,7 @@ pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
 pub const DROP_IN_FLIGHT: &str = "drop-in-flight";
 
 /// Keywords that start an action.
-pub const VERBS: [&str; 53] = [
+pub const VERBS: [&str; 55] = [
     "crash",
     "restart",
     "pause",
@@ -83,6 +83,8 @@ pub const VERBS: [&str; 53] = [
     "forge",
     "steal-keys",
     "rotate-keys",
+    "pause-apply",
+    "resume-apply",
 ];
 
 /// Returns the index of the action's keyword in [`VERBS`].

@@ -135,6 +135,8 @@ impl World {
             Fault::Shape(Topology::Bridge(target))
             | Fault::Crash { target, .. }
             | Fault::Slow { target, .. }
+            | Fault::PauseApply(target)
+            | Fault::ResumeApply(target)
             | Fault::Backup(target)
             | Fault::RollBack(target)
             | Fault::Disk { target, .. }
@@ -356,6 +358,12 @@ impl World {
             }),
             Fault::Slow { us, .. } => {
                 self.for_each_host(first, observer, |host| host.slow_down(us))
+            }
+            Fault::PauseApply(_) => {
+                self.for_each_host(first, observer, |host| host.set_apply_paused(true))
+            }
+            Fault::ResumeApply(_) => {
+                self.for_each_host(first, observer, |host| host.set_apply_paused(false))
             }
             Fault::Backup(_) => self.for_each_host(first, observer, |host| host.back_up()),
             Fault::RollBack(_) => self.for_each_host(first, observer, |host| host.roll_back()),

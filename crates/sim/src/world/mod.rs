@@ -28,7 +28,7 @@ use std::collections::BTreeMap;
 
 use raftworks_core::{ServerId, Time};
 
-use crate::action::{Action, Selector};
+use crate::action::{Action, Fault, Selector};
 use crate::client::{Client, ClientDriver, create_clients};
 use crate::context::Context;
 use crate::digest::Digest;
@@ -335,8 +335,14 @@ impl World {
 
     /// Returns whether the servers support `action`. The core supports all actions.
     pub fn supports(&self, action: &Action) -> bool {
-        let cluster = self.external.as_ref();
-        cluster.is_none_or(|cluster| cluster.implementation.supports(action))
+        match &self.external {
+            Some(cluster) => cluster.implementation.supports(action),
+            // The core's state machine applies entries at once.
+            None => !matches!(
+                action,
+                Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_))
+            ),
+        }
     }
 
     /// Returns whether the nodes are [ready](crate::external::Implementation::is_ready) for the

@@ -174,6 +174,7 @@ impl World {
                 self.driver(id, observer).restart();
             }
             self.driver(id, observer).resume();
+            self.driver(id, observer).set_apply_paused(false);
             let now = self.cx.now;
             let host = &mut self.hosts[host_index(id)];
             host.slow_us = 0;

@@ -32,6 +32,7 @@ pub fn liveness_failure(failure: &LivenessFailure) -> String {
             within_us,
             returns,
             roles,
+            ..
         } => {
             let mut problem = t!(
                 "outcome-missing-leader",
@@ -207,6 +208,7 @@ mod tests {
                     within_us: 500_000,
                     returns: Some(4),
                     roles: vec![(ServerId(2), Role::Candidate, Term(9))],
+                    removed_voter: None,
                 },
                 "no leader within 500ms (livelock: the cluster returned to the same state 4 times); S2 is candidate in term 9",
             ),

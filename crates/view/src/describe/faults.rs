@@ -21,6 +21,8 @@ pub(super) fn fault_targets(fault: &Fault) -> [Option<&Selector>; 2] {
         Fault::Shape(Topology::Bridge(target))
         | Fault::Crash { target, .. }
         | Fault::Slow { target, .. }
+        | Fault::PauseApply(target)
+        | Fault::ResumeApply(target)
         | Fault::Backup(target)
         | Fault::RollBack(target)
         | Fault::Disk { target, .. }
@@ -61,6 +63,8 @@ pub(super) fn server_fault_text(fault: &Fault, servers: &dyn Display) -> String 
         Fault::Crash { .. } => t!("fault-crash-keeping", servers),
         Fault::Slow { us: 0, .. } => t!("fault-slow-off", servers),
         Fault::Slow { us, .. } => t!("fault-slow", servers, by = duration(*us)),
+        Fault::PauseApply(_) => t!("fault-pause-apply", servers),
+        Fault::ResumeApply(_) => t!("fault-resume-apply", servers),
         Fault::Backup(_) => t!("fault-backup", servers),
         Fault::RollBack(_) => t!("fault-rollback", servers),
         Fault::Disk { fault, .. } => match *fault {

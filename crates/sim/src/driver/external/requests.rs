@@ -99,9 +99,19 @@ impl Driver<'_> {
 
     fn answer_reads(&mut self) {
         let node = self.external_node();
-        let applied = node.applied;
+        if node.io.reads.is_empty() {
+            return;
+        }
+        // A read waits until the state machine has reached its index (dissertation §6.4). It need
+        // not wait for entries without a command, which the node may never pass on.
+        let mut applied = node.applied;
+        while applied < node.commit
+            && let Some(entry) = node.log.get(applied.next())
+            && entry.command().is_none()
+        {
+            applied = entry.index;
+        }
         let mut ready = Vec::new();
-        // A read waits until the state machine has reached its index (dissertation §6.4).
         node.io.reads.retain(|_, read| {
             let is_ready = read.read_index.is_some_and(|index| index <= applied);
             if is_ready {
@@ -118,6 +128,25 @@ impl Driver<'_> {
 
 /// The state machine.
 impl Driver<'_> {
+    /// Tells an external node to stop or to continue applying entries. Returns whether that is a
+    /// change.
+    pub(crate) fn set_apply_paused(&mut self, is_paused: bool) -> bool {
+        let host = &self.hosts[self.index];
+        if !host.up || host.is_apply_paused() == is_paused {
+            return false;
+        }
+        self.external_node().io.is_apply_paused = is_paused;
+        self.queue_input(if is_paused {
+            Input::PauseApply
+        } else {
+            Input::ResumeApply
+        });
+        if self.hosts[self.index].is_running() {
+            self.drain_external();
+        }
+        true
+    }
+
     pub(super) fn apply_external(
         &mut self,
         index: u64,
