@@ -1,21 +1,43 @@
 //! Tests raft-io in the simulator.
 
-use raft_io_adapter::RaftIo;
-use raftworks_harness::Harness;
+use std::ops::Range;
 
-/// Returns a harness that passes over the known bugs, which `findings.rs` reproduces.
-fn harness() -> Harness {
-    Harness::new::<RaftIo>()
-        // A new leader changes the membership too early.
-        .set_aside("has not committed an entry from its own term")
-        // The last voter is removed.
-        .set_aside("by more than one step")
-        // A leader that is removing itself serves a stale read.
-        .set_aside("linearizability")
-        // A restart during that removal prevents all elections.
-        .ignore("no leader within")
-        // A leadership transfer never times out.
-        .ignore("a client received no response")
+use raft_io_adapter::RaftIo;
+use raftworks_harness::{Capabilities, Harness, MembershipModel, RaftNode};
+
+/// Searches `seeds` for anything but the known bugs, which `findings.rs` reproduces.
+///
+/// Some of their symptoms, such as a stale read, could have any cause. So each is excluded only
+/// from a search with the feature that its bug needs.
+fn search(seeds: Range<u64>) {
+    let with = |capabilities| {
+        let harness = Harness::new::<RaftIo>().seeds(seeds.clone());
+        harness.capabilities(capabilities)
+    };
+    with(Capabilities {
+        transfers: false,
+        ..RaftIo::CAPABILITIES
+    })
+    // A new leader changes the membership too early.
+    .ignore("has not committed an entry from its own term")
+    // The last voter is removed.
+    .set_aside("by more than one step")
+    // A leader that is removing itself serves a stale read.
+    .set_aside("linearizability")
+    // A restart during that removal prevents all elections.
+    .ignore("no longer counts itself as a voter")
+    .fuzz()
+    .assert_passed();
+
+    with(Capabilities {
+        membership: MembershipModel::Fixed,
+        learners: false,
+        ..RaftIo::CAPABILITIES
+    })
+    // A leadership transfer never times out.
+    .ignore("a client received no response")
+    .fuzz()
+    .assert_passed();
 }
 
 #[test]
@@ -25,11 +47,11 @@ fn adapter_conforms() {
 
 #[test]
 fn short_search_finds_nothing_new() {
-    harness().seeds(0..1_000).fuzz().assert_passed();
+    search(0..1_000);
 }
 
 #[test]
 #[ignore = "takes about a minute"]
 fn long_search_finds_nothing_new() {
-    harness().seeds(0..20_000).fuzz().assert_passed();
+    search(0..20_000);
 }

@@ -145,6 +145,42 @@ fn removed_leader_panics_on_a_later_write() {
     run(&mut [&mut leader, &mut follower]);
 }
 
+/// Returns a leader that has applied its own removal, and the only remaining voter.
+fn removed_leader() -> [Server; 2] {
+    let [mut leader, mut voter] = cluster();
+    leader.propose_removal(1);
+    run(&mut [&mut leader, &mut voter]);
+    assert!(!leader.raw.raft.promotable());
+    [leader, voter]
+}
+
+#[test]
+fn removed_leader_blocks_writes_indefinitely() {
+    let [mut leader, mut voter] = removed_leader();
+    for _ in 0..100 * Config::default().max_election_tick() {
+        leader.raw.tick();
+        voter.raw.tick();
+        run(&mut [&mut leader, &mut voter]);
+    }
+    assert_eq!(voter.raw.raft.leader_id, 1);
+    assert!(leader.raw.propose(Vec::new(), "x".into()).is_err());
+}
+
+#[test]
+fn removed_leader_serves_a_stale_read() {
+    let [mut leader, mut voter] = removed_leader();
+    voter.time_out();
+    voter.process();
+    voter.propose("x");
+    voter.process();
+    assert_eq!(voter.commands, ["x"]);
+
+    leader.raw.read_index("read".into());
+    leader.process();
+    assert!(leader.reads[0].index <= leader.raw.raft.raft_log.applied);
+    assert!(leader.commands.is_empty());
+}
+
 #[test]
 #[should_panic(expected = "unexpected error getting unapplied entries")]
 fn election_timeout_panics_while_a_snapshot_is_being_written() {

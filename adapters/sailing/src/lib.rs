@@ -6,14 +6,14 @@
 pub mod store;
 
 use std::cell::RefCell;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
 use raftworks_harness::{
-    Capabilities, EntryInfo, EntryKind, Input, Io, MessageInfo, NodeRole, Progress, RaftNode,
-    Setup, Status,
+    Capabilities, Change, EntryInfo, EntryKind, Input, Io, Membership, MembershipModel,
+    MessageInfo, NodeRole, Progress, RaftNode, Setup, Status,
 };
 use sailing_proto as lib;
 use sailing_proto::{Data, Endpoint, Event, Index, LogStore, Message};
@@ -58,10 +58,33 @@ pub struct Sailing {
     stable: Stable,
     /// The records of each flush that has not completed, oldest first.
     flushing: VecDeque<Vec<Record>>,
+    /// The index and term of the latest snapshot.
+    snapshot: (u64, u64),
 }
 
 fn instant(now_us: u64) -> lib::Instant {
     lib::Instant::from_origin(Duration::from_micros(now_us))
+}
+
+fn conf_change(change: Change, old: &BTreeSet<u64>) -> Option<lib::ConfChangeV2<u64>> {
+    let add = |&id| lib::ConfChangeSingle::new(lib::ConfChangeType::AddNode, id);
+    let remove = |&id| lib::ConfChangeSingle::new(lib::ConfChangeType::RemoveNode, id);
+    let changes: Vec<_> = match change {
+        Change::AddVoter(id) => vec![add(&id)],
+        Change::Remove(id) => vec![remove(&id)],
+        Change::Replace { voters, .. } => {
+            let new = BTreeSet::from_iter(voters);
+            let added = new.difference(old).map(add);
+            added.chain(old.difference(&new).map(remove)).collect()
+        }
+        Change::AddLearner(_) => unreachable!("`learners` is not declared"),
+    };
+    // An empty change would mean leaving a joint configuration.
+    if changes.is_empty() {
+        return None;
+    }
+    let transition = lib::ConfChangeTransition::Auto;
+    Some(lib::ConfChangeV2::new(transition, changes, Bytes::new()))
 }
 
 impl RaftNode for Sailing {
@@ -76,6 +99,8 @@ impl RaftNode for Sailing {
         transfers: true,
         pre_vote: true,
         check_quorum: true,
+        membership: MembershipModel::OnApply,
+        joint_changes: true,
         reports_status: true,
         reports_log: true,
         reports_messages: true,
@@ -114,6 +139,7 @@ impl RaftNode for Sailing {
             log,
             stable,
             flushing: VecDeque::new(),
+            snapshot: (0, 0),
         };
         node.drive(io);
         node
@@ -152,6 +178,12 @@ impl RaftNode for Sailing {
             Input::TransferLeadership(target) => {
                 drop(raft.transfer_leader(now, log, stable, target))
             }
+            Input::ChangeMembership(change) => {
+                if let Some(change) = conf_change(change, raft.conf_state().voters()) {
+                    // The operator retries a change that is refused.
+                    _ = raft.propose_conf_change_v2(now, log, stable, change);
+                }
+            }
             Input::Flushed(_) => {
                 for record in self.flushing.pop_front().expect("a flush is pending") {
                     store::complete(record, log, stable);
@@ -173,6 +205,8 @@ impl RaftNode for Sailing {
                 next_index: Some(progress.next_index.get()),
             })
         });
+        let list = |ids: &BTreeSet<u64>| ids.iter().copied().collect();
+        let (snapshot_index, snapshot_term) = self.snapshot;
         Status {
             term: self.raft.term().get(),
             role: match self.raft.role() {
@@ -189,8 +223,13 @@ impl RaftNode for Sailing {
             leader: self.raft.leader(),
             commit_index: self.raft.commit_index().get(),
             last_index: self.log.last_index().get(),
-            snapshot_index: self.log.base,
-            snapshot_term: self.log.base_term.get(),
+            snapshot_index,
+            snapshot_term,
+            membership: Some(Membership {
+                voters: list(conf.voters()),
+                outgoing_voters: list(conf.voters_outgoing()),
+                learners: list(conf.learners()),
+            }),
             followers: followers.collect(),
             ..Status::default()
         }
@@ -202,6 +241,7 @@ impl RaftNode for Sailing {
             lib::EntryKind::Normal => {
                 EntryKind::Command(u64::decode_exact(entry.data_bytes()).unwrap())
             }
+            lib::EntryKind::ConfChange => EntryKind::Membership(None),
             _ => EntryKind::Noop,
         };
         Some(EntryInfo {
@@ -259,6 +299,19 @@ impl RaftNode for Sailing {
 }
 
 impl Sailing {
+    /// Takes note of a new snapshot.
+    ///
+    /// If the log catches up while a received snapshot is being written, the library keeps its log,
+    /// but acknowledges the snapshot all the same. The simulator must know that it is durable.
+    fn update_snapshot(&mut self) {
+        let durable = self.stable.durable_snapshot.as_ref();
+        let durable = durable
+            .filter(|meta| meta.last_index() <= self.raft.commit_index())
+            .map(|meta| (meta.last_index().get(), meta.last_term().get()));
+        let base = (self.log.base, self.log.base_term.get());
+        self.snapshot = self.snapshot.max(base).max(durable.unwrap_or_default());
+    }
+
     /// Lets the library handle its completed writes, and performs the I/O that it asks for.
     fn drive(&mut self, io: &mut Io<Self>) {
         let now = instant(io.now_us());
@@ -273,6 +326,7 @@ impl Sailing {
             "poisoned: {:?}",
             self.raft.poison_reason()
         );
+        self.update_snapshot();
         let records: Vec<_> = self
             .stable
             .writes

@@ -1,10 +1,14 @@
-//! Reproduces the bug in `docs/findings.md` with the library's public API, without the simulator.
+//! Reproduces the bugs in `docs/findings.md` with the library's public API, without the simulator.
 
 use std::convert::Infallible;
 use std::time::Duration;
 
+use bytes::Bytes;
 use sailing_adapter::store::{self, Log, Stable};
-use sailing_proto::{Config, Endpoint, Index, Instant, Message, PoisonReason, StateMachine};
+use sailing_proto::{
+    ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, Config, Endpoint, Index,
+    Instant, Message, PoisonReason, Role, StateMachine,
+};
 
 struct Machine;
 impl StateMachine for Machine {
@@ -23,59 +27,141 @@ impl StateMachine for Machine {
     }
 }
 
-#[test]
-fn a_late_append_stops_a_follower_that_has_compacted_its_log() {
-    let ms = Duration::from_millis;
-    let mut servers = [1u64, 2].map(|id| {
-        let config = Config::try_new(id, vec![1, 2], ms(150), ms(50))
-            .unwrap()
-            .with_snapshot_threshold(3);
-        (
-            Endpoint::new(config, Instant::from_origin(ms(0)), id, Machine),
-            Log::default(),
-            Stable::default(),
-        )
-    });
-    let mut first = None;
-    for tick in 0..100 {
-        let now = Instant::from_origin(ms(tick * 10));
-        let (raft, log, stable) = &mut servers[0];
-        raft.handle_timeout(now, log, stable);
-        let _ = raft.propose(now, log, stable, &tick);
+/// A server whose writes are durable at once.
+struct Server {
+    raft: Endpoint<u64, Machine>,
+    log: Log,
+    stable: Stable,
+}
+
+/// Servers 1 and 2, of which server 1 is the leader.
+struct Pair {
+    servers: [Server; 2],
+    now_ms: u64,
+    /// The first request with entries that was delivered.
+    first_append: Option<Message<u64>>,
+}
+
+impl Pair {
+    fn new(snapshot_threshold: usize) -> Pair {
+        let ms = Duration::from_millis;
+        let servers = [1, 2].map(|id| {
+            let config = Config::try_new(id, vec![1, 2], ms(150), ms(50)).unwrap();
+            let config = config.with_snapshot_threshold(snapshot_threshold);
+            Server {
+                raft: Endpoint::new(config, Instant::from_origin(ms(0)), id, Machine),
+                log: Log::default(),
+                stable: Stable::default(),
+            }
+        });
+        let mut pair = Pair {
+            servers,
+            now_ms: 0,
+            first_append: None,
+        };
+        while pair.servers[0].raft.role() != Role::Leader {
+            pair.tick(&[0]);
+        }
+        pair.tick(&[0]);
+        pair
+    }
+
+    fn now(&self) -> Instant {
+        Instant::from_origin(Duration::from_millis(self.now_ms))
+    }
+
+    /// Lets 10 ms pass, fires the due timers of the servers at `positions`, and delivers messages.
+    fn tick(&mut self, positions: &[usize]) {
+        self.now_ms += 10;
+        let now = self.now();
+        for &position in positions {
+            let Server { raft, log, stable } = &mut self.servers[position];
+            raft.handle_timeout(now, log, stable);
+        }
         for from in [0, 1, 0, 1] {
-            let (raft, log, stable) = &mut servers[from];
-            for record in stable
-                .writes
-                .drain(..)
-                .chain(log.writes.drain(..))
-                .collect::<Vec<_>>()
-            {
-                store::complete(record, log, stable);
-            }
-            raft.handle_storage(now, log, stable);
-            raft.flush_appends(now, log, stable);
-            while let Some(outgoing) = servers[from].0.poll_message() {
-                let message = outgoing.into_parts().1;
-                if matches!(&message, Message::AppendEntries(request) if !request.entries().is_empty())
-                {
-                    first.get_or_insert(message.clone());
-                }
-                let (raft, log, stable) = &mut servers[1 - from];
-                raft.handle_message(now, log, stable, from as u64 + 1, message);
-            }
+            let messages = self.take_messages(from);
+            self.deliver(from, messages);
         }
     }
-    let (raft, log, stable) = &mut servers[1];
-    assert!(log.base > 1 && !raft.is_poisoned());
-    raft.handle_message(
-        Instant::from_origin(ms(1000)),
-        log,
-        stable,
-        1,
-        first.unwrap(),
-    );
+
+    fn propose(&mut self) {
+        let now = self.now();
+        let Server { raft, log, stable } = &mut self.servers[0];
+        raft.propose(now, log, stable, &7).unwrap();
+    }
+
+    /// Completes the writes of the server at position `from`, and returns its messages.
+    fn take_messages(&mut self, from: usize) -> Vec<Message<u64>> {
+        let now = self.now();
+        let Server { raft, log, stable } = &mut self.servers[from];
+        let records: Vec<_> = stable
+            .writes
+            .drain(..)
+            .chain(log.writes.drain(..))
+            .collect();
+        for record in records {
+            store::complete(record, log, stable);
+        }
+        raft.handle_storage(now, log, stable);
+        raft.flush_appends(now, log, stable);
+        std::iter::from_fn(|| Some(raft.poll_message()?.into_parts().1)).collect()
+    }
+
+    fn deliver(&mut self, from: usize, messages: Vec<Message<u64>>) {
+        let now = self.now();
+        for message in messages {
+            if matches!(&message, Message::AppendEntries(request) if !request.entries().is_empty())
+            {
+                self.first_append.get_or_insert(message.clone());
+            }
+            let Server { raft, log, stable } = &mut self.servers[1 - from];
+            raft.handle_message(now, log, stable, from as u64 + 1, message);
+        }
+    }
+}
+
+#[test]
+fn a_late_append_stops_a_follower_that_has_compacted_its_log() {
+    let mut pair = Pair::new(3);
+    for _ in 0..20 {
+        pair.propose();
+        pair.tick(&[0]);
+    }
+    assert!(pair.servers[1].log.base > 1 && !pair.servers[1].raft.is_poisoned());
+
+    let late = pair.first_append.take().unwrap();
+    pair.deliver(0, vec![late]);
     assert_eq!(
-        raft.poison_reason(),
+        pair.servers[1].raft.poison_reason(),
         Some(PoisonReason::CommittedTruncation)
     );
+}
+
+#[test]
+fn a_removed_leader_with_a_longer_log_prevents_all_elections() {
+    let mut pair = Pair::new(10_000);
+    let now = pair.now();
+    let removal = vec![ConfChangeSingle::new(ConfChangeType::RemoveNode, 1)];
+    let removal = ConfChangeV2::new(ConfChangeTransition::Auto, removal, Bytes::new());
+    let Server { raft, log, stable } = &mut pair.servers[0];
+    raft.propose_conf_change_v2(now, log, stable, removal)
+        .unwrap();
+    let requests = pair.take_messages(0);
+    pair.deliver(0, requests);
+
+    // The leader accepts a write, commits its removal and steps down. Its last messages are lost.
+    pair.propose();
+    let replies = pair.take_messages(1);
+    pair.deliver(1, replies);
+    pair.take_messages(0);
+    assert!(!pair.servers[0].raft.conf_state().voters().contains(&1));
+
+    // From now on, the network is perfect.
+    for _ in 0..6_000 {
+        pair.tick(&[0, 1]);
+        for server in &pair.servers {
+            assert!(server.raft.role() != Role::Leader && !server.raft.is_poisoned());
+        }
+    }
+    assert!(pair.servers[1].raft.term().get() > 100);
 }

@@ -1,13 +1,18 @@
 //! Tests sailing-proto in the simulator.
 
-use raftworks_harness::Harness;
+use raftworks_harness::{Harness, Scenario};
 use sailing_adapter::Sailing;
 
-/// The message with which the known bug stops a server. `findings.rs` reproduces it.
-const KNOWN_BUG: &str = "poisoned: Some(CommittedTruncation)";
+/// The symptoms of the known bugs, which `findings.rs` reproduces.
+const LATE_APPEND: &str = "poisoned: Some(CommittedTruncation)";
+const REMOVED_LEADER: &str = "no longer counts itself as a voter";
 
-/// A rare failure, first at seed 769, whose cause may be in the library, the adapter or our checks.
-const UNEXPLAINED: &str = "leader of term N, without persisting them";
+/// Returns a harness that passes over the known bugs.
+fn harness() -> Harness {
+    Harness::new::<Sailing>()
+        .set_aside(LATE_APPEND)
+        .set_aside(REMOVED_LEADER)
+}
 
 #[test]
 fn adapter_conforms() {
@@ -15,18 +20,47 @@ fn adapter_conforms() {
 }
 
 #[test]
-fn the_first_failure_is_the_known_bug() {
-    let report = Harness::new::<Sailing>().shrink_runs(0).fuzz();
+fn the_search_finds_each_known_bug_before_any_other_failure() {
+    for (wanted, other) in [(LATE_APPEND, REMOVED_LEADER), (REMOVED_LEADER, LATE_APPEND)] {
+        let harness = Harness::new::<Sailing>().set_aside(other);
+        let report = harness.shrink_runs(0).fuzz();
+        let failure = report.failure().expect("a failure");
+        assert!(failure.detail.contains(wanted), "{report}");
+    }
+}
+
+#[test]
+fn a_removed_leader_is_named_as_such() {
+    let report = Harness::new::<Sailing>().run_file("tests/removed-leader.raft");
     let failure = report.failure().expect("a failure");
-    assert!(failure.detail.contains(KNOWN_BUG), "{report}");
+    assert!(failure.detail.contains(REMOVED_LEADER), "{report}");
+}
+
+#[test]
+fn snapshots_that_overtake_the_log_cause_no_false_alarm() {
+    for file in [
+        "tests/snapshot-acknowledged-without-installing.raft",
+        "tests/snapshot-replaces-unwritten-entry.raft",
+    ] {
+        Harness::new::<Sailing>().run_file(file).assert_passed();
+    }
+}
+
+#[test]
+fn a_read_does_not_wait_for_a_membership_change_that_the_adapter_skips() {
+    let text = "servers 2\nuntil 2s\nat 800ms reconfigure 2\nat 1500ms read x index to 2\n\
+                expect exactly 1 reply from 1500ms to 2s";
+    let scenario = Scenario::parse(text).unwrap();
+    Harness::new::<Sailing>().run(&scenario).assert_passed();
 }
 
 #[test]
 fn short_search_finds_nothing_new() {
-    Harness::new::<Sailing>()
-        .set_aside(KNOWN_BUG)
-        .set_aside(UNEXPLAINED)
-        .seeds(0..1_000)
-        .fuzz()
-        .assert_passed();
+    harness().seeds(0..1_000).fuzz().assert_passed();
+}
+
+#[test]
+#[ignore = "takes about a minute"]
+fn long_search_finds_nothing_new() {
+    harness().seeds(0..20_000).fuzz().assert_passed();
 }

@@ -76,15 +76,11 @@ pub(crate) fn campaign() -> TaskResult {
     Ok(())
 }
 
-/// Fuzzes etcd/raft. Setting its known failure aside hides every run without a leader, so a second
-/// search checks liveness without membership changes.
+/// Fuzzes etcd/raft, except for the one known failure that has no workaround.
 pub(crate) fn etcd_campaign() -> TaskResult {
+    let known = "no longer counts itself as a voter";
     fuzz_etcd(&["--conformance"], &[])?;
-    fuzz_etcd(
-        &["--seeds", "0..20000", "--set-aside", "no leader within"],
-        &[],
-    )?;
-    fuzz_etcd(&["--seeds", "0..5000"], &["--fixed-members"])
+    fuzz_etcd(&["--seeds", "0..20000", "--set-aside", known], &[])
 }
 
 /// Prints the events per second of each current adapter, on one CPU core.
