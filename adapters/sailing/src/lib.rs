@@ -302,7 +302,7 @@ impl Sailing {
     /// Takes note of a new snapshot.
     ///
     /// If the log catches up while a received snapshot is being written, the library keeps its log,
-    /// but acknowledges the snapshot all the same. The simulator must know that it is durable.
+    /// but still acknowledges the snapshot. The simulator must know that it is durable.
     fn update_snapshot(&mut self) {
         let durable = self.stable.durable_snapshot.as_ref();
         let durable = durable

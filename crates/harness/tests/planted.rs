@@ -44,7 +44,7 @@ struct PlantedNode {
 }
 
 impl Implementation for Planted {
-    fn name(&self) -> &str {
+    fn name(&self) -> &'static str {
         "planted"
     }
 
