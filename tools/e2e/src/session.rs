@@ -84,7 +84,7 @@ impl<'a> WebDriverSession<'a> {
         self.call(|client| client.switch_to_window(popup))
     }
 
-    /// Prepares for the next test: releases all keys and pointers, clears local storage and loads a
+    /// Prepares for the next test: releases all keys and pointers, clears the storage and loads a
     /// blank page.
     pub(crate) fn reset(&self, server: &TestServer) -> TestResult {
         self.call(Client::release_actions)?;
@@ -92,7 +92,8 @@ impl<'a> WebDriverSession<'a> {
         // The last page may be reloading, or may be an error page, which has no storage.
         let blank = server.url("blank/host.html");
         self.call(|client| client.goto(&blank))?;
-        self.call(|client| client.execute("localStorage.clear()", Vec::new()))?;
+        let clear = "localStorage.clear(); sessionStorage.clear()";
+        self.call(|client| client.execute(clear, Vec::new()))?;
         self.call(|client| client.goto("about:blank"))?;
         match self.kind() {
             // A download bar persists across pages and shrinks the viewport, so resize again.
