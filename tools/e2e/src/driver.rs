@@ -86,9 +86,12 @@ impl WebDriver {
         command
             .env("NO_AT_BRIDGE", "1")
             .env("GSETTINGS_BACKEND", "memory");
-        // On x86-64 Linux, JavaScriptCore can crash or trap when it switches a running WebAssembly
-        // function from the interpreter to compiled code (WebKit bug 289009).
-        command.env("JSC_useWasmOSR", "false");
+        // Run WebAssembly in the baseline compiler only. With two cores, WebKitGTK 2.50 leaves hot
+        // code in its interpreter while the optimizing compiler is busy, and tests time out. It has
+        // also trapped now and then in code that runs in other browsers, for an unknown reason.
+        for tier in ["JSC_useWasmIPInt", "JSC_useWasmLLInt", "JSC_useOMGJIT"] {
+            command.env(tier, "false");
+        }
         command.stdout(Stdio::null());
         self.spawn(&mut command)?;
         let start = Instant::now();
