@@ -51,7 +51,7 @@ fn short_search_finds_nothing_new() {
 }
 
 #[test]
-#[ignore = "takes about a minute"]
+#[ignore = "takes minutes"]
 fn long_search_finds_nothing_new() {
     search(0..20_000);
 }

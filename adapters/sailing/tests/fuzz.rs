@@ -60,7 +60,7 @@ fn short_search_finds_nothing_new() {
 }
 
 #[test]
-#[ignore = "takes about a minute"]
+#[ignore = "takes minutes"]
 fn long_search_finds_nothing_new() {
     harness().seeds(0..20_000).fuzz().assert_passed();
 }
