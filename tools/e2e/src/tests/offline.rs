@@ -98,10 +98,13 @@ impl Drop for SiteCopy {
     }
 }
 
-/// Loads a URL from a blank page. WebKit's driver may return before the previous page has unloaded,
-/// which could then be mistaken for the new one.
-pub(super) fn visit(browser: &Browser<'_>, url: &str) -> TestResult {
-    browser.navigate("about:blank")?;
+/// Loads a URL from a blank page of `server`. WebKit's driver may return before the previous page has
+/// unloaded, which could then be mistaken for the new one.
+///
+/// `about:blank` would not do. WebKit may stop a host's service workers while it has no page of that
+/// host open, and a private session, such as the driver's, then loses their caches.
+pub(super) fn visit(browser: &Browser<'_>, server: &TestServer, url: &str) -> TestResult {
+    browser.navigate(&server.url("blank/host.html"))?;
     browser.wait("a blank page", "return typeof raftworks === 'undefined'")?;
     browser.navigate(url)?;
     browser.wait_ready()
@@ -122,11 +125,11 @@ fn wait_for_service_worker(browser: &Browser<'_>) -> TestResult {
 fn offline(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let own = TestServer::start(server.folder())?;
     let page = own.url("index.html");
-    visit(browser, &page)?;
+    visit(browser, server, &page)?;
     wait_for_service_worker(browser)?;
     drop(own);
     for url in [page.clone(), page.replace("index.html", "")] {
-        visit(browser, &url)?;
+        visit(browser, server, &url)?;
         browser.run("raftworks.pause(); raftworks.seekTime(700000)")?;
         check_eq(
             "the simulation advances",
@@ -156,14 +159,14 @@ fn two_copies(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let own = TestServer::start(&copy.0)?;
     let older = own.url("unprotected/index.html");
     let newer = own.url(&format!("{SUB_FOLDER}index.html"));
-    visit(browser, &older)?;
+    visit(browser, server, &older)?;
     wait_for_service_worker(browser)?;
     release_update(&copy)?;
-    visit(browser, &newer)?;
+    visit(browser, server, &newer)?;
     wait_for_service_worker(browser)?;
     drop(own);
     for (url, is_newer) in [(older, false), (newer, true)] {
-        visit(browser, &url)?;
+        visit(browser, server, &url)?;
         check_eq(&url, browser.run(IS_NEWER)?, is_newer.into())?;
     }
     // Discard the errors for the test's error recorder and other uncached files.
@@ -173,7 +176,7 @@ fn two_copies(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let copy = SiteCopy::new(server.folder(), &format!("update-{}", browser.kind()))?;
     let own = TestServer::start(&copy.0)?;
-    visit(browser, &own.url("index.html"))?;
+    visit(browser, server, &own.url("index.html"))?;
     wait_for_service_worker(browser)?;
     let caches =
         "return caches.keys().then(names => names.filter(name => name.startsWith('raftworks ')))";
@@ -181,7 +184,7 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     check_eq("caches", first.as_array().map(Vec::len), Some(1))?;
     release_update(&copy)?;
     // This visit still gets the cached version, and downloads the new one.
-    visit(browser, &own.url("index.html"))?;
+    visit(browser, server, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
     check_eq(
         "the update is active on the first visit",
@@ -189,7 +192,7 @@ fn update(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         false.into(),
     )?;
     browser.wait("the new cache to replace the old one", HAS_ONLY_NEWER_CACHE)?;
-    visit(browser, &own.url("index.html"))?;
+    visit(browser, server, &own.url("index.html"))?;
     check_eq(
         "the update is active on the next visit",
         browser.run(IS_NEWER)?,
@@ -207,12 +210,12 @@ fn offer(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for path in ["index.html", BUILD] {
         let copy = SiteCopy::new(server.folder(), &format!("offer-{}", browser.kind()))?;
         let own = TestServer::start(&copy.0)?;
-        visit(browser, &own.url("index.html"))?;
+        visit(browser, server, &own.url("index.html"))?;
         wait_for_service_worker(browser)?;
         let is_offered = browser.run("return !!document.getElementById('load-update')")?;
         check_eq("an offer on the first visit", is_offered, false.into())?;
         release_update(&copy)?;
-        visit(browser, &own.url(path))?;
+        visit(browser, server, &own.url(path))?;
         browser.run("raftworks.pause()")?;
         browser.click("#load-update")?;
         browser.wait("the newer version", IS_NEWER)?;
@@ -241,7 +244,7 @@ fn build(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let copy = SiteCopy::new(server.folder(), &format!("build-{}", browser.kind()))?;
     let own = TestServer::start(&copy.0)?;
     let (start, build) = (own.url("index.html"), own.url(BUILD));
-    visit(browser, &start)?;
+    visit(browser, server, &start)?;
     wait_for_service_worker(browser)?;
     browser.press(&["?"])?;
     browser.wait("the help", "return document.querySelector('dialog')?.open")?;
@@ -259,11 +262,11 @@ fn build(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     // An update downloads these files again, although the tab is not open.
     release_update(&copy)?;
-    visit(browser, &start)?;
+    visit(browser, server, &start)?;
     browser.run("raftworks.pause()")?;
     browser.wait("the update", HAS_ONLY_NEWER_CACHE)?;
     drop(own);
-    visit(browser, &build)?;
+    visit(browser, server, &build)?;
     let headline = run_tests(browser, 1, "null.offline;")?["headline"].to_string();
     check(&headline, headline.contains("threw a TypeError on line 1"))?;
     let editor = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
@@ -276,10 +279,10 @@ fn build(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 fn outdated(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let copy = SiteCopy::new(server.folder(), &format!("outdated-{}", browser.kind()))?;
     let own = TestServer::start(&copy.0)?;
-    visit(browser, &own.url("index.html"))?;
+    visit(browser, server, &own.url("index.html"))?;
     wait_for_service_worker(browser)?;
     release_update(&copy)?;
-    visit(browser, &own.url("index.html"))?;
+    visit(browser, server, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
     browser.wait("the update", HAS_ONLY_NEWER_CACHE)?;
     browser.click("[data-nav=build]")?;
@@ -291,7 +294,7 @@ fn embed(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // A new server has a new origin, with no service worker or cache.
     let own = TestServer::start(server.folder())?;
     let url = own.url("embed.html?scenario=clean-election&autoplay=0");
-    visit(browser, &url)?;
+    visit(browser, server, &url)?;
     let cached = "return Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()]).then(lists => lists.map(list => list.length))";
     check_eq(
         "service workers and caches",
@@ -299,10 +302,10 @@ fn embed(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         serde_json::json!([0, 0]),
     )?;
     // Even after the playground has installed its service worker, the embed must bypass it.
-    visit(browser, &own.url("index.html"))?;
+    visit(browser, server, &own.url("index.html"))?;
     wait_for_service_worker(browser)?;
     browser.run("return caches.keys().then(async names => { const cache = await caches.open(names[0]); await cache.put('style.css', new Response('body { display: none }', { headers: { 'Content-Type': 'text/css' } })); })")?;
-    visit(browser, &url)?;
+    visit(browser, server, &url)?;
     let display = browser.run("return getComputedStyle(document.body).display")?;
     check_eq(
         "the body's display (from the uncached style sheet)",

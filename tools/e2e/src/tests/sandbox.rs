@@ -137,7 +137,7 @@ fn not_bundled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // This service worker expects the bundles.
     copy.remove("offline.js")?;
     let own = TestServer::start(copy.folder())?;
-    visit(browser, &own.url(BUILD))?;
+    visit(browser, server, &own.url(BUILD))?;
     let result = run_tests(browser, 8, Stage::Reads.solution())?;
     let text = result["text"].to_string();
     check(&text, text.contains("built without the JavaScript engine"))?;
