@@ -47,6 +47,13 @@ fn describe_failure(outcome: &SwarmResult) -> String {
 }
 
 #[test]
+fn recovery_is_not_required_after_forcing_a_log_that_lacks_committed_entries() {
+    let outcome = swarm::run(8_300_008_124, &SwarmProfile::default());
+    assert!(is_clean(&outcome), "{}", describe_failure(&outcome));
+    assert!(!outcome.liveness.expect("a recovery phase").guaranteed);
+}
+
+#[test]
 fn no_seed_fails() {
     let profile = SwarmProfile::default();
     let mut coverage = Coverage::default();

@@ -251,6 +251,17 @@ impl Goal {
         })
     }
 
+    /// Returns `verdict` without a failure that an accepted loss can explain. A survivor that knows
+    /// a lost entry to be committed refuses to overwrite it, and so never follows the new leader.
+    fn liveness(self, verdict: &LivenessVerdict) -> LivenessVerdict {
+        let mut verdict = verdict.clone();
+        if self.may_lose_entries && !verdict.holds() {
+            verdict.guaranteed = false;
+            verdict.results.clear();
+        }
+        verdict
+    }
+
     fn has_failed(self, world: &ScenarioWorld) -> bool {
         let mut violations = self.violations(world);
         violations.any(|violation| {
@@ -319,7 +330,7 @@ fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
         violations: goal.violations(&world).cloned().collect(),
         abort_reason: world.abort_reason().copied(),
         proofs: world.proofs().to_vec(),
-        liveness: recovery.verdict().cloned(),
+        liveness: recovery.verdict().map(|verdict| goal.liveness(verdict)),
         coverage: world.coverage(),
     }
 }
