@@ -519,3 +519,18 @@ fn the_suggested_pattern_sets_aside_only_that_way_to_fail() {
     );
     harness.set_aside(pattern).fuzz().assert_passed();
 }
+
+#[test]
+fn the_suggested_pattern_sets_the_failure_aside() {
+    // Without this rule, the report has a cause, which tells it from other unjustified commits.
+    let figure_8 = core_without("commit-own-term");
+    for harness in [figure_8, harness_for::<Textbook<true>>()] {
+        let harness = harness.run_command("run {file}").shrink_runs(0);
+        let report = harness.fuzz();
+        let (text, seed) = (report.to_string(), report.failure().unwrap().seed);
+        let (_, pattern) = text.split_once("add `--set-aside '").expect(&text);
+        let (pattern, _) = pattern.split_once("'`").unwrap();
+        let harness = harness.set_aside(pattern).seeds(seed..seed + 1);
+        assert!(harness.fuzz().failure().is_none(), "{pattern}");
+    }
+}

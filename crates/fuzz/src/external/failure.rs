@@ -65,7 +65,8 @@ pub enum PanicOrigin {
 /// Selects the failures to report.
 ///
 /// A *pattern* is the key, name or number of a property, the word `liveness`, or else any part of a
-/// failure's description or [signature](Failure::signature), such as a panic message. Adapter errors are always reported.
+/// failure's description or cause, such as a panic message, or of their
+/// [signatures](Failure::signature). Adapter errors are always reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Filter {
     /// Patterns of the failures that a run continues past, if it can.
@@ -151,7 +152,12 @@ impl Failure {
             }
             None if pattern.is_empty() => false,
             None => {
-                self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern)
+                let mut texts = [Some(&self.detail), self.cause.as_ref()]
+                    .into_iter()
+                    .flatten();
+                texts.any(|text| {
+                    text.contains(pattern) || Failure::signature(text).contains(pattern)
+                })
             }
         }
     }

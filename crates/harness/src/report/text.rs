@@ -278,32 +278,33 @@ impl Report {
         }
         if let Some(command) = &self.run_command {
             let command = command.replace("{file}", &path.display().to_string());
-            return writeln!(f, "Reproduce: {command}");
-        }
-        write!(f, "Reproduce: pass the scenario to `Harness::run_file`")?;
-        if self.first_seed.is_some() {
-            write!(
-                f,
-                ", or run this test with RAFTWORKS_SEEDS={}",
-                failure.seed
-            )?;
+            write!(f, "Reproduce: {command}")?;
+        } else {
+            write!(f, "Reproduce: pass the scenario to `Harness::run_file`")?;
+            if self.first_seed.is_some() {
+                let seed = failure.seed;
+                write!(f, ", or run this test with RAFTWORKS_SEEDS={seed}")?;
+            }
         }
         writeln!(f)?;
         let pattern = match &failure.kind {
-            FailureKind::Violation(_) => external::Failure::signature(&failure.detail),
+            FailureKind::Violation(_) => {
+                external::Failure::signature(failure.cause.as_ref().unwrap_or(&failure.detail))
+            }
             FailureKind::Panic(PanicOrigin::Location(location)) => location.clone(),
             FailureKind::Liveness => {
                 external::Failure::liveness_pattern(&failure.detail).to_owned()
             }
             _ => return Ok(()),
         };
-        match self.first_seed {
-            Some(_) => writeln!(
-                f,
-                "Continue:  add `.set_aside({pattern:?})` to search for other failures"
-            ),
-            None => Ok(()),
+        if self.first_seed.is_none() {
+            return Ok(());
         }
+        let option = match self.run_command {
+            Some(_) => format!("--set-aside '{}'", pattern.replace('\'', r"'\''")),
+            None => format!(".set_aside({pattern:?})"),
+        };
+        writeln!(f, "Continue:  add `{option}` to search for other failures")
     }
 }
 
