@@ -6,6 +6,7 @@ mod adapter;
 pub(crate) mod raft;
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use raftworks_harness::{Adapter, Capabilities, Harness, Input, RaftNode, Scenario, Setup};
 use raftworks_sim::external::{External, Implementation, Node, NodeError, Opaque, StepResult};
@@ -21,7 +22,8 @@ pub(crate) fn harness(implementation: impl Implementation + 'static) -> Harness 
         .unwrap_or("main")
         .replace("::", "-");
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
-    let harness = Harness::with_implementation(implementation);
+    // A shrunk scenario must not depend on the speed of the machine.
+    let harness = Harness::with_implementation(implementation).shrink_time_limit(Duration::MAX);
     harness.threads(1).output_dir(directory)
 }
 
