@@ -207,3 +207,38 @@ fn a_crash_just_after_a_very_late_message_reveals_a_stale_term() {
     );
     assert!(failure.detail.ends_with("to term 0"), "{report}");
 }
+
+/// The log no longer shows that the entry had a command, and no other server has applied it.
+#[test]
+fn a_command_that_is_compacted_before_it_is_applied_counts_as_skipped() {
+    let library = Tampered {
+        result: |_, result| {
+            let Some(status) = result
+                .status
+                .as_mut()
+                .filter(|status| status.commit_index > 0)
+            else {
+                return;
+            };
+            (status.snapshot_index, status.snapshot_term) = (status.commit_index, status.term);
+            let is_lost = |output: &Output| matches!(output, Output::Apply { index: 2, .. });
+            result.outputs.retain(|output| !is_lost(output));
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    let text = "
+        servers 3
+        until 2s
+        at 500ms write x=1
+        at 600ms abandon
+        at 600ms write x=2
+        at 700ms abandon
+        at 700ms write x=3";
+    let report = harness(library).run(&scenario(text));
+    let failure = report.failure().expect("a failure");
+    assert_eq!(
+        failure.kind,
+        FailureKind::Violation(Property::IndexOrder),
+        "{report}"
+    );
+}

@@ -1,6 +1,6 @@
 //! The state that the driver keeps for external nodes, apart from what they report.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId, Time};
@@ -61,6 +61,8 @@ pub(crate) struct NodeIo {
     pub(crate) applied_by_node: Index,
     /// The applied index at the latest [`Input::Compact`].
     pub(crate) compacted_at: Index,
+    /// The indexes of the commands that left the log for a snapshot before they were applied.
+    pub(crate) compacted_commands: BTreeSet<Index>,
     pub(crate) is_apply_paused: bool,
 }
 

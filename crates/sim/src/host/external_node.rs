@@ -146,6 +146,19 @@ impl ExternalNode {
         self.io.reads.len()
     }
 
+    /// Returns the indexes up to `last` of the commands in the log that have not been applied.
+    fn unapplied_commands(&self, last: Index) -> Vec<Index> {
+        let first = self.applied.max(self.log.base().index).next();
+        let indexes = (first.0..=last.min(self.log.last().index).0).map(Index);
+        indexes
+            .filter(|&index| {
+                self.log
+                    .get(index)
+                    .is_some_and(|entry| entry.command().is_some())
+            })
+            .collect()
+    }
+
     /// Takes over a node's report. `servers` is the number of hosts.
     pub(crate) fn update(
         &mut self,
@@ -160,7 +173,11 @@ impl ExternalNode {
         }
         self.commit = Index(self.status.commit_index.max(self.status.snapshot_index));
         if cluster.capabilities.reports_log {
+            let commands = self.unapplied_commands(Index(self.status.snapshot_index));
             delta.snapshot_kept_log = self.update_snapshot(cluster)?;
+            if delta.snapshot_kept_log == Some(true) {
+                self.io.compacted_commands.extend(commands);
+            }
             self.update_log(change, cluster, servers, &mut delta)?;
             self.commit = self.commit.min(self.log.last().index);
         } else {

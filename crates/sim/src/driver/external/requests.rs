@@ -173,8 +173,7 @@ impl Driver<'_> {
         }
         // Fill in the entries without a command that the node has skipped.
         for skipped in (applied.0 + 1..index.0).map(Index) {
-            let entry = self.hosts[self.index].node.log().get(skipped);
-            if entry.is_some_and(|entry| entry.command().is_some()) {
+            if self.is_known_command(skipped) {
                 break;
             }
             self.apply_entry(skipped, None);
@@ -189,6 +188,19 @@ impl Driver<'_> {
         }
         self.answer_reads();
         Ok(())
+    }
+
+    /// Returns whether the node's entry at `index` is known to have a command.
+    fn is_known_command(&mut self, index: Index) -> bool {
+        let node = self.external_node();
+        if let Some(entry) = node.log.get(index) {
+            return entry.command().is_some();
+        }
+        if node.io.compacted_commands.contains(&index) {
+            return true;
+        }
+        let first_applied = self.cluster().applied.get(index.0 as usize - 1);
+        first_applied.is_some_and(Option::is_some)
     }
 
     /// Applies the committed entries without a command that follow the last applied one, since a
