@@ -349,6 +349,7 @@ fn the_grading_script_writes_a_row_for_each_student() {
         Stage::Replication.solution().as_bytes(),
     );
     file("submissions/bob, jr.js", b"let a = ;");
+    std::fs::create_dir(temp_path("submissions/=1+1.js")).expect("a directory");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/grading/grade.py");
     let mut command = Command::new("python3");
     command
@@ -365,6 +366,7 @@ fn the_grading_script_writes_a_row_for_each_student() {
     assert_eq!(
         rows,
         [
+            ["'=1+1", "0", "not_loaded", "not_loaded"],
             ["ada", "3", "passed", "failed"],
             ["bob, jr", "0", "not_loaded", "not_loaded"]
         ]
