@@ -14,11 +14,14 @@
   const VARIABLES = ["role", "currentTerm", "commitIndex", "log", "matchIndex", "nextIndex"];
   // Reads a variable that holds `undefined` as "no vote". One that is not declared stays missing.
   const READ_VOTE = "get votedFor() { try { return votedFor ?? null; } catch {} }";
-  // A type annotation, or a declaration that only TypeScript has.
+  // A type annotation, argument or assertion, or a declaration that only TypeScript has.
   const TYPESCRIPT = new RegExp([
     /\b(let|const|var)\s+[\w$]+\s*:/,
     /^\s*(interface|enum|type)\s+[\w$]+\s*[{=<]/,
     /(\([^(){}]*[\w$]\??|\)):\s*(number|string|boolean|void|any|[A-Z]\w*)\b.*(=>|\{)/,
+    /\bnew [A-Z]\w*<\w[^()]*>\(/,
+    /[\w$)\]}] as (number|string|boolean|any|unknown|const|[A-Z]\w*)\b/,
+    /[\w$)\]]![.[;)]/,
   ].map((pattern) => pattern.source).join("|"));
   // `export` before a declaration, or a whole list of exports.
   const EXPORT = /^[ \t]*export\b(?:[ \t]+default\b)?(?:\s*\{[\w$\s,]*\})?(?=[\s;]|$)/gm;

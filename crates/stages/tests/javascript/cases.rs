@@ -71,6 +71,9 @@ pub(crate) const SYNTAX: &[(&str, Outcome<'_>)] = &[
     ("function f(term: number) {}", TypeScript(2)),
     ("\nfunction f(): void {}", TypeScript(3)),
     ("export interface Entry { term: number }", TypeScript(2)),
+    ("let votes = new Set<number>();", TypeScript(2)),
+    ("let a = {} as any;", TypeScript(2)),
+    ("let a = [].at(0)!.term;", TypeScript(2)),
     ("f({ term: Math.max(1, 2) ) {", Syntax(2, 26)),
     ("return;", Syntax(2, 1)),
     // The file must not close the function that the runtime wraps it in.
