@@ -45,6 +45,7 @@ fn no_design_fails_a_scenario_and_only_known_ones_miss_a_premise() {
             "ticks",
             "check-quorum",
             "only-heartbeats",
+            "free-running",
             "slowest",
         ];
         let may_miss = may_miss.iter().any(|part| design.name.contains(part));

@@ -114,6 +114,18 @@ const STORIES: &[(&str, &str)] = &[
         "S2 commits 2; S1 accepts read; S1 wins 3 [1, 2]; S5 rejects S1 3; S1 commits 3",
     ),
     (
+        "inherited-entry",
+        "S1 accepts read; S2 wins 2 [1]; S1 log [1, 2]; S1 wins 3 [1, 2]; S1 commits 3",
+    ),
+    (
+        "repeated-election",
+        "S1 ack S2 1 2; S1 log [2]; S1 wins 3 [2]",
+    ),
+    (
+        "slow-successor",
+        "S2 commits 3; S1 accepts read; S1 commits 2; S1 commits 3",
+    ),
+    (
         "late-replies",
         "S1 accepts read; S2 commits 2; S1 accepts read; S1 answers; S1 accepts read",
     ),

@@ -150,3 +150,26 @@ fn the_seeds_of_stage_5_repair_logs() {
     }
     assert!(passed >= 33 && repaired >= 15, "{passed}, {repaired}");
 }
+
+/// Scenarios that depend on the moment at which a leader sends would miss these combinations.
+#[test]
+fn state_from_an_earlier_term_is_found_if_only_heartbeats_replicate() {
+    let mut missed = Vec::new();
+    for name in [
+        "match-index-not-reset",
+        "next-index-not-reset",
+        "reads-outlive-the-term",
+    ] {
+        let bug = named(name);
+        for design in ["only-heartbeats-replicate", "free-running-ticker"] {
+            let source = bug.in_designs(&[design]).unwrap();
+            for interval_ms in [30, 40, 50, 75, 100] {
+                let source = source.replace("timing.heartbeat", &interval_ms.to_string());
+                if !outcomes(&source, trials(bug.stage, 0)).any(has_failed) {
+                    missed.push((name, design, interval_ms));
+                }
+            }
+        }
+    }
+    assert_eq!(missed, []);
+}

@@ -30,6 +30,9 @@ scenario =
     .minority-leader = Leader in a minority
     .quick-failover = Quick failover
     .pending-read = Pending read
+    .inherited-entry = Inherited entry
+    .repeated-election = Repeated election
+    .slow-successor = Slow successor
     .late-replies = Late replies
     .no-majority = No majority
     .extra-entry = Extra entry
@@ -167,6 +170,7 @@ panel-read = Read
 panel-result = Result
 panel-effects = Effects
 panel-empty-log = empty
+panel-not-leader = not recorded
 panel-sent = { $rpc } to { $servers }
 panel-election-timer = election timer { $delay }
 panel-heartbeat-timer = heartbeat timer { $delay }
@@ -866,7 +870,7 @@ entry-resent = S{ $server } kept sending an acknowledged entry.
 
 # Optional: $follower $handler $index $server
 wrong-match = S{ $server } counted an entry that S{ $follower } did not have.
-    .details = Its `matchIndex` for S{ $follower } is { $index }, but that server's log has never matched the leader's up to this index.
+    .details = Its `matchIndex` for S{ $follower } is { $index }, but that server's log has never matched the leader's current log up to this index.
     .step = It ends with `matchIndex` { $index } for S{ $follower }.
     .mark = wrong matchIndex
     .question = What proves that the follower has this entry?
@@ -1007,6 +1011,13 @@ unconfirmed-read = S{ $server } answered a read that no majority had confirmed.
     .step = It answers read { $read }.
     .mark = unconfirmed read
     .question = How does this server know that it has not been replaced? Which replies does it count, and how many does it wait for?
+
+# Optional: $handler $index $read $server
+early-read = S{ $server } answered a read before it knew what was committed.
+    .details = Its entry { $index } is from an earlier term, and above its `commitIndex`. For all it knew, an earlier leader had committed that entry.
+    .step = It answers read { $read }.
+    .mark = early read
+    .question = A new leader's `commitIndex` can be behind. Which entry must it have applied before it answers?
 
 cause-read-by-follower = S{ $server } was not the leader.
     .question = Can a server that is not the leader know what is committed? What happens to waiting reads when a leader steps down?

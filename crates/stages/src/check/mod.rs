@@ -149,6 +149,14 @@ pub enum Mistake {
     },
     /// The server answered this read although no majority had confirmed it, and no lease covered it.
     UnconfirmedRead(u64),
+    /// The leader answered a read although an earlier leader may have committed a command that it has
+    /// not applied.
+    EarlyRead {
+        /// The number of the read.
+        read: u64,
+        /// The index of that command.
+        index: u64,
+    },
 }
 
 /// A variable of the persistent state.

@@ -15,9 +15,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raftworks_sim::{ServerId, Time};
+use raftworks_sim::{Role, ServerId, Time};
 
-use crate::api::{Call, EffectKind, Rpc, Timer, Trigger};
+use crate::api::{Call, EffectKind, Entry, Rpc, State, Timer, Trigger};
 
 /// The latest call of each server that has influenced a server or a message.
 type Contacts = BTreeMap<ServerId, Contact>;
@@ -54,6 +54,10 @@ struct ServerRecord {
 struct PendingRead {
     arrival: Contact,
     confirmed_by: BTreeSet<ServerId>,
+    /// Whether the server heard from a majority after the arrival, and before its term changed.
+    is_confirmed_in_term: bool,
+    /// By term, the index of the first entry that the server itself has created since the arrival.
+    created: BTreeMap<u64, u64>,
 }
 
 impl ReadChecker {
@@ -68,8 +72,9 @@ impl ReadChecker {
         }
     }
 
-    /// Records a call that has ended in `term`. All calls must stay alive until the run ends.
-    pub(super) fn observe(&mut self, call: &Call, term: u64) {
+    /// Records a call that has ended in `after`. All calls must stay alive until the run ends.
+    pub(super) fn observe(&mut self, call: &Call, after: &State) {
+        let term = after.term;
         self.observe_promise(call);
         let lease_us = self.lease_us();
         let now = Contact {
@@ -82,6 +87,8 @@ impl ReadChecker {
             let mut pending = PendingRead {
                 arrival: now,
                 confirmed_by: BTreeSet::from([call.server]),
+                is_confirmed_in_term: false,
+                created: BTreeMap::new(),
             };
             for (&id, &contact) in &record.contacts {
                 pending.confirm(id, contact, lease_us);
@@ -94,6 +101,17 @@ impl ReadChecker {
             record.receive(sender, contacts, call.before.term, lease_us);
         }
         record.contacts.insert(call.server, now);
+        let next_index = call.before.log.last_index() + 1;
+        for read in record.reads.values_mut() {
+            if after.role == Role::Leader && after.log.last_index() >= next_index {
+                read.created.entry(term).or_insert(next_index);
+            }
+            if read.arrival.term == term {
+                let is_later = |contact: &&Contact| contact.moment >= read.arrival.moment;
+                let heard = record.contacts.values().filter(is_later).count();
+                read.is_confirmed_in_term = 2 * heard > self.size;
+            }
+        }
 
         let contacts = Arc::new(record.contacts.clone());
         for address in sent(call) {
@@ -103,9 +121,29 @@ impl ReadChecker {
 
     /// Returns whether a majority backs an answer of `server` to `read`.
     pub(super) fn is_confirmed(&self, server: ServerId, read: u64) -> bool {
-        let record = self.servers.get(&server);
-        let pending = record.and_then(|record| record.reads.get(&read));
-        pending.is_some_and(|pending| 2 * pending.confirmed_by.len() > self.size)
+        self.pending(server, read)
+            .is_some_and(|pending| 2 * pending.confirmed_by.len() > self.size)
+    }
+
+    /// Returns the index of an uncommitted command in a leader's log that an earlier leader may have
+    /// committed before `read` arrived. A confirmation rules out only later leaders.
+    pub(super) fn doubtful_entry(&self, leader: ServerId, read: u64, state: &State) -> Option<u64> {
+        let pending = self.pending(leader, read)?;
+        // The leader knew what was committed when it settled this read, in an earlier term.
+        if pending.is_confirmed_in_term && pending.arrival.term < state.term {
+            return None;
+        }
+        // An entry that is newer than the read is followed only by newer ones.
+        let created = pending.created.iter();
+        let kept = created.filter(|&(&term, &index)| state.log.term_at(index) == Some(term));
+        let end = kept.map(|(_, &index)| index).min();
+        let is_inherited = |entry: Entry| entry.term < state.term && entry.command.is_some();
+        (state.commit_index + 1..end.unwrap_or(state.log.last_index() + 1))
+            .find(|&index| state.log.get(index).is_some_and(is_inherited))
+    }
+
+    fn pending(&self, server: ServerId, read: u64) -> Option<&PendingRead> {
+        self.servers.get(&server)?.reads.get(&read)
     }
 
     /// Returns the longest lease that the servers' behavior so far could justify.

@@ -96,7 +96,7 @@ impl RuleChecker {
     pub(crate) fn check(&mut self, call: &Call, after: &State) -> Check {
         self.record_mut(call).saved.clone_from(&after.saved);
         if let Some(reads) = &mut self.reads {
-            reads.observe(call, after.term);
+            reads.observe(call, after);
         }
         self.check_trigger(call, after)
             .map_err(|mistake| (mistake, None))?;
@@ -107,7 +107,7 @@ impl RuleChecker {
             let result = match effect.kind {
                 EffectKind::Send(to, ref request) => self.check_send(call, after, to, &request.rpc),
                 EffectKind::Apply(index, command) => self.check_apply(call, after, index, command),
-                EffectKind::Answer(read) => self.check_answer(call, read),
+                EffectKind::Answer(read) => self.check_answer(call, after, read),
                 _ => Ok(()),
             };
             result.map_err(|mistake| (mistake, effect.line))?;
@@ -434,7 +434,7 @@ impl RuleChecker {
 
     /// Checks that `answer` is called for an accepted read, and late enough. The linearizability
     /// check notices an early answer only if the key of the read has changed.
-    fn check_answer(&mut self, call: &Call, read: u64) -> Result<(), Mistake> {
+    fn check_answer(&mut self, call: &Call, after: &State, read: u64) -> Result<(), Mistake> {
         let volatile = &self.record(call).volatile;
         let required = volatile.reads.get(&read);
         let acknowledged = *required.ok_or(Mistake::ReadNotAccepted(read))?;
@@ -446,10 +446,16 @@ impl RuleChecker {
             });
         }
         self.acknowledged = self.acknowledged.max(volatile.applied_command);
-        if let Some(reads) = &self.reads
-            && !reads.is_confirmed(call.server, read)
-        {
+        let Some(reads) = &self.reads else {
+            return Ok(());
+        };
+        if !reads.is_confirmed(call.server, read) {
             return Err(Mistake::UnconfirmedRead(read));
+        }
+        if after.role == Role::Leader
+            && let Some(index) = reads.doubtful_entry(call.server, read, after)
+        {
+            return Err(Mistake::EarlyRead { read, index });
         }
         Ok(())
     }

@@ -135,6 +135,7 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             }
             story.after(arrival).with_context()
         }
+        Mistake::EarlyRead { read, index } => early_read(history, call, read, index),
         Mistake::MismatchAccepted => mismatch(history, call),
         Mistake::EntryNotStored(index) => not_stored(history, call, index),
         Mistake::MisplacedEntry(index) => misplaced(history, call, index),
@@ -444,6 +445,21 @@ fn not_restored(history: &History<'_>, call: &Record, variable: Persistent) -> S
         story = story.after_outcome(save, t!("outcome-saves"));
     }
     story.flagging(name).with_context()
+}
+
+fn early_read(history: &History<'_>, call: &Record, read: u64, index: u64) -> Story {
+    let term = call.after.term;
+    let arrival = history
+        .up_to(call)
+        .find(|record| record.trigger == Trigger::ClientRead(read));
+    let election = history.up_to(call).find(|record| record.is_elected());
+    let mut story = story!(call, "early-read", "rule-read", read, index);
+    if let Some(accepted) = arrival.map(|record| record.before.term)
+        && accepted != term
+    {
+        story = story.because(cause!("cause-read-from-old-term", accepted, term));
+    }
+    story.after(arrival).after(election).with_context()
 }
 
 fn stale_read(history: &History<'_>, call: &Record, read: u64, index: u64, story: Story) -> Story {

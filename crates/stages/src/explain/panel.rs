@@ -413,6 +413,7 @@ fn variable(state: &State, name: &str, language: SourceLanguage) -> StateValue {
         "votedFor" => language.name(&vote_value(state.voted_for)),
         "log" => return StateValue::Log(terms(&state.log)),
         "commitIndex" => state.commit_index.to_string(),
+        _ if state.role != Role::Leader => t!("panel-not-leader").to_owned(),
         "nextIndex" => indexes(&state.next_index),
         _ => indexes(&state.match_index),
     })

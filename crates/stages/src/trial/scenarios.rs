@@ -97,6 +97,7 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Repair "extra-entry" [Wins(1), Wins(2)], is_scripted),
     scenario!(Repair "late-request" [Wins(1), Wins(2), Wins(1)], is_scripted),
     scenario!(Repair "reelected-leader" [Wins(1), Wins(3), Wins(1)], is_scripted),
+    scenario!(Repair "repeated-election" [Wins(1), Wins(3), Wins(1)], is_scripted),
     scenario!(Repair "newer-conflict" [Wins(1), Wins(2), Wins(1)], is_scripted),
     scenario!(Restriction "outdated-candidate" [Wins(1), Campaigns(3)], is_scripted, is_example),
     scenario!(Restriction "figure-8" [Wins(1), Wins(2), Wins(1), Wins(2)], is_scripted),
@@ -110,6 +111,8 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Reads "minority-leader" [Wins(1), Wins(3)], is_scripted),
     scenario!(Reads "quick-failover" [Wins(1), Wins(3)], is_scripted),
     scenario!(Reads "pending-read" [Wins(1), Wins(2), Wins(1)], is_scripted),
+    scenario!(Reads "inherited-entry" [Wins(1), Wins(2), Wins(1)], is_scripted),
+    scenario!(Reads "slow-successor" [Wins(1), Wins(2)], is_scripted),
     scenario!(Reads "late-replies" [Wins(1), Wins(2)], is_scripted),
 ];
 
