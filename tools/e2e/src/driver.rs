@@ -6,6 +6,8 @@ use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use crate::webkit_signals;
+
 /// Timeout for a driver to start listening.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -87,10 +89,12 @@ impl WebDriver {
             .env("NO_AT_BRIDGE", "1")
             .env("GSETTINGS_BACKEND", "memory");
         // Run WebAssembly in the baseline compiler only. With two cores, WebKitGTK 2.50 leaves hot
-        // code in its interpreter while the optimizing compiler is busy, and tests time out. It has
-        // also trapped now and then in code that runs in other browsers, for an unknown reason.
+        // code in its interpreter while the optimizing compiler is busy, and tests time out.
         for tier in ["JSC_useWasmIPInt", "JSC_useWasmLLInt", "JSC_useOMGJIT"] {
             command.env(tier, "false");
+        }
+        if cfg!(target_arch = "x86_64") {
+            webkit_signals::suppress(&mut command)?;
         }
         command.stdout(Stdio::null());
         self.spawn(&mut command)?;

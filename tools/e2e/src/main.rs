@@ -18,6 +18,7 @@ mod server;
 mod session;
 mod tests;
 mod ui_states;
+mod webkit_signals;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
