@@ -40,7 +40,7 @@ use std::sync::Arc;
 
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_check::{Coverage, Property, Violation, ViolationDetail};
-use raftworks_core::Time;
+use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Digest, EquivocationProof, EventKind, Setting};
 
@@ -251,11 +251,12 @@ impl Goal {
         })
     }
 
-    /// Returns `verdict` without a failure that an accepted loss can explain. A survivor that knows
-    /// a lost entry to be committed refuses to overwrite it, and so never follows the new leader.
-    fn liveness(self, verdict: &LivenessVerdict) -> LivenessVerdict {
+    /// Returns `verdict` without a failure that an accepted loss explains. A survivor that knows a
+    /// lost entry to be committed refuses to overwrite it, and so never follows the new leader.
+    fn liveness(self, verdict: &LivenessVerdict, world: &ScenarioWorld) -> LivenessVerdict {
         let mut verdict = verdict.clone();
-        if self.may_lose_entries && !verdict.holds() {
+        if self.may_lose_entries && !verdict.holds() && has_commit_conflict(world, &verdict.quorum)
+        {
             verdict.guaranteed = false;
             verdict.results.clear();
         }
@@ -269,6 +270,22 @@ impl Goal {
                 .is_none_or(|target| violation.property == target)
         })
     }
+}
+
+/// Returns whether one of `servers` has committed an entry that the log of another contradicts.
+fn has_commit_conflict(world: &ScenarioWorld, servers: &[ServerId]) -> bool {
+    let hosts = || servers.iter().filter_map(|&id| world.host(id));
+    hosts().any(|holder| {
+        let index = holder.committed();
+        let Some(term) = holder.node().log().term_at(index) else {
+            return false;
+        };
+        hosts().map(|other| other.node().log()).any(|log| {
+            // A shorter log contradicts the entry if it already ends in a later term.
+            let ends_later = log.last().index < index && log.last().term > term;
+            ends_later || log.term_at(index).is_some_and(|other| other != term)
+        })
+    })
 }
 
 /// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
@@ -330,7 +347,9 @@ fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
         violations: goal.violations(&world).cloned().collect(),
         abort_reason: world.abort_reason().copied(),
         proofs: world.proofs().to_vec(),
-        liveness: recovery.verdict().map(|verdict| goal.liveness(verdict)),
+        liveness: recovery
+            .verdict()
+            .map(|verdict| goal.liveness(verdict, &world)),
         coverage: world.coverage(),
     }
 }
