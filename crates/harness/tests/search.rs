@@ -530,7 +530,40 @@ fn the_suggested_pattern_sets_the_failure_aside() {
         let (text, seed) = (report.to_string(), report.failure().unwrap().seed);
         let (_, pattern) = text.split_once("add `--set-aside '").expect(&text);
         let (pattern, _) = pattern.split_once("'`").unwrap();
-        let harness = harness.set_aside(pattern).seeds(seed..seed + 1);
-        assert!(harness.fuzz().failure().is_none(), "{pattern}");
+        let harness = harness.seeds(seed..seed + 1);
+        let continued = harness.clone().ignore(pattern).fuzz();
+        assert_eq!(
+            continued.ignored_counts()[0].kind,
+            report.failure().unwrap().kind
+        );
+        assert!(
+            harness.set_aside(pattern).fuzz().failure().is_none(),
+            "{pattern}"
+        );
     }
+}
+
+#[test]
+fn violations_of_one_property_are_counted_by_cause() {
+    let harness = core_without("commit-own-term");
+    let seed = harness
+        .clone()
+        .shrink_runs(0)
+        .fuzz()
+        .failure()
+        .unwrap()
+        .seed;
+    let mut result = harness.run_seed(seed).result;
+    let mut report = harness.empty_report();
+    for cause in [
+        "Entry 1 is old.",
+        "Entry 22 is old.",
+        "No majority has entry 1.",
+    ] {
+        result.failure.as_mut().unwrap().cause = Some(cause.to_owned());
+        report.add(&result);
+    }
+    let runs = report.failure_counts().iter().map(|count| count.runs);
+    assert_eq!(runs.collect::<Vec<_>>(), [2, 1]);
+    assert_contains(&report, "No majority has entry 1.");
 }

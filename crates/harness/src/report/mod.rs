@@ -92,7 +92,8 @@ pub struct Failure {
     pub(crate) servers: Vec<String>,
 }
 
-/// The runs that had one kind of failure. Each way to miss liveness is counted separately.
+/// The runs that had one kind of failure. Each cause of a violation, and each way to miss
+/// liveness, is counted separately.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct FailureCount {
@@ -104,6 +105,8 @@ pub struct FailureCount {
     pub first_seed: u64,
     /// The description of the failure in that run.
     pub first_detail: String,
+    /// The reason for the violation in that run, if the checker knows more than the description says.
+    pub first_cause: Option<String>,
 }
 
 impl Failure {
@@ -319,8 +322,10 @@ fn warning_kind(warning: &Violation) -> WarningKind {
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
         let pattern = external::Failure::liveness_pattern;
+        let signature = |cause: &Option<String>| cause.as_deref().map(external::Failure::signature);
         let is_same = |count: &&mut FailureCount| {
             count.kind == failure.kind
+                && signature(&count.first_cause) == signature(&failure.cause)
                 && (failure.kind != FailureKind::Liveness
                     || pattern(&count.first_detail) == pattern(&failure.detail))
         };
@@ -331,6 +336,7 @@ fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failur
                 runs: 1,
                 first_seed: seed,
                 first_detail: failure.detail.clone(),
+                first_cause: failure.cause.clone(),
             }),
         }
     }

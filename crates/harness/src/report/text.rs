@@ -364,7 +364,9 @@ fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -
             counted(count.runs, "run")
         )?;
         let detail = shorten(&count.first_detail);
-        write_wrapped(f, "    ", &format!("seed {}: {detail}", count.first_seed))
+        write_wrapped(f, "    ", &format!("seed {}: {detail}", count.first_seed))?;
+        let mut cause = count.first_cause.iter();
+        cause.try_for_each(|cause| write_wrapped(f, "    ", cause))
     })
 }
 
