@@ -10,6 +10,7 @@ const INTERRUPTED = 0;
 const STACK_OVERFLOW = 1;
 const OUT_OF_MEMORY = 2;
 const REPLY_TOO_LONG = 3;
+const CRASHED = 4;
 
 // Starts an engine from the compiled `quickjs.wasm`, and evaluates `runtime` in it.
 export async function start(wasm, runtime, memoryLimit, maxStackSize, maxInterrupts, maxReplyChars) {
@@ -47,6 +48,7 @@ export async function start(wasm, runtime, memoryLimit, maxStackSize, maxInterru
       try {
         return fatal ?? call(name, text);
       } catch (error) {
+        if (error instanceof WebAssembly.RuntimeError) return (fatal = CRASHED);
         // Firefox reports a stack overflow as an `InternalError`. QuickJS's errors have a handle.
         const isOverflow = !error.handle && ["RangeError", "InternalError"].includes(error.name);
         return (fatal = isOverflow ? STACK_OVERFLOW : OUT_OF_MEMORY);

@@ -238,9 +238,19 @@
     return { ...error, message: `unexpected end of file${unclosed >= 0 ? advice : ""}` };
   }
 
+  // The handlers are found by name, so exporting them changes nothing. Positions must not move.
+  function withoutExports(file) {
+    const blank = (text) => text.replace(/\S/g, " ");
+    const blanked = file.replace(EXPORT, blank);
+    if (blanked === file) return file;
+    // An `@` breaks the syntax unless it is in a comment or string.
+    const isCode = (offset) => parseError(`${blanked.slice(0, offset)}@${blanked.slice(offset)}`);
+    return file.replace(EXPORT, (text, offset) => (isCode(offset) ? blank(text) : text));
+  }
+
   function load(file) {
-    // The handlers are found by name, so exporting them changes nothing. Positions must not move.
-    const source = file.replace(EXPORT, (text) => text.replace(/\S/g, " "));
+    // `#!` is valid only at the very start of a script, and the file will be inside a function.
+    const source = withoutExports(file.startsWith("#!") ? `//${file.slice(2)}` : file);
     sourceLines = source.split("\n");
     const syntax = findSyntaxError(source.trimEnd());
     // A pattern could take long on a minified file, which has no types anyway.

@@ -2,11 +2,15 @@
 
 mod cases;
 
+use std::rc::Rc;
+
 use cases::Outcome;
 use raftworks_stages::api::{CallError, Crash, EffectKind, Limit};
 use raftworks_stages::check::{MAX_CALLS, Problem};
-use raftworks_stages::javascript::{LoadError, MAX_SOURCE_BYTES, QuickJs, Script};
-use raftworks_stages::{Replay, Report, Stage};
+use raftworks_stages::javascript::{
+    Engine, EngineError, LoadError, MAX_SOURCE_BYTES, QuickJs, Script,
+};
+use raftworks_stages::{Replay, Report, Session, Stage};
 
 use crate::common::{failure, test};
 
@@ -70,6 +74,27 @@ fn check(cases: &[(&str, Outcome<'_>)]) {
 #[test]
 fn syntax_errors_have_their_line_and_column() {
     check(cases::SYNTAX);
+}
+
+#[test]
+fn a_file_may_start_with_a_shebang() {
+    assert_eq!(load_error("#!/usr/bin/env node\nlet a;"), None);
+}
+
+#[test]
+fn a_crash_of_the_engine_is_not_blamed_on_the_code() {
+    struct Crashing;
+    impl Engine for Crashing {
+        fn invoke(&self, function: &str, _: &str) -> Result<String, EngineError> {
+            match function {
+                "load" => Ok("null".to_owned()),
+                _ => Err(EngineError::Crashed),
+            }
+        }
+    }
+    let session = Session::new(Stage::Election, 0..0, None);
+    let report = session.run(|_| Ok(Rc::new(Script::load(Crashing, "").unwrap())));
+    assert!(matches!(report, Report::Error(_)), "{report:?}");
 }
 
 #[test]
@@ -142,6 +167,8 @@ fn a_missing_brace_is_traced_to_its_function() {
 fn a_file_may_not_exceed_the_size_limit() {
     let spaces = " ".repeat(MAX_SOURCE_BYTES);
     assert_eq!(load_error(&spaces), None);
+    let exporting = "export let a;\n".to_owned() + &"a = 1;\n".repeat(MAX_SOURCE_BYTES / 8);
+    assert_eq!(load_error(&exporting), None);
     assert_eq!(load_error(&(spaces + " ")), Some(LoadError::TooLarge));
 }
 

@@ -91,6 +91,7 @@ impl Engine for QuickJs {
             Some(0) => EngineError::Interrupted,
             Some(1) => EngineError::StackOverflow,
             Some(3) => EngineError::ReplyTooLong,
+            Some(4) => EngineError::Crashed,
             _ => EngineError::OutOfMemory,
         };
         reply.as_string().ok_or_else(error)

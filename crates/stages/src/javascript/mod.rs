@@ -36,6 +36,8 @@ pub enum EngineError {
     OutOfMemory,
     /// It returned more than [`MAX_REPLY_BYTES`](crate::program::MAX_REPLY_BYTES).
     ReplyTooLong,
+    /// The engine itself failed, which says nothing about the learner's code.
+    Crashed,
 }
 
 /// The reason why a file cannot run.
@@ -109,6 +111,11 @@ impl<E: Engine> Program for Script<E> {
             Err(EngineError::StackOverflow) => "stack",
             Err(EngineError::OutOfMemory) => "memory",
             Err(EngineError::ReplyTooLong) => "output",
+            Err(EngineError::Crashed) => {
+                return Err(ProgramError::Failed(
+                    "the JavaScript engine crashed".to_owned(),
+                ));
+            }
         };
         // The runtime adds the console output so far, if it still works.
         let fallback = |_| format!(r#"{{"failure":{{"type":"limit","limit":"{limit}"}}}}"#);

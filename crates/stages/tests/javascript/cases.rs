@@ -67,6 +67,10 @@ pub(crate) const SYNTAX: &[(&str, Outcome<'_>)] = &[
         Harmless,
     ),
     ("export let a = ;", Syntax(2, 16)),
+    (
+        "export const a = `\nexport b`;\nif (a !== '\\nexport b') throw 1;",
+        Harmless,
+    ),
     ("let votes: Set<number> = new Set();", TypeScript(2)),
     ("function f(term: number) {}", TypeScript(2)),
     ("\nfunction f(): void {}", TypeScript(3)),
