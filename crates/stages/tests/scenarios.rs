@@ -78,7 +78,7 @@ const STORIES: &[(&str, &str)] = &[
     ),
     (
         "longer-log",
-        "S1 log [1, 1]; S2 commits 1; S3 refuses S1 3; S1 grants S3; S1 log [2]",
+        "S1 log [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1]; S2 commits 1; S3 refuses S1 3; S1 grants S3; S1 log [2]",
     ),
     (
         "former-leader",
