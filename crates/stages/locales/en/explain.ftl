@@ -1020,7 +1020,7 @@ early-read = S{ $server } answered a read before it knew what was committed.
     .question = A new leader's `commitIndex` can be behind. Which entry must it have applied before it answers?
 
 cause-read-by-follower = S{ $server } was not the leader.
-    .question = Can a server that is not the leader know what is committed? What happens to waiting reads when a leader steps down?
+    .question = Only the leader knows what is committed. Does a follower wait until it has applied that much? What happens to waiting reads when a leader steps down?
 
 cause-read-from-old-term = It had accepted the read in term { $accepted }, before it was elected in term { $term }.
     .question = What happens to waiting reads when a leader steps down and is elected again?

@@ -127,9 +127,15 @@ impl ReadChecker {
 
     /// Returns the index of an uncommitted command in a leader's log that an earlier leader may have
     /// committed before `read` arrived. A confirmation rules out only later leaders.
-    pub(super) fn doubtful_entry(&self, leader: ServerId, read: u64, state: &State) -> Option<u64> {
+    pub(super) fn undecided_entry(
+        &self,
+        leader: ServerId,
+        read: u64,
+        state: &State,
+    ) -> Option<u64> {
         let pending = self.pending(leader, read)?;
-        // The leader knew what was committed when it settled this read, in an earlier term.
+        // Entries of later terms are newer than a read that was confirmed in its own term. Whether
+        // the answer covers the older ones is left to the check for stale reads.
         if pending.is_confirmed_in_term && pending.arrival.term < state.term {
             return None;
         }

@@ -453,7 +453,7 @@ impl RuleChecker {
             return Err(Mistake::UnconfirmedRead(read));
         }
         if after.role == Role::Leader
-            && let Some(index) = reads.doubtful_entry(call.server, read, after)
+            && let Some(index) = reads.undecided_entry(call.server, read, after)
         {
             return Err(Mistake::EarlyRead { read, index });
         }
