@@ -14,7 +14,7 @@ fn passes_500_seeds() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "takes minutes"]
 fn passes_20_000_seeds() {
     let harness = adapter::harness::<false>().seeds(0..20_000);
     harness.fuzz().assert_passed();

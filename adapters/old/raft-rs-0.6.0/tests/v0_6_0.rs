@@ -26,7 +26,7 @@ fn passes_500_seeds() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "takes minutes"]
 fn passes_20_000_seeds() {
     let harness = Harness::new::<RaftRs>().seeds(0..20_000);
     harness.fuzz().assert_passed();
