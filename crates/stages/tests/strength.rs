@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 use raftworks_fuzz::Verdict;
 use raftworks_harness::Pool;
 use raftworks_stages::api::Call;
+use raftworks_stages::javascript::{QuickJs, Script};
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Outcome, Report, Stage, Trial};
 
@@ -29,7 +30,7 @@ fn every_bug_is_caught_by_a_scenario_or_an_early_seed() {
 
 /// Ways to keep the election timeout and to replicate. The empty name stands for our solution's.
 const TIMERS: [&str; 5] = ["", "deadline", "heard-flag", "counted-ticks", "pre-vote"];
-const REPLICATIONS: [&str; 3] = ["", "pipelining", "empty-heartbeats"];
+const REPLICATIONS: [&str; 4] = ["", "pipelining", "empty-heartbeats", "free-running-ticker"];
 
 /// Returns the combinations of a bug and two designs that pass the stage of the bug, although the
 /// last stage shows that they are harmful. Of every `stride` combinations, one is tried.
@@ -43,10 +44,10 @@ fn late_failures(stride: usize) -> Vec<String> {
             let mut designs = vec![timer, replication];
             designs.retain(|name| !name.is_empty());
             let name = format!("{} in {designs:?}", bug.name);
-            combinations.extend(
-                bug.in_designs(&designs)
-                    .map(|source| (name, bug.stage, source)),
-            );
+            // The edits may all match and still not fit together.
+            let compiles = |source: &String| Script::load(QuickJs::new().unwrap(), source).is_ok();
+            let source = bug.in_designs(&designs).filter(compiles);
+            combinations.extend(source.map(|source| (name, bug.stage, source)));
         }
     }
     assert!(combinations.len() > 1_500, "{}", combinations.len());
@@ -100,6 +101,14 @@ fn the_seeds_alone_find_unconfirmed_reads_and_forgotten_votes() {
         }
     }
     assert_eq!(missed, []);
+}
+
+/// With PreVote, the scenario for this bug cannot depose its second leader.
+#[test]
+fn a_former_leader_without_a_timer_fails_even_if_others_can_win() {
+    let bug = named("former-leader-has-no-timer");
+    let source = bug.in_designs(&["pre-vote"]).unwrap();
+    assert!(outcomes(&source, trials(bug.stage, SEED_COUNT / 5)).any(has_failed));
 }
 
 /// A grader may run only the last stage.

@@ -105,6 +105,9 @@ pub enum Mistake {
     /// The server started an election soon after voting for this candidate, because the vote did
     /// not restart its election timer. That is safe, so it causes only a note.
     VoteKeptTimer(ServerId),
+    /// The server's election timer ended while it was the leader. It has stepped down since, and no
+    /// timer is running that could start an election.
+    NoTimerAfterLeading,
     /// The server accepted AppendEntries although it lacks a matching entry at `prevLogIndex`.
     MismatchAccepted,
     /// The server reported success, but does not have the request's entry at this index.

@@ -16,7 +16,8 @@ use raftworks_sim::{Role, ServerId, Time};
 use super::reads::ReadChecker;
 use super::{Mistake, Persistent};
 use crate::api::{
-    AppendEntries, Call, EffectKind, Log, Reply, RequestVote, Rpc, Saved, State, Timer, Trigger,
+    AppendEntries, Call, EffectKind, Log, Reply, RequestVote, Rpc, STOPPED_US, Saved, State, Timer,
+    Trigger,
 };
 use crate::stage::Stage;
 use crate::trial::Plan;
@@ -30,7 +31,7 @@ type Check = Result<(), (Mistake, Option<u32>)>;
 
 /// The history of a run, as far as the rules need it.
 pub(crate) struct RuleChecker {
-    checks_disk: bool,
+    stage: Stage,
     checks_resends: bool,
     checks_vote_timer: bool,
     election_timeout_min_us: u64,
@@ -67,6 +68,9 @@ struct Volatile {
     applied_command: u64,
     /// The candidate and time of the last vote, until the election timer is set.
     untimed_vote: Option<(ServerId, Time)>,
+    /// Whether the election timer fired or was stopped while the server led, and was not set since.
+    lost_election_timer: bool,
+    has_heartbeat_timer: bool,
     /// The commands that the server has accepted from clients.
     commands: BTreeSet<u64>,
     /// The accepted reads, each with the index that it must observe.
@@ -80,7 +84,7 @@ impl RuleChecker {
         let cluster = &plan.faults.cluster;
         let reads = || ReadChecker::new(cluster.servers as usize, cluster.election_timeout.min_us);
         RuleChecker {
-            checks_disk: plan.stage >= Stage::Persistence,
+            stage: plan.stage,
             checks_resends: plan.is_steady(),
             checks_vote_timer: plan
                 .scenario
@@ -102,6 +106,8 @@ impl RuleChecker {
             .map_err(|mistake| (mistake, None))?;
         check_vote_kept(call, after).map_err(|mistake| (mistake, None))?;
         self.check_vote_timer(call, after)
+            .map_err(|mistake| (mistake, None))?;
+        self.check_former_leader_timer(call, after)
             .map_err(|mistake| (mistake, None))?;
         for effect in &call.effects {
             let result = match effect.kind {
@@ -272,6 +278,35 @@ impl RuleChecker {
             && self.checks_vote_timer
         {
             self.record_mut(call).volatile.untimed_vote = Some((*from, call.time));
+        }
+        Ok(())
+    }
+
+    /// Checks that a former leader can still start an election (§5.2). The liveness check notices
+    /// only if no other server can win.
+    fn check_former_leader_timer(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
+        // Whether the call leaves `timer` running, or `None` if it does not affect it.
+        let runs = |timer, has_fired: bool| match call.timer_delay_us(timer) {
+            Some(delay_us) => Some(delay_us != STOPPED_US),
+            None => has_fired.then_some(false),
+        };
+        let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
+        let volatile = &mut self.record_mut(call).volatile;
+        if let Some(runs) = runs(Timer::Election, is_timeout) {
+            let leads = if is_timeout {
+                call.before.role
+            } else {
+                after.role
+            } == Role::Leader;
+            volatile.lost_election_timer = !runs && leads;
+        }
+        if let Some(runs) = runs(Timer::Heartbeat, call.trigger == Trigger::HeartbeatTimeout) {
+            volatile.has_heartbeat_timer = runs;
+        }
+        // Some designs start their elections from the heartbeat timer.
+        let has_no_timer = volatile.lost_election_timer && !volatile.has_heartbeat_timer;
+        if has_no_timer && after.role != Role::Leader && self.stage >= Stage::Heartbeats {
+            return Err(Mistake::NoTimerAfterLeading);
         }
         Ok(())
     }
@@ -466,9 +501,13 @@ impl RuleChecker {
 /// The safety checks cannot read what a node saves, and assume that it is the whole state after the
 /// call. These rules inspect the argument of `save`.
 impl RuleChecker {
+    fn checks_disk(&self) -> bool {
+        self.stage >= Stage::Persistence
+    }
+
     fn check_term_saved(&self, state: &State) -> Result<(), Mistake> {
         let saved = state.saved.as_ref().map_or(0, |saved| saved.term);
-        if self.checks_disk && saved < state.term {
+        if self.checks_disk() && saved < state.term {
             Err(Mistake::NotSaved(Persistent::Term))
         } else {
             Ok(())
@@ -479,7 +518,7 @@ impl RuleChecker {
         let saved = state.saved.as_ref().and_then(|saved| saved.voted_for);
         if state.voted_for != Some(candidate) {
             Err(Mistake::VoteNotRecorded(candidate))
-        } else if self.checks_disk && saved != Some(candidate) {
+        } else if self.checks_disk() && saved != Some(candidate) {
             Err(Mistake::NotSaved(Persistent::Vote))
         } else {
             Ok(())
@@ -487,7 +526,7 @@ impl RuleChecker {
     }
 
     fn check_log_saved(&self, state: &State, last: u64) -> Result<(), Mistake> {
-        if self.checks_disk
+        if self.checks_disk()
             && let Some(index) = first_unsaved(state.saved.as_deref(), &state.log)
             && index <= last
         {

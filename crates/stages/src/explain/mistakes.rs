@@ -8,7 +8,7 @@ use super::panel::{role_value, vote_value};
 use super::story::{Story, Target, cause, story};
 use super::stuck;
 use super::text::escape;
-use crate::api::{AppendEntries, State, Trigger, command_text};
+use crate::api::{AppendEntries, State, Timer, Trigger, command_text};
 use crate::check::{Mistake, Persistent};
 use crate::t;
 
@@ -123,6 +123,15 @@ pub(super) fn explain(history: &History<'_>, call: &Record, mistake: Mistake) ->
             story!(call, "vote-forgotten", "rule-one-vote", term, candidate)
                 .after(vote)
                 .flagging("votedFor")
+        }
+        Mistake::NoTimerAfterLeading => {
+            let mut calls = history.up_to(call);
+            let end = calls.find(|record| record.sets(Timer::Election) || record.is_timeout());
+            match end.unwrap_or(call) {
+                end if end.sets(Timer::Election) => story!(end, "timer-stopped", "rule-timers"),
+                end => story!(end, "leader-timer-not-reset", "rule-timers"),
+            }
+            .with_context()
         }
         Mistake::UnconfirmedRead(read) => {
             let arrival = history
