@@ -175,7 +175,7 @@ fn print_budgets(valgrind: bool) {
         );
     };
     if let (Some(single), Some(batched)) = (single.instructions, batched.instructions) {
-        line("instructions per commit", single, 6_000.0);
+        line("instructions per commit", single, 5_500.0);
         line("instructions per entry in a batch of 64", batched, 1_200.0);
     }
     line("messages per commit", single.messages, 4.0);
