@@ -91,6 +91,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         if previous.index >= self.commit || term < self.hard_state.term {
             return Ok(());
         }
+        if before.index < self.log.base().index {
+            return self.check_committed_position(before);
+        }
         let conflict = entries.iter().find(|e| !self.log.contains(e.position()));
         match conflict.filter(|first| first.index <= self.commit) {
             // If a rule has been disabled, allow committed entries to be overwritten unless they
@@ -103,6 +106,21 @@ impl<C: Command, O: Observer> Server<C, O> {
                 Err(ReceiveError::ConflictsWithCommitted { at: first.index })
             }
             _ => Ok(()),
+        }
+    }
+
+    /// Rejects a position in the current leader's log that contradicts a committed entry. That can
+    /// happen after a forced reconfiguration, and acknowledging it would let the logs diverge.
+    pub(crate) fn check_committed_position(&self, position: Position) -> Result<(), ReceiveError> {
+        // Terms never decrease along a log, so the base bounds those of the compacted entries.
+        let matches = match self.log.term_at(position.index) {
+            Some(term) => term == position.term,
+            None => position.term <= self.log.base().term,
+        };
+        if matches || position.index > self.commit || !self.config.raft_guarantees_hold() {
+            Ok(())
+        } else {
+            Err(ReceiveError::ConflictsWithCommitted { at: position.index })
         }
     }
 

@@ -288,11 +288,13 @@ impl<C: Command, O: Observer> Server<C, O> {
             && snapshot.last.term <= term
             && snapshot.last.index.0 < u64::MAX
             && snapshot.configuration.members().is_some();
-        if fits && possible {
-            Ok(())
-        } else {
-            Err(ReceiveError::BadSnapshot { offset })
+        if !fits || !possible {
+            return Err(ReceiveError::BadSnapshot { offset });
         }
+        if term < self.hard_state.term {
+            return Ok(());
+        }
+        self.check_committed_position(snapshot.last)
     }
 
     #[inline(never)]

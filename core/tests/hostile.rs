@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    Body, Entry, Index, Message, Payload, Position, ReceiveError, Role, Round, ServerId, Snapshot,
-    Term, Time,
+    Body, Config, Entry, Index, Message, Payload, Position, ReceiveError, Role, Round, ServerId,
+    Snapshot, Term, Time,
 };
 
 use crate::common::invariants::{StateSample, check};
@@ -159,6 +159,30 @@ fn current_leader_cannot_overwrite_committed_entries() {
     let refused = host.try_receive(1, 3, append(at(0, 0), &[3], 0));
     let conflict = ReceiveError::ConflictsWithCommitted { at: Index(1) };
     assert_eq!(refused, Err(conflict));
+}
+
+// A leader whose configuration was forced may lack entries that this follower has compacted.
+#[test]
+fn positions_that_contradict_compacted_entries_are_not_acknowledged() {
+    let mut config = Config::new(ServerId(2));
+    config.trailing_entries = 0;
+    let mut host = Host::new(config, 3, saved(2, &[1, 2, 2]), 1);
+    host.receive(1, 2, append(at(2, 3), &[], 3));
+    host.flush();
+    host.server.snapshot_taken(Index(3), 4).unwrap();
+    host.flush_and_take_sent();
+
+    let conflict = |index| Err(ReceiveError::ConflictsWithCommitted { at: Index(index) });
+    for (body, expected) in [
+        (append(at(9, 2), &[], 0), conflict(2)),
+        (append(at(1, 1), &[9], 0), conflict(2)),
+        (snapshot_chunk(at(9, 2), (0, 4), true), conflict(2)),
+        (snapshot_chunk(at(1, 3), (0, 4), true), conflict(3)),
+        (append(at(1, 1), &[2], 0), Ok(())),
+        (snapshot_chunk(at(2, 3), (0, 4), true), Ok(())),
+    ] {
+        assert_eq!(host.try_receive(3, 9, body.clone()), expected, "{body:?}");
+    }
 }
 
 // A reply refers to the log of the leader that sent the request. Here the request is from an
