@@ -160,7 +160,8 @@ pub struct Config {
     /// Default: 16 (1 MiB with the default chunk size).
     pub max_snapshot_parts_in_flight: u32,
     /// Maximum number of concurrent snapshot transfers. Further followers wait in first-in,
-    /// first-out order.
+    /// first-out order. A transfer does not count while its follower has answered no chunk for the
+    /// maximum election timeout.
     ///
     /// Default: 2.
     pub max_snapshots_in_flight: u32,

@@ -395,7 +395,7 @@ impl Progress {
     pub(crate) fn send_snapshot(&mut self, snapshot: Arc<Snapshot>) {
         self.next_index = snapshot.last.index.next();
         self.reset(Mode::Snapshot);
-        self.snapshot = Some(OutgoingSnapshot::new(snapshot));
+        self.snapshot = Some(OutgoingSnapshot::new(snapshot, self.last_heard));
     }
 
     /// Queues the follower for a snapshot slot, keeping its position if it is already queued. The
@@ -413,6 +413,14 @@ impl Progress {
         self.queued_since
     }
 
+    /// Returns the time of the last reply that shows that the follower can use a snapshot slot.
+    /// During a transfer, that is a reply to a chunk: a follower whose disk is stuck still answers
+    /// heartbeats.
+    pub(crate) fn last_active(&self) -> Time {
+        let sent = self.snapshot.as_ref();
+        sent.map_or(self.last_heard, |sent| sent.last_heard)
+    }
+
     /// Handles an acknowledgement of `received` bytes of the snapshot that ends at `last`, and
     /// returns whether it changed the transfer's state.
     pub(crate) fn on_snapshot_ack(
@@ -421,9 +429,11 @@ impl Progress {
         received: u64,
         (round, current): (Round, Round),
     ) -> bool {
-        let sent = self.snapshot.as_mut();
-        let sent = sent.filter(|sent| sent.snapshot.last.index == last);
-        sent.is_some_and(|sent| sent.on_ack(received, round, current))
+        let Some(sent) = &mut self.snapshot else {
+            return false;
+        };
+        sent.last_heard = self.last_heard;
+        sent.snapshot.last.index == last && sent.on_ack(received, round, current)
     }
 
     fn reset(&mut self, mode: Mode) {

@@ -205,7 +205,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     fn snapshot_queue(&self, followers: &[Progress]) -> SnapshotQueue {
         let timeout_us = self.config.election_timeout_max_us;
         let behind = followers.iter().filter(|f| f.mode() != Mode::Replicate);
-        SnapshotQueue::of(behind.filter(|f| f.last_heard().after_us(timeout_us) > self.now))
+        SnapshotQueue::of(behind.filter(|f| f.last_active().after_us(timeout_us) > self.now))
     }
 
     fn send_to(&mut self, follower: &mut Progress, context: SendContext) {

@@ -75,6 +75,8 @@ pub(crate) struct OutgoingSnapshot {
     pub(crate) snapshot: Arc<Snapshot>,
     /// Number of contiguous bytes that the follower has acknowledged.
     pub(crate) received: u64,
+    /// Time of the follower's last reply to a chunk or, before the first, to any request.
+    pub(crate) last_heard: Time,
     /// Offset of the next chunk to send, or `None` once the last chunk has been sent.
     next_offset: Option<u64>,
     /// The leader's round when a reply last updated the transfer.
@@ -84,10 +86,11 @@ pub(crate) struct OutgoingSnapshot {
 }
 
 impl OutgoingSnapshot {
-    pub(crate) fn new(snapshot: Arc<Snapshot>) -> OutgoingSnapshot {
+    pub(crate) fn new(snapshot: Arc<Snapshot>, last_heard: Time) -> OutgoingSnapshot {
         OutgoingSnapshot {
             snapshot,
             received: 0,
+            last_heard,
             next_offset: Some(0),
             round: Round(0),
             retransmitted: None,

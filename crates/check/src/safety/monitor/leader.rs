@@ -66,7 +66,7 @@ impl Follower {
             resends_allowed: 0,
             in_flight: VecDeque::new(),
             regressed: false,
-            transfer: Transfer::default(),
+            transfer: Transfer::new(now),
         }
     }
 
@@ -278,6 +278,10 @@ impl Monitor {
             return;
         };
         follower.heard_at = self.now;
+        let is_receiving = step.node.outgoing_snapshot(message.from).is_some();
+        if !is_receiving || matches!(outcome, Outcome::Partial { .. }) {
+            follower.transfer.heard_at = self.now;
+        }
         follower.resends_allowed += 1;
         if round > follower.round {
             follower.round = round;

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotWrite};
+use raftworks_core::{Index, Mode, Position, Round, ServerId, Snapshot, SnapshotWrite, Time};
 use raftworks_sim::host::CoreNode;
 
 use super::input::Chunk;
@@ -145,10 +145,21 @@ fn incoming(node: &CoreNode) -> Option<(SnapshotId, u64)> {
 pub(super) struct Transfer {
     /// Whether a transfer was in progress at the latest input.
     pub(super) is_running: bool,
+    /// Time of the follower's last response, except to a heartbeat during a transfer.
+    pub(super) heard_at: Time,
     /// The latest round that had been sent when the acknowledged bytes last increased.
     advanced_in: Round,
     /// The first round sent since the follower last confirmed the acknowledged bytes.
     round_after_ack: Option<Round>,
+}
+
+impl Transfer {
+    pub(super) fn new(now: Time) -> Transfer {
+        Transfer {
+            heard_at: now,
+            ..Transfer::default()
+        }
+    }
 }
 
 /// Receiving and storing.
@@ -279,12 +290,16 @@ impl Monitor {
         );
     }
 
-    /// Counts the transfers that have just started or whose follower is responsive.
+    /// Counts the transfers that have just started or whose follower answers its chunks.
     fn slots_in_use(&self, node: &CoreNode, except: ServerId) -> usize {
+        let timeout_us = self.config.election_timeout_max_us;
         let followers = self.leadership.followers.iter();
         followers
             .filter(|other| other.id != except && node.outgoing_snapshot(other.id).is_some())
-            .filter(|other| !other.transfer.is_running || self.is_responsive(other.id))
+            .map(|other| other.transfer)
+            .filter(|transfer| {
+                !transfer.is_running || self.now < transfer.heard_at.after_us(timeout_us)
+            })
             .count()
     }
 }

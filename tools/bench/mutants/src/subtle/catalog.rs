@@ -196,7 +196,7 @@ pub const MUTANTS: [HandwrittenMutant; 31] = [
         name: "dead-follower-blocks-snapshots",
         description: "A dead follower blocks snapshot transfers to other followers.",
         file: "replication",
-        original: "SnapshotQueue::of(behind.filter(|f| f.last_heard().after_us(timeout_us) > self.now))",
+        original: "SnapshotQueue::of(behind.filter(|f| f.last_active().after_us(timeout_us) > self.now))",
         replacement: "SnapshotQueue::of(behind)",
     },
     HandwrittenMutant {
