@@ -326,7 +326,9 @@ impl LivenessChecker {
     /// Fails an overdue requirement, unless a removed server is disrupting the cluster and no
     /// option protects against that.
     fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
-        if has_disruptive_server(world, &self.guarantee) {
+        // A membership change that completes during the check can end the guarantee.
+        let is_guaranteed = bounds_for(world, &self.guarantee).is_some();
+        if !is_guaranteed || has_disruptive_server(world, &self.guarantee) {
             self.bounds = None;
             return self.decide(None);
         }
