@@ -35,7 +35,7 @@ pub(super) struct Follower {
     has_caught_up: bool,
     /// The data in the last request that had any.
     last_data: Option<Data>,
-    /// Number of responses and heartbeat timeouts that each justify sending that data again.
+    /// Number of responses and rounds of heartbeats that each justify sending that data again.
     resends_allowed: u32,
     /// Last index and size of each pipelined request that is not acknowledged yet.
     in_flight: VecDeque<(Index, u64)>,
@@ -538,9 +538,17 @@ impl Monitor {
             }
         }
 
+        // The commit of a configuration starts a round of heartbeats, as the timer does. A new
+        // leader may notice an earlier one only with its first commit.
+        let commits = |index| before.commit < index && index <= after.commit;
+        let commits_configuration = commits(before.configuration) || commits(after.configuration);
+        if commits_configuration || commits(self.leadership.first_index) {
+            for follower in &mut self.leadership.followers {
+                follower.resends_allowed += 1;
+            }
+        }
+
         // The followers change only when a configuration is appended or committed.
-        let commits_configuration =
-            before.commit < after.configuration && after.configuration <= after.commit;
         if !before.leads() || before.configuration != after.configuration || commits_configuration {
             let mut members = step.node.configuration().all().into_iter();
             let tracks_all = members.all(|id| tracked & server_bit(id) != 0);
