@@ -53,6 +53,23 @@ fn recovery_is_not_required_after_forcing_a_log_that_lacks_committed_entries() {
     assert!(!outcome.liveness.expect("a recovery phase").guaranteed);
 }
 
+/// These false alarms have no short scenario, or need the operator's consent to a loss of entries.
+#[test]
+fn seeds_of_former_false_alarms_pass() {
+    for (seed, situation) in [
+        (8_500_093_247, "a committed configuration repeats a probe"),
+        (8_500_107_152, "a snapshot replaces a lost entry"),
+        (8_600_014_000, "the response to a lost write arrives late"),
+    ] {
+        let outcome = swarm::run(seed, &SwarmProfile::default());
+        assert!(
+            is_clean(&outcome),
+            "{situation}: {}",
+            describe_failure(&outcome)
+        );
+    }
+}
+
 #[test]
 fn no_seed_fails() {
     let profile = SwarmProfile::default();

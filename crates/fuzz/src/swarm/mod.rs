@@ -235,19 +235,30 @@ struct Goal {
 
 impl Goal {
     /// Returns the violations of what is promised. After an accepted loss, the servers must still
-    /// agree with each other, but clients may miss writes that were acknowledged.
+    /// agree with each other, but clients may miss writes that were acknowledged, and a snapshot may
+    /// replace the lost entries on a survivor that had committed them.
     fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
-        let mut has_lost_entries = false;
-        world.violations().iter().filter(move |violation| {
-            if let ViolationDetail::LostByForcedReconfiguration { .. } = violation.detail {
-                has_lost_entries = self.may_lose_entries;
-                return !has_lost_entries;
+        let mut lost = None;
+        let violations = world.violations().iter();
+        violations.filter(move |violation| match (&violation.detail, &lost) {
+            (&ViolationDetail::LostByForcedReconfiguration { first, last, .. }, _)
+                if self.may_lose_entries =>
+            {
+                lost = Some(first..=last);
+                false
             }
-            let concerns_clients = matches!(
+            (_, None) => true,
+            (ViolationDetail::CommittedRemoved { index, .. }, Some(lost)) => !lost.contains(index),
+            // The response to a lost command may arrive after the loss, or after a retry.
+            (
+                ViolationDetail::AcknowledgedButNotApplied { .. }
+                | ViolationDetail::WrongResponse { .. },
+                Some(_),
+            ) => false,
+            (_, Some(_)) => !matches!(
                 violation.property,
                 Property::Linearizability | Property::RealTimeOrder
-            );
-            !(has_lost_entries && concerns_clients)
+            ),
         })
     }
 
