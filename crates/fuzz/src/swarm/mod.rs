@@ -249,12 +249,8 @@ impl Goal {
             }
             (_, None) => true,
             (ViolationDetail::CommittedRemoved { index, .. }, Some(lost)) => !lost.contains(index),
-            // The response to a lost command may arrive after the loss, or after a retry.
-            (
-                ViolationDetail::AcknowledgedButNotApplied { .. }
-                | ViolationDetail::WrongResponse { .. },
-                Some(_),
-            ) => false,
+            // The response to a lost command may arrive after the loss.
+            (ViolationDetail::AcknowledgedButNotApplied { .. }, Some(_)) => false,
             (_, Some(_)) => !matches!(
                 violation.property,
                 Property::Linearizability | Property::RealTimeOrder
