@@ -115,8 +115,8 @@ impl<C, O> Server<C, O> {
 
     /// Returns whether this server may start elections.
     ///
-    /// Normally, it must be a voter in the last committed configuration or a later one, have all
-    /// commands, and have [`Config::campaigns`] enabled.
+    /// Normally, it must be a voter in the last committed configuration or a later one, and have
+    /// [`Config::campaigns`] enabled.
     pub fn may_campaign(&self) -> bool {
         self.may_campaign
     }

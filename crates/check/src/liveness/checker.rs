@@ -323,8 +323,8 @@ impl LivenessChecker {
         self.met_at[requirement as usize].get_or_insert(now);
     }
 
-    /// Fails an overdue requirement, unless a removed server is disrupting the cluster and no
-    /// option protects against that.
+    /// Fails an overdue requirement, unless recovery is no longer guaranteed, or a removed server
+    /// is disrupting the cluster and no option protects against that.
     fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
         // A membership change that completes during the check can end the guarantee.
         let is_guaranteed = bounds_for(world, &self.guarantee).is_some();

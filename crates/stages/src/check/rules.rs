@@ -293,12 +293,8 @@ impl RuleChecker {
         let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
         let volatile = &mut self.record_mut(call).volatile;
         if let Some(runs) = runs(Timer::Election, is_timeout) {
-            let leads = if is_timeout {
-                call.before.role
-            } else {
-                after.role
-            } == Role::Leader;
-            volatile.lost_election_timer = !runs && leads;
+            let state = if is_timeout { &call.before } else { after };
+            volatile.lost_election_timer = !runs && state.role == Role::Leader;
         }
         if let Some(runs) = runs(Timer::Heartbeat, call.trigger == Trigger::HeartbeatTimeout) {
             volatile.has_heartbeat_timer = runs;
