@@ -323,11 +323,12 @@ impl LivenessChecker {
         self.met_at[requirement as usize].get_or_insert(now);
     }
 
-    /// Fails an overdue requirement, unless recovery is no longer guaranteed, or a removed server
+    /// Fails an overdue requirement, unless a leader is no longer guaranteed, or a removed server
     /// is disrupting the cluster and no option protects against that.
     fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
-        // A membership change that completes during the check can end the guarantee.
-        let is_guaranteed = bounds_for(world, &self.guarantee).is_some();
+        // A membership change that completes during the check can make an election impossible.
+        let is_guaranteed = requirement != LivenessRequirement::Leader
+            || bounds_for(world, &self.guarantee).is_some();
         if !is_guaranteed || has_disruptive_server(world, &self.guarantee) {
             self.bounds = None;
             return self.decide(None);

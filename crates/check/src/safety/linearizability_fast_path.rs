@@ -328,6 +328,7 @@ impl ReceivedResponse<'_> {
         let detail = ViolationDetail::AcknowledgedButNotApplied {
             client: self.client,
             sequence: self.sequence,
+            index: self.index,
         };
         ResponseErrors {
             guarantee: Guarantee::Command,

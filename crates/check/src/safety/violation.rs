@@ -333,6 +333,8 @@ pub enum ViolationDetail {
         client: ClientId,
         /// Sequence number of the command.
         sequence: u64,
+        /// Index at which the response says that the command was applied.
+        index: Index,
     },
     /// A write took effect before another write that completed before it began.
     WriteOutOfOrder {
@@ -807,7 +809,9 @@ fn fmt_client(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Resu
              response on retry",
             client.0
         ),
-        ViolationDetail::AcknowledgedButNotApplied { client, sequence } => write!(
+        ViolationDetail::AcknowledgedButNotApplied {
+            client, sequence, ..
+        } => write!(
             f,
             "client {} was told that its command {sequence} succeeded, but it was never applied",
             client.0

@@ -248,9 +248,12 @@ impl Goal {
                 false
             }
             (_, None) => true,
-            (ViolationDetail::CommittedRemoved { index, .. }, Some(lost)) => !lost.contains(index),
-            // The response to a lost command may arrive after the loss.
-            (ViolationDetail::AcknowledgedButNotApplied { .. }, Some(_)) => false,
+            (
+                ViolationDetail::CommittedRemoved { index, .. }
+                // The response to a lost command may arrive after the loss.
+                | ViolationDetail::AcknowledgedButNotApplied { index, .. },
+                Some(lost),
+            ) => !lost.contains(index),
             (_, Some(_)) => !matches!(
                 violation.property,
                 Property::Linearizability | Property::RealTimeOrder

@@ -383,7 +383,9 @@ fn client_detail(detail: &ViolationDetail) -> String {
             sequence,
             index
         ),
-        ViolationDetail::AcknowledgedButNotApplied { client, sequence } => {
+        ViolationDetail::AcknowledgedButNotApplied {
+            client, sequence, ..
+        } => {
             t!(
                 "violation-answered-without-effect",
                 client = client.0,
