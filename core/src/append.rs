@@ -205,7 +205,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.last_leader_contact = self.now;
         self.unwritten_vote = None;
-        self.stop_campaigning_as_learner();
+        self.stop_campaigning_as_non_voter();
         if self.config.rule_enabled(Rule::TimerAfterAppend) {
             self.reset_election_timer(TimerReason::HeardFromLeader);
         }

@@ -159,7 +159,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             last,
         });
         self.backoff_exponent = 0;
-        self.stop_campaigning_as_learner();
+        self.stop_campaigning_as_non_voter();
         let uncommitted = self.log.range(self.commit.next(), last.index);
         let bytes = uncommitted.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
         if !self.config.rule_enabled(Rule::LatestConfiguration) {

@@ -318,20 +318,22 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Lets a learner campaign if it has just refused a candidate that considers it a voter.
+    /// Lets a learner or a removed server campaign if it has just refused a candidate that
+    /// considers it a voter.
     ///
-    /// Such a candidate has an older log, with an entry that promotes the learner and may never be
-    /// committed. The candidate may need the learner's vote, while servers without that entry need
-    /// the candidate's, so the learner may be the only server that can win. This does not apply if
-    /// the candidate's log is a prefix of ours: it then has no such entry and is merely behind.
+    /// Such a candidate has an older log, with an entry that makes this server a voter and may
+    /// never be committed. The candidate may need our vote, while servers without that entry need
+    /// the candidate's, so this server may be the only one that can win. This does not apply if the
+    /// candidate's log is a prefix of ours: it then has no such entry and is merely behind.
     pub(crate) fn consider_campaigning(&mut self, refusal: Option<VoteRefusal>) {
         let Some(VoteRefusal::LogBehind { candidate, .. }) = refusal else {
             return;
         };
-        let (me, configuration) = (self.config.id, self.configuration());
-        let is_behind = self.log.contains(candidate);
-        let is_learner = configuration.contains(me) && !configuration.is_voter(me) && !is_behind;
-        if is_learner && !self.may_campaign && !self.counted_as_voter {
+        let configuration = self.configuration();
+        let is_non_voter =
+            configuration.members().is_some() && !configuration.is_voter(self.config.id);
+        let diverges = !self.log.contains(candidate);
+        if is_non_voter && diverges && !self.may_campaign && !self.counted_as_voter {
             self.counted_as_voter = true;
             self.configuration_changed();
             if self.may_campaign {
@@ -340,8 +342,19 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Stops a learner from campaigning once there is a leader.
-    pub(crate) fn stop_campaigning_as_learner(&mut self) {
+    /// Returns whether this server is outside its configuration, and is a candidate only because of
+    /// [`Self::consider_campaigning`].
+    ///
+    /// No leader will contact such a server, so it must give up when its election times out.
+    /// Otherwise it would disrupt the cluster forever (dissertation 4.2.3).
+    pub(crate) fn campaigns_as_non_member(&self) -> bool {
+        self.counted_as_voter
+            && !matches!(self.role, RoleState::Follower { .. })
+            && !self.configuration().contains(self.config.id)
+    }
+
+    /// Reverses [`Self::consider_campaigning`].
+    pub(crate) fn stop_campaigning_as_non_voter(&mut self) {
         if self.counted_as_voter {
             self.counted_as_voter = false;
             self.configuration_changed();

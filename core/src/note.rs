@@ -429,6 +429,8 @@ pub enum StepDownReason {
     /// The leader is not a voter, and it has committed an entry from its term, so another server
     /// can take over.
     OthersCanLead,
+    /// The candidate is not in its own configuration, and its election has timed out.
+    NotMember,
 }
 
 /// The reason that the commit index advanced.
@@ -458,7 +460,7 @@ pub enum TimerReason {
     HeardFromLeader,
     /// The server stepped down as leader.
     SteppedDown,
-    /// The server is a learner according to its own log, but a candidate with an older log
+    /// The server is not a voter according to its own log, but a candidate with an older log
     /// requested its vote. It starts campaigning, because it may be the only server that can win
     /// (dissertation 4.2.2).
     CountedAsVoter,
@@ -807,6 +809,9 @@ impl Display for StepDownReason {
             StepDownReason::NoQuorum => f.write_str("it did not hear from a quorum in time"),
             StepDownReason::Removed { index } => {
                 write!(f, "entry {index} removes it from the voters")
+            }
+            StepDownReason::NotMember => {
+                f.write_str("it is not a member, and its election timed out")
             }
             StepDownReason::OthersCanLead => {
                 f.write_str("it is not meant to be leader, and another server can now take over")

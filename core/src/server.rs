@@ -43,8 +43,8 @@ pub struct Server<C, O = ()> {
     pub(crate) committed_configuration_index: Index,
     /// Whether this server may start elections. Cached by `configuration_changed`.
     pub(crate) may_campaign: bool,
-    /// Whether a candidate with an older log treats this learner as a voter, based on an entry that
-    /// the learner lacks.
+    /// Whether a candidate with an older log treats this non-voter as a voter, based on an entry
+    /// that this server lacks.
     pub(crate) counted_as_voter: bool,
     /// Whether any configuration seen since startup included this server.
     pub(crate) was_member: bool,
@@ -229,6 +229,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.heartbeat_timed_out();
         } else if self.unwritten_vote.is_some() {
             self.reset_election_timer(TimerReason::SlowVote);
+        } else if self.campaigns_as_non_member() {
+            self.become_follower(None, StepDownReason::NotMember);
+            self.stop_campaigning_as_non_voter();
         } else {
             self.election_timed_out();
         }

@@ -383,6 +383,7 @@ decisions! {
     DownNoQuorum: Note::SteppedDown { reason: StepDownReason::NoQuorum, .. } => "stepped-down", "no-quorum";
     DownRemoved: Note::SteppedDown { reason: StepDownReason::Removed { .. }, .. } => "stepped-down", "removed";
     DownOthersCanLead: Note::SteppedDown { reason: StepDownReason::OthersCanLead, .. } => "stepped-down", "others-can-lead";
+    DownNotMember: Note::SteppedDown { reason: StepDownReason::NotMember, .. } => "stepped-down", "not-member";
     EntriesAppended: Note::EntriesAppended { .. } => "entries-appended", "";
     EntriesRemoved: Note::EntriesRemoved { .. } => "entries-removed", "";
     AppendStale: Note::AppendRefused { reason: AppendRefusal::StaleTerm { .. }, .. } => "append-refused", "stale-term";

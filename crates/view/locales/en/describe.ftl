@@ -160,6 +160,7 @@ note-leader-exists = it has heard from the leader, S{ $leader }
 note-no-quorum = it has lost contact with a quorum
 note-removed = its removal in entry { $index } is committed
 note-others-can-lead = it was only an interim leader, and another server can now take over
+note-not-member = it is not a member, and its election timed out
 note-one-entry = entry { $index }
 note-many-entries = entries { $first } to { $last }
 note-entry-of-term = entry { $index } (term { $term })
@@ -644,7 +645,7 @@ violation-promise-heartbeat = S{ $server } did not send a heartbeat to every mem
 violation-promise-step-down = S{ $server } stepped down unexpectedly, or failed to step down when required
 violation-promise-timeout = S{ $server } timed out a read or leadership transfer too early or too late
 violation-promise-admission = S{ $server } accepted a request that it should have refused, or vice versa
-violation-promise-retransmission = S{ $server } sent the same data again before a response or a heartbeat timeout
+violation-promise-retransmission = S{ $server } sent the same data again before a response, a heartbeat timeout or a new configuration
 violation-promise-flow-control = S{ $server } exceeded its flow control limits
 
 ## Rules; docs/rules.md has the same sentences

@@ -96,6 +96,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
                 StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
                 StepDownReason::Removed { index } => t!("note-removed", index),
                 StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
+                StepDownReason::NotMember => t!("note-not-member").to_owned(),
             };
             let mut sentence = sentence!(
                 "note-stepped-down",

@@ -68,7 +68,13 @@ impl Monitor {
 
         // A slow write of the vote extends the election instead of starting another.
         let awaits_write = self.elections.writing_vote && matches!(step.input, Input::Timer);
-        let times_out = step.timer_fires(self.now) && !before.leads() && !awaits_write;
+        let expires = step.timer_fires(self.now) && !before.leads() && !awaits_write;
+        // A candidate that is not a member may give up, unless `check_eligibility` needs it.
+        let gives_up = expires
+            && before.role != Role::Follower
+            && !after.may_campaign
+            && !step.node.configuration().contains(self.config.id);
+        let times_out = expires && !gives_up;
         let campaigns = self.must_campaign(step, times_out);
         let has_campaigned = after.term > term && after.role == Role::Candidate;
         self.check(Promise::Campaign, has_campaigned == campaigns);
@@ -92,6 +98,7 @@ impl Monitor {
         let (role, leader) = match before.role {
             _ if campaigns => (Role::Candidate, None),
             _ if contact.is_some() || term > before.term => (Role::Follower, contact),
+            _ if gives_up => (Role::Follower, None),
             // A timeout that starts no election starts a PreVote round (dissertation §9.6).
             _ if times_out => (Role::PreCandidate, None),
             // I5 checks the winner's votes, and `check_step_down` a leader's reason.
@@ -164,7 +171,7 @@ impl Monitor {
         let rank = |last: Position| (last.term, last.index);
         let is_up_to_date = rank(request.last) >= rank(before.last);
         if is_available && !is_up_to_date {
-            self.check_learner_eligibility(step, request.last);
+            self.check_non_voter_eligibility(step, request.last);
         }
 
         let still_leads = before.leads() && !is_new_term;
@@ -176,12 +183,12 @@ impl Monitor {
         (term, Some(message.from))
     }
 
-    /// Checks that a member may campaign once it has refused a candidate for its older log.
-    fn check_learner_eligibility(&mut self, step: &Step<'_>, candidate_last: Position) {
-        // A candidate whose log diverges may count this learner as a voter, and then the learner
-        // may be the only server that can win.
+    /// Checks that a server may campaign once it has refused a candidate for its older log.
+    fn check_non_voter_eligibility(&mut self, step: &Step<'_>, candidate_last: Position) {
+        // A candidate whose log diverges may count this server as a voter, and then this server
+        // may be the only one that can win.
         let diverges = !step.node.log().contains(candidate_last);
-        if diverges && step.node.configuration().contains(self.config.id) {
+        if diverges && step.node.configuration().members().is_some() {
             let holds = step.after.may_campaign || !self.config.campaigns;
             self.check(Promise::Eligibility, holds);
         }
