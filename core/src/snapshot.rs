@@ -231,6 +231,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             done,
             round,
         };
+        // Like every message, the chunk also depends on the current term.
+        let after = after.max(self.durability.hard_state_barrier());
         self.send_after(after, follower.id(), body);
     }
 

@@ -338,6 +338,23 @@ fn run(options: u8, steps: &[FuzzStep]) -> Result<Host, String> {
     Ok(host)
 }
 
+/// Votes that were never requested elect the server before its term is on disk.
+#[test]
+fn snapshot_waits_until_the_term_is_durable() {
+    use MessageSpec::{Chunk, Rejected, RequestVote, Vote};
+    const SAME: RelativeValue = RelativeValue::Below(0);
+    let steps = [
+        FuzzStep::Receive(1, SAME, Chunk(SAME, SAME, 1, 0, 1)),
+        FuzzStep::Receive(1, SAME, RequestVote(SAME, SAME)),
+        FuzzStep::Campaign,
+        FuzzStep::Receive(3, SAME, Vote(true)),
+        FuzzStep::Receive(1, SAME, Vote(true)),
+        FuzzStep::Receive(3, SAME, Rejected(RelativeValue::Below(1), SAME, SAME)),
+    ];
+    let host = run(16, &steps).unwrap();
+    assert!(host.server.is_leader());
+}
+
 proptest! {
     #![proptest_config(cases(2_048))]
 
