@@ -81,7 +81,13 @@ scenarios! {
         "partial-connectivity",
         "chained",
         "wiped-disk",
-        "forced-reconfiguration";
+        "forced-reconfiguration",
+        "majority-down",
+        "election-loop",
+        "slow-network",
+        "slow-disk",
+        "stalled-leader",
+        "forgotten-vote";
 }
 
 /// A section of the list of built-in scenarios.
