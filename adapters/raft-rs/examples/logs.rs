@@ -2,7 +2,7 @@
 //!
 //! `cargo run --example logs -- FOLDER [SEED]` writes two files per server: `text/N.log` in the
 //! format of slog-term, and `json/N.log` in that of slog-json. It prints each elected leader, for
-//! comparison with what `raftworks check-trace` finds in the files.
+//! comparison with what `raftworks diagnose` finds in the files.
 
 use std::error::Error;
 use std::fs::{self, File};

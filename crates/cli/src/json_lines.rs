@@ -12,7 +12,7 @@ use crate::input::{self, STANDARD_INPUT, io_error};
 /// Maximum line length in bytes.
 const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// Reads a file line by line, as JSON or as bytes.
+/// Reads a file line by line, as JSON.
 pub(crate) struct LineReader {
     name: String,
     file: BufReader<Box<dyn Read>>,
@@ -60,7 +60,7 @@ impl LineReader {
     }
 
     /// Reads the next line. Fails if it exceeds the length limit.
-    pub(crate) fn next_bytes(&mut self) -> Result<Option<Vec<u8>>, String> {
+    fn next_bytes(&mut self) -> Result<Option<Vec<u8>>, String> {
         let mut bytes = Vec::new();
         let mut line = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);
         let read = line.read_until(b'\n', &mut bytes);
@@ -79,11 +79,6 @@ impl LineReader {
     /// Formats an error about the line that was read last.
     pub(crate) fn error(&self, title: &str) -> String {
         self.error_at(0, title, None)
-    }
-
-    /// Formats an error about the line that was read last, with advice.
-    pub(crate) fn error_with_help(&self, title: &str, help: &str) -> String {
-        self.error_at(0, title, Some(help))
     }
 
     fn syntax_error(&self, error: &serde_json::Error) -> String {

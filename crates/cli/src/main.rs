@@ -4,7 +4,7 @@
 //! is in the library crates.
 
 mod check;
-mod check_trace;
+mod diagnose;
 mod diagnostic;
 mod fmt;
 mod fuzz;
@@ -46,7 +46,7 @@ Examples:
   raftworks fuzz --seeds 0..1000
   raftworks fuzz -- ./my-raft
   raftworks test --stage 1 raft.js
-  raftworks check-trace m1.log m2.log m3.log
+  raftworks diagnose m1.log m2.log m3.log
   raftworks plan quorum --voters 1..5
 
 Exit status:
@@ -112,12 +112,13 @@ enum Command {
         "test --stage all --seeds 5000..5500 --junit results.xml raft.js",
     ))]
     Test(stages::TestArguments),
-    /// Check the logs of etcd or raft-rs for safety violations
+    /// Diagnose an outage from the logs of a cluster
     #[command(after_help = examples!(
-        "check-trace m1.log m2.log m3.log",
-        "check-trace - < cluster.log",
+        "diagnose m1.log m2.log m3.log",
+        "diagnose m1.log.gz --since 12:30 -o incident.svg",
+        "diagnose - < cluster.log",
     ))]
-    CheckTrace(check_trace::CheckTraceArguments),
+    Diagnose(diagnose::DiagnoseArguments),
     /// Measure failover time, latency, throughput or maximum load
     #[command(after_help = examples!(
         "bench scenarios/leader-crash.raft --seeds 0..100",
@@ -202,7 +203,7 @@ fn main() -> ExitCode {
         Command::Shrink(arguments) => shrink::run(&arguments),
         Command::New(arguments) => stages::new::run(&arguments),
         Command::Test(arguments) => stages::run(&arguments),
-        Command::CheckTrace(arguments) => check_trace::run(&arguments),
+        Command::Diagnose(arguments) => diagnose::run(&arguments),
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
         Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),

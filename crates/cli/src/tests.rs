@@ -32,9 +32,10 @@ fn split(line: &str) -> Vec<&str> {
 
 #[test]
 fn every_command_has_a_one_line_imperative_summary() {
-    const VERBS: [&str; 20] = [
+    const VERBS: [&str; 21] = [
         "Check",
         "Compare",
+        "Diagnose",
         "Compute",
         "Create",
         "Export",

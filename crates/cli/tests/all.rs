@@ -2,6 +2,7 @@
 
 mod check;
 mod common;
+mod diagnose;
 mod document;
 mod experiments;
 mod explanations;
@@ -18,9 +19,7 @@ mod program;
 mod program_errors;
 mod program_schema;
 mod pysyncobj;
-mod real_clusters;
 mod render;
 mod run;
 mod stages;
-mod trace_logs;
 mod verdicts;

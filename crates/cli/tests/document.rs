@@ -17,7 +17,7 @@ const DOCUMENTS: &[&str] = &[
     "docs/failover.md",
     "docs/threats.md",
     "docs/crdts.md",
-    "docs/check-logs.md",
+    "docs/diagnose.md",
     "docs/fuzz-on-many-machines.md",
     "docs/test-a-program.md",
     "docs/measure.md",
@@ -127,11 +127,8 @@ fn the_examples_print_what_is_shown() {
         for shared in ["scenarios", "clients/python", "docs/recordings"] {
             copy(&Path::new(ROOT).join(shared), &folder.join(shared));
         }
-        if *path == "docs/check-logs.md" {
-            copy(
-                &Path::new(ROOT).join("crates/cli/tests/logs/etcd-json"),
-                &folder,
-            );
+        if *path == "docs/diagnose.md" {
+            copy(&Path::new(ROOT).join("docs/incidents/etcd"), &folder);
         }
         let document = read(path);
         save_files(&document, &folder);

@@ -39,9 +39,8 @@ fn wiped_disks_are_named_before_the_steps_of_a_violation() {
         "servers 3; until 3s; at 10ms timeout 1; at 500ms write x=1; at 1s wipe 2 3; \
          at 1100ms crash 1; at 1200ms restart 2 3",
     );
-    let first = output.lines().find(|line| line.contains(" ! "));
-    let wiped = "! Broken assumption: The disks of S2 and S3 were wiped.";
-    assert_eq!(first.map(str::trim), Some(wiped), "{output}");
+    let wiped = "Steps of the violation\n  Broken assumption: The disks of S2 and S3 were wiped.";
+    assert_says(&output, &[wiped]);
     assert_says(&output, &["no longer holds after this step."]);
 }
 
@@ -69,7 +68,8 @@ fn violation_is_blamed_on_the_action_that_caused_it() {
 fn outage_without_a_fault_states_only_what_was_observed() {
     let output = explain("servers 3; until 10s; latency 400ms..450ms");
     let phrases = [
-        "   0.000 s  There is no leader.\n",
+        "The cluster had no leader from 0.000 s to the end: ",
+        " votes arrived after their election had ended.",
         "All three voters are running. An election needs two.",
     ];
     assert_says(&output, &phrases);
@@ -113,7 +113,7 @@ fn each_kind_of_fault_is_listed() {
             "S1, S2 and S3 are not allowed to campaign.",
         ),
         (
-            "at 1s crash 2; at 1s transfer 2",
+            "at 3900ms crash 2; at 3900ms transfer 2",
             "Writes are blocked while S1 transfers leadership to S2.",
         ),
     ] {
@@ -133,16 +133,26 @@ fn values_that_are_out_of_date_do_not_agree() {
 }
 
 #[test]
-fn every_new_fault_starts_a_line() {
+fn faults_are_listed_as_facts() {
     let output = explain(
         "servers 5; until 2s; option pre-vote on; at 10ms timeout 1; at 500ms crash 3; \
-         at 1s disk 4 full; at 1500ms slow 5 1ms",
+         at 1s disk 4 full; at 1200ms write x=1; at 1500ms slow 5 1ms",
     );
-    let lines = [
-        "   0.500 s  S3 is down. S1 is the leader.\n",
-        "   1.000 s  S1 is the leader. S3 is down. S4 has a full disk.\n",
-        "   1.500 s  S1 is the leader. S3 is down. S4 has a full disk. S5 \
-         is slow.\n",
+    let faults = "Faults\n  0.010 s  timeout 1\n  0.500 s  crash 3\n  1.000 s  disk 4 full\n  \
+                  1.500 s  slow 5 1ms\n\n";
+    assert_says(&output, &[faults]);
+}
+
+#[test]
+fn election_loop_is_one_finding() {
+    let output = explain(
+        "servers 3; until 8s; client pause 50ms; server 3 election-timeout 60ms..80ms; \
+         at 1ms timeout 1; at 1s cut 1 2 -> 3",
+    );
+    let phrases = [
+        "  1. S3 missed heartbeats, raised its term and deposed the leader ",
+        "Enable PreVote on all members.",
     ];
-    assert_says(&output, &lines);
+    assert_says(&output, &phrases);
+    assert!(!output.contains("\n  2. "), "{output}");
 }

@@ -17,8 +17,8 @@ fn two_leaders_are_explained_by_both_votes_and_the_crash() {
         "--seed=3",
         "--explain",
     ]));
-    let steps: Vec<&str> = output.lines().filter(|line| line.contains(" ! ")).collect();
-    let steps = steps.concat().to_lowercase();
+    let (_, steps) = output.split_once("Steps of the violation").expect(&output);
+    let steps = steps.split("\n\n").next().expect("steps").to_lowercase();
     let (before, after) = steps.split_once("crash").expect(&output);
     assert!(
         before.contains("vote") && after.contains("vote"),

@@ -290,38 +290,20 @@ fn closed_pipe_does_not_panic() {
 }
 
 #[test]
-fn explain_prints_a_timeline() {
-    let text = "servers 5\nuntil 3s\n\nat 1s say \"Three will go.\"\nthen crash 1\nthen crash 3\n\
-                then crash 4\nthen write x = 9\n";
+fn explain_prints_the_incident_report() {
+    let text = "servers 5\nuntil 3s\n\nat 10ms timeout 1\nat 1s crash 1 3 4\nthen write x = 9\n";
     let path = file("told.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", "--explain", &path]));
-    let parts = [
-        "   0.000 s  There is no leader.\n",
-        "   1.000 s  \u{201c}Three will go.\u{201d}\n",
-        "   1.000 s  S1, S3 and S4 are down. ",
+    let headline = "The cluster had no leader from 1.000 s to the end: S2 and S5 did not hear from \
+                    a majority (S1, S3 and S4 were down).";
+    for part in [
+        headline,
         "Your write x = 9 has been waiting since 1.000 s.\n",
-    ];
-    for part in parts {
+    ] {
         assert!(output.contains(part), "{part:?} in {output}");
     }
     let outcome = json(&["run", "--explain", "--json", &path]);
-    let timeline = outcome["story"].as_array().expect("a story");
-    assert!(
-        timeline
-            .iter()
-            .any(|output| output["kind"] == "text" && output["text"] == "Three will go.")
-    );
-    let last = timeline.last().expect("something is told");
-    assert_eq!(last["kind"], "situation");
-    assert!(
-        last["why"]
-            .as_str()
-            .is_some_and(|expected| expected.contains("x = 9"))
-    );
-    assert_eq!(
-        json(&["run", "--json", &path])["story"],
-        serde_json::Value::Null
-    );
+    assert_eq!(outcome["explanation"]["report"]["headline"], headline);
 }
 
 /// A failed write must not exit with 0, or a script could mistake an empty file for the result.

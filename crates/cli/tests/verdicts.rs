@@ -7,7 +7,6 @@ use crate::common::{file, json, raftworks, raftworks_with_stdin, stderr, stdout,
 
 const PASSING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\n";
 const FAILING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n";
-const TWO_LEADERS: &str = "a1 became leader at term 1\nb2 became leader at term 1\n";
 
 /// Checks the exit code and the last line. With `--json`, the exit code must be the same and the
 /// output must be nothing but JSON.
@@ -197,30 +196,6 @@ fn coverage_is_printed_only_on_request() {
 }
 
 #[test]
-fn check_trace_counts_properties() {
-    let one_leader = file("one.log", b"a1 became leader at term 1\n");
-    assert_verdict(
-        &["check-trace", &one_leader],
-        0,
-        "PASSED: 1 of 8 properties checked, no violations",
-    );
-    let follower = file("follower.log", b"a1 became follower at term 1\n");
-    assert_verdict(
-        &["check-trace", &follower],
-        1,
-        "FAILED: the logs have too little data to check any property",
-    );
-    let violated = "FAILED: 1 of 8 properties violated";
-    assert_verdict(
-        &["check-trace", &file("two.log", TWO_LEADERS.as_bytes())],
-        1,
-        violated,
-    );
-    let piped = raftworks_with_stdin(&["check-trace", "-"], TWO_LEADERS);
-    assert_eq!(stdout(&piped).lines().last(), Some(violated));
-}
-
-#[test]
 fn syntax_errors_look_like_those_of_rustc() {
     let output = raftworks_with_stdin(&["run", "-"], "servers 3\nat 1s crsh leader\n");
     let expected = "\
@@ -287,7 +262,7 @@ fn other_errors_start_with_the_same_prefix() {
         &["fuzz", "--seeds", "3..1"],
         &["merge", "missing.jsonl"],
         &["shrink", "missing.raft"],
-        &["check-trace", "missing.log"],
+        &["diagnose", "missing.log"],
         &["link", &good, "--at", "9s"],
         &["man", "missing"],
     ] {

@@ -1,7 +1,13 @@
 //! Explains what happened in a Raft cluster, simulated or real.
 //!
+//! - [`incident`]: the report on leaders, outages and their causes.
+//! - [`logs`] and [`simulation`]: the two sources of that report.
 //! - [`analysis`]: the causes of an event, the active faults and the health of a simulated cluster.
-//! - [`trace`]: checks the logs of a real etcd or raft-rs cluster.
 
 pub mod analysis;
-pub mod trace;
+pub mod incident;
+pub mod logs;
+mod observation;
+pub mod simulation;
+
+pub use observation::{Observations, System};

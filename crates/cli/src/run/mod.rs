@@ -2,7 +2,7 @@
 //! `expect leader by 2s`.
 //!
 //! - `report`: the result, as text or JSON.
-//! - `explain`: the timeline that `--explain` prints.
+//! - `explain`: the report that `--explain` prints.
 //! - `events`: the lines that `--events` writes.
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
@@ -21,6 +21,7 @@ use std::sync::Arc;
 use clap::Args;
 use raftworks_check::liveness::RecoveryMonitor;
 use raftworks_diagnose::analysis::action_impact::{ImpactRecorder, ImpactReport};
+use raftworks_diagnose::simulation::RunReader;
 use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
@@ -31,7 +32,7 @@ use crate::input::{STANDARD_INPUT, io_error};
 use crate::output::{self, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
 use crate::run::events::{caption_count, json_line};
-use crate::run::explain::{RunExplainer, TimelineEntry};
+use crate::run::explain::Explanation;
 use crate::run::program::{ProgramMonitor, ProgramResult};
 use crate::run::skipped_steps::SkippedStep;
 use crate::scenario_or_link::RunSourceArguments;
@@ -49,7 +50,7 @@ pub(crate) struct RunArguments {
     /// Write every event to a JSON Lines file
     #[arg(long, value_name = "FILE")]
     events: Option<PathBuf>,
-    /// Print a timeline of the run, with the cause of each outage
+    /// Report the leaders, the periods without one, and their causes
     #[arg(long)]
     explain: bool,
     /// Report downtime and recovery time after each fault or action
@@ -75,8 +76,8 @@ pub(crate) struct RunResult {
     pub(crate) expectations: Vec<ExpectationResult>,
     /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
-    /// The timeline for `--explain`.
-    pub(crate) timeline: Option<Vec<TimelineEntry>>,
+    /// The report for `--explain`.
+    pub(crate) explanation: Option<Explanation>,
     /// The reports for `--reports`.
     pub(crate) reports: Option<Vec<(String, ImpactReport)>>,
     /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
@@ -184,9 +185,9 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let crdt = app.map(|app| comparison::compare(app, run.fork()));
     let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
     checker.observe(run.world());
-    let mut timeline = arguments.explain.then(RunExplainer::default);
-    if let Some(timeline) = &mut timeline {
-        timeline.observe(&run);
+    let mut reader = arguments.explain.then(RunReader::default);
+    if let Some(reader) = &mut reader {
+        reader.observe(run.world());
     }
     let mut reports = arguments.reports.then(ImpactRecorder::default);
     let mut captions = caption_count(run.world());
@@ -202,8 +203,8 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
             program.observe(run.world());
         }
         checker.observe(run.world());
-        if let Some(timeline) = &mut timeline {
-            timeline.observe(&run);
+        if let Some(reader) = &mut reader {
+            reader.observe(run.world());
         }
         if let Some(reports) = &mut reports {
             reports.observe(&run);
@@ -224,14 +225,14 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let expectations = checker.finish(run.world());
     let program = program.map(|monitor| monitor.finish(run.world(), &expectations));
     let program = program.transpose()?;
-    let timeline = timeline.map(|timeline| timeline.finish(&run, until));
+    let explanation = reader.map(|reader| Explanation::new(reader, &run, until));
     let reports = reports.map(|reports| reports.finish(&run, until));
     Ok(RunResult {
         run,
         until,
         expectations,
         skipped,
-        timeline,
+        explanation,
         reports,
         crdt,
         recovery,

@@ -15,10 +15,10 @@ use raftworks_view::i18n::time;
 use serde::Serialize;
 
 use crate::output::counted;
-use crate::run::explain::TimelineEntry;
+use crate::run::explain::Explanation;
 use crate::run::program::ProgramResult;
 use crate::run::skipped_steps::SkippedStep;
-use crate::run::{RunResult, explain, skipped_steps};
+use crate::run::{RunResult, skipped_steps};
 
 /// The output of `--json`. The fields are documented in `docs/json.md`.
 #[derive(Serialize)]
@@ -48,7 +48,7 @@ struct RunReport<'a> {
     linearizability: LinearizabilityReport,
     history: Vec<OperationReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    story: Option<&'a [TimelineEntry]>,
+    explanation: Option<&'a Explanation>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reports: Option<Vec<ActionReport<'a>>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -230,7 +230,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             .records()
             .map(OperationReport::from)
             .collect(),
-        story: result.timeline.as_deref(),
+        explanation: result.explanation.as_ref(),
         reports: result
             .reports
             .as_ref()
@@ -302,8 +302,8 @@ pub(crate) fn text(result: &RunResult) -> String {
         "seed {seed}, {events} events in {}\n",
         time(result.until.0)
     );
-    if let Some(timeline) = &result.timeline {
-        out.push_str(&explain::text(timeline));
+    if let Some(explanation) = &result.explanation {
+        out.push_str(&explanation.to_string());
     }
     add_reports(&mut out, result);
     out.extend(

@@ -75,8 +75,13 @@ const STEPS: &[TaskStep] = &[
     ),
     step(
         "logs",
-        "check-trace agrees with a real etcd cluster and with raft-rs (needs etcd)",
+        "the reports on fresh incidents of etcd, Nomad and raft-rs are right (needs etcd and nomad)",
         real_logs,
+    ),
+    step(
+        "reports",
+        "the incident reports on 5,000 fuzzer runs match the simulator's state",
+        reports,
     ),
     step(
         "what-if",
@@ -202,8 +207,19 @@ fn kills() -> TaskResult {
 }
 
 fn real_logs() -> TaskResult {
-    let mut test = cargo(&["test", "--package", "raftworks", "--test", "all"]);
-    run_command(test.args(["real_clusters::", "--", "--ignored", "--nocapture"]))
+    let mut test = cargo(&["test", "--package", "raftworks-diagnose", "--test", "all"]);
+    test.args(["real_clusters::", "--", "--ignored", "--nocapture"]);
+    // A cluster that competes for the processor has incidents of its own.
+    run_command(test.arg("--test-threads=1"))
+}
+
+fn reports() -> TaskResult {
+    run_extended_test(
+        "raftworks-diagnose",
+        "all",
+        "oracle::",
+        ("DIAGNOSE_RUNS", "5000"),
+    )
 }
 
 fn what_if() -> TaskResult {

@@ -205,25 +205,6 @@ impl Claim {
         })
     }
 
-    /// Returns whether the claim states an active fault, or who leads.
-    pub fn is_fault_or_leadership(&self) -> bool {
-        matches!(
-            self,
-            Claim::Servers(..)
-                | Claim::Links(..)
-                | Claim::Isolated(_)
-                | Claim::Partitioned(_)
-                | Claim::Attacked
-                | Claim::RulesDisabled(_)
-                | Claim::Leads(_)
-                | Claim::SingleVoter(_)
-                | Claim::LeadsWithoutQuorum(_)
-                | Claim::Transferring(..)
-                | Claim::NoLeader
-                | Claim::NoRunningLeader
-        )
-    }
-
     /// Returns whether the claim only names the leader.
     pub fn names_leader(&self) -> bool {
         matches!(self, Claim::Leads(_) | Claim::SingleVoter(_))

@@ -1,0 +1,174 @@
+//! The periods in which a member knew no leader, and its campaigns in them.
+
+use super::index::Index;
+use crate::observation::{Kind, MemberId, MemberSet, Observation, Phase, SECOND_US};
+
+/// A period in which a member knew no leader.
+#[derive(Debug)]
+pub(super) struct Streak<'a> {
+    pub(super) start: &'a Observation,
+    /// The line that names the next leader, or else the last sign that there was none.
+    pub(super) end: &'a Observation,
+    pub(super) rounds: Vec<Round<'a>>,
+    /// Whether the member still knew no leader when its log ends.
+    pub(super) is_open: bool,
+}
+
+/// One campaign, with or without PreVote.
+#[derive(Debug)]
+pub(super) struct Round<'a> {
+    /// The line with which the latest phase began.
+    pub(super) line: &'a Observation,
+    phase: Phase,
+    /// The members whose votes were requested, if the system logs that.
+    pub(super) asked: MemberSet,
+    /// The members that replied before the next round.
+    pub(super) answered: MemberSet,
+    /// The line with which the member's next round began, if this one timed out.
+    pub(super) timeout: Option<&'a Observation>,
+    pub(super) is_won: bool,
+    /// Whether a leader or an operator asked for the campaign.
+    pub(super) is_prompted: bool,
+}
+
+/// Returns the streaks of `member`.
+pub(super) fn streaks<'a>(index: &Index<'a>, member: MemberId) -> Vec<Streak<'a>> {
+    // A voter without a leader campaigns every one to two timeouts. After a longer pause, lines
+    // may be missing.
+    let max_pause_us = 5 * index.timeout_us + if index.is_simulated() { 0 } else { SECOND_US };
+    let mut builder = Builder::default();
+    let mut previous = Kind::Boundary;
+    for &line in index.own(member) {
+        if builder
+            .current
+            .as_ref()
+            .is_some_and(|streak| line.at_us - streak.end.at_us > max_pause_us)
+        {
+            builder.close();
+        }
+        match line.kind {
+            Kind::Campaign(phase) => {
+                let is_prompted = matches!(previous, Kind::Prompted | Kind::Transfer);
+                builder.on_campaign(line, phase, is_prompted, index.timeout_us);
+            }
+            Kind::LostLeader | Kind::QuorumLost => {
+                // hashicorp/raft names a leader that it followed only when it loses that leader.
+                if !index.names_leaders && line.peer.is_some() {
+                    builder.close();
+                }
+                builder.is_following = false;
+                builder.extend(line);
+            }
+            Kind::Follower if !index.names_leaders && previous != Kind::QuorumLost => {
+                builder.on_follower(line);
+            }
+            Kind::Request | Kind::Reply { .. } | Kind::LateReply => builder.on_message(line),
+            Kind::Elected | Kind::Leader => builder.on_leader(line),
+            Kind::Launch | Kind::Start | Kind::Crash => builder.close(),
+            _ => {}
+        }
+        previous = line.kind;
+    }
+    if let (Some(streak), Some(last)) = (&mut builder.current, index.own(member).last()) {
+        // At the warning level, hashicorp/raft logs timeouts but neither campaigns nor wins.
+        let would_log_leader = index.names_leaders
+            || streak
+                .rounds
+                .iter()
+                .any(|round| round.phase > Phase::Timeout);
+        let ends_at_once = last.at_us - streak.end.at_us < index.timeout_us / 2;
+        if (would_log_leader || ends_at_once) && !builder.is_following {
+            streak.is_open = true;
+            streak.end = last;
+        }
+    }
+    builder.close();
+    builder.finished
+}
+
+#[derive(Default)]
+struct Builder<'a> {
+    finished: Vec<Streak<'a>>,
+    current: Option<Streak<'a>>,
+    /// Whether the member has become a follower, and may have found a leader without logging it.
+    is_following: bool,
+}
+
+impl<'a> Builder<'a> {
+    fn close(&mut self) {
+        self.finished.extend(self.current.take());
+        self.is_following = false;
+    }
+
+    /// Records a sign that the member knows no leader.
+    fn extend(&mut self, line: &'a Observation) -> &mut Streak<'a> {
+        let streak = self.current.get_or_insert(Streak {
+            start: line,
+            end: line,
+            rounds: Vec::new(),
+            is_open: false,
+        });
+        streak.end = line;
+        streak
+    }
+
+    fn on_campaign(
+        &mut self,
+        line: &'a Observation,
+        phase: Phase,
+        is_prompted: bool,
+        timeout_us: i64,
+    ) {
+        if self.is_following {
+            self.close();
+        }
+        let rounds = &mut self.extend(line).rounds;
+        if let Some(round) = rounds.last_mut() {
+            let is_prompt = line.at_us - round.line.at_us <= 2 * timeout_us;
+            if phase > round.phase && is_prompt {
+                (round.line, round.phase) = (line, phase);
+                round.is_prompted |= is_prompted;
+                return;
+            }
+            round.timeout = (!is_prompted).then_some(line);
+        }
+        rounds.push(Round {
+            line,
+            phase,
+            asked: MemberSet::default(),
+            answered: MemberSet::default(),
+            timeout: None,
+            is_won: false,
+            is_prompted,
+        });
+    }
+
+    fn on_message(&mut self, line: &Observation) {
+        let round = self
+            .current
+            .as_mut()
+            .and_then(|streak| streak.rounds.last_mut());
+        match (round, line.peer) {
+            (Some(round), Some(peer)) if line.kind == Kind::Request => round.asked.insert(peer),
+            (Some(round), Some(peer)) => round.answered.insert(peer),
+            _ => {}
+        }
+    }
+
+    fn on_follower(&mut self, line: &'a Observation) {
+        if let Some(streak) = self.current.as_mut().filter(|_| !self.is_following) {
+            streak.end = line;
+            self.is_following = true;
+        }
+    }
+
+    fn on_leader(&mut self, line: &'a Observation) {
+        if let Some(streak) = self.current.as_mut().filter(|_| !self.is_following) {
+            streak.end = line;
+            if let Some(round) = streak.rounds.last_mut() {
+                round.is_won = line.kind == Kind::Elected;
+            }
+        }
+        self.close();
+    }
+}

@@ -1,0 +1,407 @@
+//! Reads one file: decompresses it, splits it into lines, and turns these into observations.
+
+use std::io::{self, Write};
+
+use flate2::write::MultiGzDecoder;
+use raftworks_scenario::recording::Recording;
+
+use super::error::{LogError, Problem};
+use super::parser::{Message, PARSER};
+use super::patterns::{SUPPORTED, UNSUPPORTED};
+use super::stream::{self, Stream, UNKNOWN};
+use super::text::{between, duration_us, field, quotation, strip_colors};
+use super::timestamp::Timestamp;
+use super::{LogReader, MAX_OBSERVATIONS, names};
+use crate::observation::{Kind, MAX_MEMBERS, Observation, Phase, Precision, System, Time};
+
+/// The rest of a longer line is ignored.
+const MAX_LINE_BYTES: usize = 16 << 10;
+/// Number of lines at the start of a file that are searched for the name of its system.
+const SAMPLE_LINES: u64 = 500;
+/// Number of bytes that identify the format of a file.
+const MAGIC_BYTES: usize = 5;
+
+/// Reads one file of a [`LogReader`]. The file may be compressed with gzip.
+#[derive(Debug)]
+pub struct FileReader<'a> {
+    name: String,
+    /// The first bytes, until there are enough to identify the format.
+    head: Vec<u8>,
+    /// The destination of the text, unless `gzip` owns it.
+    plain: Option<Lines<'a>>,
+    gzip: Option<MultiGzDecoder<Lines<'a>>>,
+}
+
+impl<'a> FileReader<'a> {
+    pub(super) fn new(reader: &'a mut LogReader) -> FileReader<'a> {
+        FileReader {
+            name: reader.files.last().cloned().unwrap_or_default(),
+            head: Vec::new(),
+            plain: Some(Lines {
+                reader,
+                streams: Vec::new(),
+                partial: Vec::new(),
+                number: 0,
+                raft_id: None,
+            }),
+            gzip: None,
+        }
+    }
+
+    /// Reads the next bytes of the file.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the bytes show that the file is not a log of the same cluster.
+    pub fn push(&mut self, mut bytes: &[u8]) -> Result<(), LogError> {
+        if self.head.len() < MAGIC_BYTES {
+            let (head, rest) = bytes.split_at(bytes.len().min(MAGIC_BYTES - self.head.len()));
+            self.head.extend(head);
+            if self.head.len() < MAGIC_BYTES {
+                return Ok(());
+            }
+            self.detect_format()?;
+            self.write(&self.head.clone())?;
+            bytes = rest;
+        }
+        self.write(bytes)
+    }
+
+    /// Ends the file.
+    ///
+    /// # Errors
+    ///
+    /// As for [`push`](Self::push), and if compressed data ends too early.
+    pub fn finish(mut self) -> Result<(), LogError> {
+        if self.head.len() < MAGIC_BYTES {
+            self.write(&self.head.clone())?;
+        }
+        let lines = match self.gzip.take() {
+            Some(gzip) => Some(gzip.finish().map_err(|error| self.io_error(error))?),
+            None => self.plain.take(),
+        };
+        let finished = lines.map_or(Ok(()), Lines::finish);
+        finished.map_err(|problem| self.error(problem))
+    }
+
+    fn detect_format(&mut self) -> Result<(), LogError> {
+        match self.head[..] {
+            [0x1f, 0x8b, ..] => self.gzip = self.plain.take().map(MultiGzDecoder::new),
+            // Zstandard, xz, ZIP and bzip2.
+            [0x28, 0xb5, 0x2f, 0xfd, _]
+            | [0xfd, b'7', b'z', b'X', b'Z']
+            | [b'P', b'K', 3, 4, _]
+            | [b'B', b'Z', b'h', _, b'1'] => return Err(self.error(Problem::Compressed)),
+            [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => return Err(self.error(Problem::Utf16)),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn write(&mut self, bytes: &[u8]) -> Result<(), LogError> {
+        let written = match (&mut self.gzip, &mut self.plain) {
+            (Some(gzip), _) => gzip.write_all(bytes),
+            (None, Some(plain)) => plain.write_all(bytes),
+            (None, None) => Ok(()),
+        };
+        written.map_err(|error| self.io_error(error))
+    }
+
+    /// Recovers the error that [`Lines`] has wrapped. Any other is from the decoder.
+    fn io_error(&self, error: io::Error) -> LogError {
+        let inner = error.downcast::<LogError>();
+        inner.unwrap_or_else(|error| self.error(Problem::Gzip(error.to_string())))
+    }
+
+    fn error(&self, problem: Problem) -> LogError {
+        LogError {
+            file: self.name.clone(),
+            line: None,
+            problem,
+        }
+    }
+}
+
+/// Receives the text of a file.
+#[derive(Debug)]
+struct Lines<'a> {
+    reader: &'a mut LogReader,
+    streams: Vec<Stream>,
+    /// The start of a line whose end has not arrived yet.
+    partial: Vec<u8>,
+    /// The number of the latest line.
+    number: u64,
+    /// The member of the current block in slog-term's compact format.
+    raft_id: Option<String>,
+}
+
+impl Write for Lines<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        for part in bytes.split_inclusive(|&byte| byte == b'\n') {
+            let room = MAX_LINE_BYTES - self.partial.len();
+            self.partial.extend(&part[..part.len().min(room)]);
+            if part.ends_with(b"\n") {
+                self.end_line().map_err(|problem| {
+                    io::Error::other(LogError {
+                        file: self.reader.files.last().cloned().unwrap_or_default(),
+                        line: Some(self.number),
+                        problem,
+                    })
+                })?;
+            }
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Lines<'_> {
+    fn end_line(&mut self) -> Result<(), Problem> {
+        let mut bytes = std::mem::take(&mut self.partial);
+        self.number += 1;
+        let text = std::str::from_utf8(&bytes)
+            .map_or_else(|_| String::from_utf8_lossy(&bytes), Into::into);
+        let result = self.read_line(strip_colors(&text).trim_start_matches('\u{feff}').trim());
+        bytes.clear();
+        self.partial = bytes;
+        result
+    }
+
+    fn read_line(&mut self, line: &str) -> Result<(), Problem> {
+        if line.is_empty() || line.starts_with("# ") {
+            return Ok(());
+        }
+        if self.number <= SAMPLE_LINES {
+            self.sample(line)?;
+        }
+        self.reader.content.has_text = true;
+        let (first, inner) = (Timestamp::find(line), Timestamp::find_inner(line));
+        let index = self.stream_index(stream::origin(line, first.as_ref()));
+        let time = self.streams[index].advance(first.as_ref(), inner.as_ref());
+        let is_in_range = self.is_in_range(time, self.streams[index].has_year);
+        if is_in_range && time.precision != Precision::Missing {
+            let line = (self.number, time);
+            self.streams[index].boundaries.get_or_insert([line; 2])[1] = line;
+        }
+
+        let raft_id = self.raft_id.clone();
+        let Some(message) = PARSER.parse(line, raft_id.as_deref()) else {
+            return Ok(());
+        };
+        let Some(mut observation) = self.interpret(index, &message, line, time)? else {
+            return Ok(());
+        };
+        // These explain the lines that follow them.
+        let is_context = matches!(
+            observation.kind,
+            Kind::TemporaryLaunch | Kind::Launch | Kind::Identity
+        );
+        if !is_in_range && !is_context {
+            return Ok(());
+        }
+        let end = inner.or(first).map_or(0, |timestamp| timestamp.span.end);
+        let stream = &mut self.streams[index];
+        let is_syslog =
+            line[end..].trim_start().starts_with(&stream.origin) && !stream.origin.is_empty();
+        let rest = line[end..].split_once("]: ").filter(|_| is_syslog);
+        observation.text = quotation(line, rest.map_or(&line[end..], |(_, message)| message));
+        observation.silence_us = stream.silence_us();
+        stream.records.push((message.system, observation));
+        self.limit_memory()
+    }
+
+    /// Looks for signs of what kind of file this is.
+    fn sample(&mut self, line: &str) -> Result<(), Problem> {
+        if self.number == 1 && Recording::is_recording(line) {
+            return Err(Problem::Recording);
+        }
+        if self.number == 1 && line.contains("\0ustar") {
+            return Err(Problem::Compressed);
+        }
+        let content = &mut self.reader.content;
+        let unsupported = UNSUPPORTED.iter().find(|(text, _)| line.contains(text));
+        content.unsupported = content.unsupported.or(unsupported.map(|&(_, name)| name));
+        let supported = SUPPORTED.iter().find(|(text, _)| line.contains(text));
+        content.supported = content.supported.or(supported.map(|&(_, system)| system));
+        Ok(())
+    }
+
+    fn stream_index(&mut self, origin: &str) -> usize {
+        let found = self
+            .streams
+            .iter()
+            .position(|stream| stream.origin == origin);
+        if found.is_none() && self.streams.len() < MAX_MEMBERS {
+            let mut stream = Stream::default();
+            origin.clone_into(&mut stream.origin);
+            self.streams.push(stream);
+        }
+        found.unwrap_or(self.streams.len() - 1)
+    }
+
+    fn is_in_range(&mut self, time: Time, has_year: bool) -> bool {
+        let reader = &mut *self.reader;
+        let is_in_range = time.us == 0 || {
+            let first_us = *reader.first_us.get_or_insert(time.us);
+            let (since_us, until_us) = reader.range.resolve(first_us, has_year);
+            (since_us.max(reader.dropped_before_us)..=until_us).contains(&time.us)
+        };
+        reader.content.has_line_in_range |= is_in_range;
+        is_in_range
+    }
+
+    /// Learns the facts in a message, and returns its observation.
+    fn interpret(
+        &mut self,
+        stream: usize,
+        message: &Message<'_>,
+        line: &str,
+        time: Time,
+    ) -> Result<Option<Observation>, Problem> {
+        self.learn_settings(message, line)?;
+        let (names, stream) = (&mut self.reader.names, &mut self.streams[stream]);
+        let introduced = names.learn(message, line);
+        let voters = names::voters(message, line);
+        let (mut kind, mut member) = (message.kind, message.member);
+        if introduced.is_some() && std::mem::take(&mut stream.expects_identity) {
+            (kind, member) = (Some(Kind::Identity), introduced.as_deref());
+        }
+        stream.expects_identity |= kind == Some(Kind::Start);
+        let kind = match kind {
+            Some(Kind::Configuration) | None if voters.is_empty() => return Ok(None),
+            None => Kind::Configuration,
+            Some(kind) => kind,
+        };
+        // A server that listens on all interfaces logs an address that no other server uses.
+        let is_wildcard = |id: &str| id.starts_with("0.0.0.0:") || id.starts_with("[::]:");
+        let member = member.filter(|id| !is_wildcard(id));
+        let member = member.map_or(Ok(UNKNOWN), |id| names.intern(id))?;
+
+        let mut observation = Observation::new(kind, member, time, self.number);
+        let mut peer = message
+            .peer
+            .filter(|&id| id != "0" && !is_wildcard(id))
+            .map(str::to_owned);
+        if line.contains("New leader elected") {
+            // Consul announces the leader by its name.
+            peer = peer.and_then(|name| names.address_of(&name));
+            if peer.is_none() {
+                return Ok(None);
+            }
+        }
+        observation.peer = peer.map(|id| names.intern(&id)).transpose()?;
+        observation.voters = voters
+            .iter()
+            .map(|id| names.intern(id))
+            .collect::<Result<_, _>>()?;
+        observation.term = message.term;
+        observation.duration_us = message.duration_us;
+        observation.is_pre_vote = kind == Kind::Campaign(Phase::PreVote)
+            || line.contains("PreVote")
+            || line.contains("pre-vote ");
+        observation.file = self.reader.files.len() as u32 - 1;
+        Ok(Some(observation))
+    }
+
+    fn learn_settings(&mut self, message: &Message<'_>, line: &str) -> Result<(), Problem> {
+        if matches!(message.kind, None | Some(Kind::Launch)) {
+            let text = line.split_once("election = ").map(|(_, value)| value);
+            let timeout = field(line, "election-timeout").or(text);
+            let timeout_us = timeout.and_then(duration_us).filter(|&us| us > 0);
+            self.reader.timeout_us = self.reader.timeout_us.max(timeout_us);
+        }
+        if message.system != System::RaftRs {
+            return Ok(());
+        }
+        if let Some(id) = line.strip_prefix("raft_id: ") {
+            self.raft_id = Some(
+                id.chars()
+                    .take_while(char::is_ascii_digit)
+                    .take(20)
+                    .collect(),
+            );
+        }
+        let group = field(line, "region_id").or(field(line, "group_id"));
+        if let Some(group) = group.or(between(line, "[region ", "]")) {
+            let first = self.reader.group.get_or_insert_with(|| group.to_owned());
+            if first != group {
+                return Err(Problem::SeveralGroups(first.clone(), group.to_owned()));
+            }
+        }
+        Ok(())
+    }
+
+    /// Drops the older half of the observations if there are too many.
+    fn limit_memory(&mut self) -> Result<(), Problem> {
+        let open = self.streams.iter_mut().map(|stream| &mut stream.records);
+        let mut lists: Vec<_> = open.chain([&mut self.reader.records]).collect();
+        if lists.iter().map(|list| list.len()).sum::<usize>() <= MAX_OBSERVATIONS {
+            return Ok(());
+        }
+        let records = lists.iter().flat_map(|list| list.iter());
+        let mut times: Vec<i64> = records.map(|(_, record)| record.time.us).collect();
+        let (_, &mut median_us, _) = times.select_nth_unstable(MAX_OBSERVATIONS / 2);
+        if times.iter().filter(|&&us| us < median_us).count() < MAX_OBSERVATIONS / 4 {
+            return Err(Problem::TooLong);
+        }
+        for list in &mut lists {
+            list.retain(|(_, record)| record.time.us >= median_us);
+        }
+        self.reader.dropped_before_us = median_us;
+        Ok(())
+    }
+
+    fn finish(mut self) -> Result<(), Problem> {
+        if !self.partial.is_empty() {
+            let may_lack_digits = self.partial.last().is_some_and(u8::is_ascii_digit);
+            self.end_line()?;
+            if may_lack_digits {
+                self.drop_truncated_term();
+            }
+        }
+        let path = self.reader.files.last().cloned().unwrap_or_default();
+        let is_shared = self
+            .streams
+            .iter()
+            .filter(|stream| !stream.records.is_empty())
+            .count()
+            > 1;
+        for mut stream in std::mem::take(&mut self.streams) {
+            // The file may begin in the middle of an ID.
+            let names = &self.reader.names;
+            stream.records.retain(|(_, record)| {
+                record.line > 1 || record.member == UNKNOWN || !names.is_fragment(record.member)
+            });
+            let stem = if is_shared && !stream.origin.is_empty() {
+                stream.origin.trim_matches(['[', ']']).to_owned()
+            } else {
+                path.rsplit_once(".log")
+                    .map_or(&*path, |(stem, _)| stem)
+                    .to_owned()
+            };
+            stream.finish(&stem, &mut self.reader.names, &mut self.reader.omissions)?;
+            let mut records = std::mem::take(&mut stream.records);
+            records.retain(|(_, record)| self.is_in_range(record.time, stream.has_year));
+            self.reader.has_year |= stream.has_year;
+            self.reader.records.append(&mut records);
+        }
+        Ok(())
+    }
+
+    /// Drops the last line if its term is lower than the one before, since digits may be missing.
+    fn drop_truncated_term(&mut self) {
+        for stream in &mut self.streams {
+            let mut records = stream.records.iter().rev().map(|(_, record)| record);
+            let Some(last) = records.next().filter(|last| last.line == self.number) else {
+                continue;
+            };
+            let mut own = records.filter(|record| record.member == last.member);
+            if last.term.is_some() && own.find_map(|record| record.term) > last.term {
+                stream.records.pop();
+            }
+        }
+    }
+}

@@ -1,0 +1,370 @@
+//! Compares the reports on real incidents with what was done to those clusters.
+//!
+//! Each `truth.txt` lists the faults and the leaders that the system's API reported, the findings
+//! that a report `must` have, and those that it `may` have.
+
+use raftworks_diagnose::incident::{Finding, FindingKind, Report};
+
+use crate::common::{Logs, fixture_path, leaders, time_of_day};
+
+/// The incidents whose logs do not show their cause. Two have no line about the fault at all.
+const WITHOUT_CAUSE: [&str; 3] = ["etcd-follower-paused", "nomad-latency", "nomad-slow-disk"];
+
+struct Case {
+    name: String,
+    logs: Logs,
+    truth: String,
+}
+
+fn cases() -> Vec<Case> {
+    let folders = std::fs::read_dir(fixture_path("incidents")).expect("a folder");
+    let case = |folder: std::io::Result<std::fs::DirEntry>| {
+        let folder = folder.expect("a folder");
+        Case {
+            name: folder.file_name().into_string().expect("a name"),
+            logs: Logs::read(&folder.path()),
+            truth: std::fs::read_to_string(folder.path().join("truth.txt")).expect("the truth"),
+        }
+    };
+    let cases: Vec<Case> = folders.map(case).collect();
+    assert_eq!(cases.len(), 27);
+    cases
+}
+
+/// Returns whether a finding is the one that `truth.txt` names, as in `down m1` or `no-quorum`.
+fn matches(expected: &str, finding: &Finding) -> bool {
+    let kind = serde_json::to_value(finding.kind).expect("a name");
+    let mut words = expected.split(' ');
+    words.next() == kind.as_str() && (!expected.contains(' ') || words.eq(&finding.members))
+}
+
+impl Case {
+    fn listed(&self, label: &str) -> Vec<&str> {
+        let line = self.truth.lines().find_map(|line| line.strip_prefix(label));
+        let names = line.expect(label).split(',').map(str::trim);
+        names.filter(|name| !name.is_empty()).collect()
+    }
+
+    /// Returns the periods from a step such as `SIGSTOP m1` to the next one that undoes it.
+    fn periods(&self, member: &str, begins: &[&str], ends: &str) -> Vec<i64> {
+        let steps = self
+            .truth
+            .lines()
+            .filter_map(|line| Some((time_of_day(line)?.1, line.get(13..)?)));
+        let (mut lengths_ms, mut since_ms) = (Vec::new(), None);
+        for (ms, step) in steps {
+            if begins.iter().any(|verb| step == format!("{verb} {member}")) {
+                since_ms = Some(ms);
+            } else if step.starts_with(&format!("{ends} {member}")) || step == "the logs are copied"
+            {
+                lengths_ms.extend(since_ms.take().map(|since_ms| ms - since_ms));
+            }
+        }
+        lengths_ms
+    }
+
+    /// Asserts that nothing in the report contradicts the truth, however little it says.
+    fn assert_true(&self, logs: &Logs, report: &Report) {
+        let context = format!("{}, {} files:\n{report}", self.name, logs.0.len());
+        for (leader, term) in leaders(report) {
+            let reported = self
+                .truth
+                .lines()
+                .filter_map(|line| line.split_once("API: ")?.1.split_once(" leads term "));
+            for (other, _) in reported.filter(|(_, other)| other.parse().ok() == term) {
+                assert_eq!(leader, other, "{context}");
+            }
+        }
+        for finding in &report.findings {
+            let (begins, ends): (&[&str], _) = match finding.kind {
+                FindingKind::Down | FindingKind::RestartLoop => (&["SIGKILL", "SIGTERM"], "start"),
+                FindingKind::Stalled => (&["SIGSTOP"], "SIGCONT"),
+                kind if kind.is_violation() => {
+                    assert_eq!(self.name, "etcd-wiped", "{context}");
+                    continue;
+                }
+                _ => continue,
+            };
+            let longest_ms = self
+                .periods(&finding.members[0], begins, ends)
+                .into_iter()
+                .max();
+            assert!(longest_ms >= Some(claimed_ms(&finding.text)), "{context}");
+        }
+        let quotes = report.findings.iter().flat_map(|finding| &finding.evidence);
+        for quote in quotes.chain(report.periods.iter().map(|period| &period.start)) {
+            let (_, text) = logs
+                .0
+                .iter()
+                .find(|(name, _)| Some(name) == quote.file.as_ref())
+                .expect("a file");
+            let line = text.lines().nth(quote.line as usize - 1).expect("a line");
+            assert!(
+                quote.time.as_ref().is_none_or(|time| line.contains(time)),
+                "{context}"
+            );
+        }
+    }
+
+    /// Asserts that each finding is expected, or else says less than the expected ones.
+    fn assert_no_other_finding(&self, report: &Report, is_weaker: impl Fn(&Finding) -> bool) {
+        let allowed = [self.listed("must:"), self.listed("may:")].concat();
+        for finding in &report.findings {
+            let is_allowed = allowed.iter().any(|expected| matches(expected, finding));
+            assert!(is_allowed || is_weaker(finding), "{}:\n{report}", self.name);
+        }
+    }
+}
+
+/// Returns the duration in `at least 1.5 s`, or zero.
+fn claimed_ms(text: &str) -> i64 {
+    let Some((_, rest)) = text.split_once("at least ") else {
+        return 0;
+    };
+    let (number, unit) = rest.split_once(' ').expect("a unit");
+    let factor = if unit.starts_with("ms") { 1.0 } else { 1_000.0 };
+    (number.parse::<f64>().expect("a number") * factor) as i64
+}
+
+#[test]
+fn incidents_get_their_cause_and_nothing_else() {
+    for case in cases() {
+        let report = case.logs.report();
+        case.assert_true(&case.logs, &report);
+        case.assert_no_other_finding(&report, |finding| {
+            case.name == "nomad-latency" && finding.kind == FindingKind::FailedElections
+        });
+        let must = case.listed("must:");
+        let is_found = |expected: &&str| {
+            report
+                .findings
+                .iter()
+                .any(|finding| matches(expected, finding))
+        };
+        let has_cause = !WITHOUT_CAUSE.contains(&&*case.name);
+        assert_eq!(
+            must.iter().all(is_found),
+            has_cause,
+            "{}:\n{report}",
+            case.name
+        );
+        assert!(
+            report.is_healthy || !must.is_empty(),
+            "{}:\n{report}",
+            case.name
+        );
+        for line in case.truth.lines() {
+            if let Some((leader, term)) = line
+                .split_once("API: ")
+                .and_then(|(_, rest)| rest.split_once(" leads term "))
+            {
+                assert!(
+                    leaders(&report).contains(&(leader.to_owned(), term.parse().ok())),
+                    "{line}:\n{report}"
+                );
+            }
+        }
+        assert!(report.to_string().lines().count() <= 50, "{report}");
+    }
+}
+
+#[test]
+fn single_log_says_nothing_false() {
+    for case in cases() {
+        for index in 0..case.logs.0.len() {
+            let logs = case.logs.only(index);
+            let report = logs.report();
+            case.assert_true(&logs, &report);
+            assert!(!report.headline.contains("cluster had"), "{report}");
+            assert!(
+                report.unknown.iter().any(|note| note.contains("saw: add")),
+                "{report}"
+            );
+            assert!(
+                !case.name.ends_with("idle") || report.findings.is_empty(),
+                "{report}"
+            );
+        }
+    }
+}
+
+#[test]
+fn skew_of_three_seconds_causes_nothing_false() {
+    for case in cases() {
+        let exact = case.logs.report();
+        for index in 0..case.logs.0.len() {
+            for by_ms in [-3_000, -1_200, -50, 50, 1_200, 3_000] {
+                let logs = case.logs.skew(index, by_ms);
+                let report = logs.report();
+                println!("{}: file {index} is moved by {by_ms} ms", case.name);
+                case.assert_true(&logs, &report);
+                assert_eq!(leaders(&report), leaders(&exact), "{report}");
+                case.assert_no_other_finding(&report, |finding| {
+                    let must = case.listed("must:").join(" ");
+                    let is_faulty = |member: &String| must.contains(member);
+                    match finding.kind {
+                        FindingKind::FailedElections | FindingKind::Unexplained => !must.is_empty(),
+                        FindingKind::CutOff => {
+                            must.starts_with("cut-off") && finding.members.iter().all(is_faulty)
+                        }
+                        FindingKind::CutLink => {
+                            must.starts_with("cut-off") && finding.members.iter().any(is_faulty)
+                        }
+                        FindingKind::NoAnswer => finding.members.iter().all(is_faulty),
+                        _ => false,
+                    }
+                });
+                // The elections of etcd bound the skew, so the findings stay the same.
+                if case.name.starts_with("etcd") {
+                    assert_eq!(report.findings.len(), exact.findings.len(), "{report}");
+                }
+                let gaps = |report: &Report| -> i64 {
+                    let gaps = report
+                        .periods
+                        .iter()
+                        .filter(|period| period.leader.is_none());
+                    gaps.filter_map(|gap| gap.duration.as_deref())
+                        .map(claimed_ms)
+                        .sum()
+                };
+                // Without skew, a bound for Nomad is up to 3 s lower than the time between its lines.
+                let slack_ms = if case.name.starts_with("etcd") {
+                    200
+                } else {
+                    3_000
+                };
+                assert!(gaps(&report) <= gaps(&exact) + slack_ms, "{report}");
+            }
+        }
+    }
+}
+
+#[test]
+fn large_skew_is_estimated_and_corrected() {
+    let logs = Logs::fixture("incidents/etcd-leader-crash");
+    for index in 0..3 {
+        for (by_ms, direction) in [(7_250_000, "2 h ahead"), (-30_500, " s behind")] {
+            let report = logs.skew(index, by_ms).report();
+            let name = format!("the clock of m{} ", index + 1);
+            assert!(
+                report
+                    .unknown
+                    .iter()
+                    .any(|note| note.contains(&name) && note.contains(direction)),
+                "{report}"
+            );
+            assert!(report.headline.contains("m1 was down"), "{report}");
+        }
+    }
+}
+
+#[test]
+fn planned_stops_and_transfers_are_events() {
+    let report = Logs::fixture("incidents/etcd-rolling-restart").report();
+    let events: Vec<&str> = report.events.iter().map(|event| &*event.text).collect();
+    let expected = [
+        "m2 began an orderly shutdown",
+        "m3 began an orderly shutdown",
+        "m1 began an orderly shutdown",
+        "m1 asked m2 to take over as leader",
+    ];
+    assert_eq!(events, expected);
+    assert!(report.is_healthy);
+}
+
+/// Keeps the lines of the files in `kept` that `is_wanted` selects, given the file and the line.
+fn excerpt(incident: &str, kept: &[usize], is_wanted: impl Fn(usize, &str) -> bool) -> Report {
+    let logs = Logs::fixture(&format!("incidents/{incident}"));
+    let logs = logs.map_lines(|index, line| {
+        if is_wanted(index, line) {
+            line.to_owned()
+        } else {
+            String::new()
+        }
+    });
+    Logs(kept.iter().map(|&index| logs.0[index].clone()).collect()).report()
+}
+
+fn is_before(line: &str, time: &str) -> bool {
+    time_of_day(line).map(|(_, ms)| ms) < time_of_day(time).map(|(_, ms)| ms)
+}
+
+#[test]
+fn logs_that_end_without_a_leader_are_not_healthy() {
+    for report in [
+        excerpt("nomad-host-dies", &[0, 2], |_, _| true),
+        excerpt("nomad-latency", &[0, 1, 2], |_, line| {
+            is_before(line, "12:39:39.900")
+        }),
+        excerpt("etcd-rolling-restart", &[0, 1, 2], |_, line| {
+            is_before(line, "12:38:48.020")
+        }),
+    ] {
+        assert!(!report.is_healthy, "{report}");
+    }
+}
+
+#[test]
+fn incomplete_logs_cause_no_false_statement() {
+    let has_warning = |_, line: &str| !line.contains("INFO") && !line.contains("\"info\"");
+    for (report, false_statement) in [
+        (
+            excerpt("nomad-isolated", &[0, 1], |_, _| true),
+            "m2 did not answer m1",
+        ),
+        (
+            excerpt("etcd-cut-link", &[0, 1, 2], |index, line| {
+                index != 1 || is_before(line, "12:38:20")
+            }),
+            "cut off",
+        ),
+        (
+            excerpt("nomad-leader-deaf", &[1, 2], |_, _| true),
+            "once: m3 campaigned",
+        ),
+        (
+            excerpt("nomad-leader-crash", &[0, 1, 2], |_, line| {
+                line.contains("leader") || line.contains("elect")
+            }),
+            "stalled",
+        ),
+        (
+            excerpt("nomad-latency", &[0, 1, 2], has_warning),
+            "to the end of the logs",
+        ),
+        (
+            excerpt("etcd-quorum-loss", &[0, 1, 2], |_, line| {
+                is_before(line, "12:37:54.500")
+            }),
+            "had no leader",
+        ),
+        (
+            excerpt("etcd-rolling-restart", &[1, 2], |_, _| true),
+            "once: m1",
+        ),
+        (
+            Logs::fixture("incidents/nomad-leader-crash")
+                .skew(0, 3_600_000)
+                .report(),
+            "59 min",
+        ),
+    ] {
+        assert!(
+            !report.to_string().contains(false_statement),
+            "{false_statement}:\n{report}"
+        );
+    }
+}
+
+#[test]
+fn files_with_the_same_name_belong_to_different_members() {
+    let late = r#"{"ts":"2026-03-01T12:00:00.0Z","msg":"slow fdatasync","took":"2s"}"#;
+    let files = ["a/etcd.log", "b/etcd.log"].map(|name| (name.to_owned(), late.to_owned()));
+    let report = Logs(files.into()).report();
+    let members: Vec<&str> = report
+        .findings
+        .iter()
+        .map(|finding| &*finding.members[0])
+        .collect();
+    assert_eq!(members, ["a/etcd", "b/etcd"]);
+}
