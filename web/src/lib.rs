@@ -10,6 +10,7 @@
 //! - `labs`: the pages of the labs.
 //! - `dialogs`: command palette, contents, scenario editor, sharing and help.
 //! - `build`: the Build tab, in which the user writes and tests their own Raft server.
+//! - `diagnose`: the report on the logs of a real cluster.
 //! - `recording`: opens and shows recordings of other implementations.
 //! - `panels`: logs, events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.
@@ -26,6 +27,7 @@
 pub mod app;
 mod build;
 pub mod components;
+mod diagnose;
 mod dialogs;
 mod labs;
 mod panels;

@@ -12,7 +12,7 @@ use super::shortcuts::use_shortcuts;
 use super::url_sync::use_url_sync;
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
-use crate::components::file_drop::use_dropped_file;
+use crate::components::file_drop::use_dropped_files;
 use crate::components::header::header;
 use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
@@ -36,7 +36,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_hover_highlighting(player);
     use_players_tab(ui);
     let is_recording = use_recording(ui);
-    let dropped = use_dropped_file();
+    let dropped = use_dropped_files();
     let is_not_ring = state.main_view != MainView::Ring;
     let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
         !run.latest().violations().is_empty()
@@ -47,7 +47,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         || state.dialog.is_some()
         || is_lazy_tab
         || is_recording
-        || dropped.is_some();
+        || !dropped.is_empty();
     let lazy = use_lazy(
         ui,
         needs_lazy || (*has_violations && state.tab != Tab::Build) || state.tab == Tab::Explore,

@@ -35,6 +35,7 @@ pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
         command_name!("command-other-timing"),
         command_name!("command-edit"),
         command_name!("command-contents"),
+        command_name!("command-diagnose"),
     ]);
     commands.retain(|entry| ui.offers(&entry.command));
     let content = html! {

@@ -29,8 +29,8 @@ use crate::{dialogs, labs, panels, recording};
 pub(crate) struct LazyModule {
     /// Renders the open panel.
     pub(crate) panel: fn(&UiContext) -> Html,
-    /// Renders the open dialog, if any, given the file that was last dropped on the page.
-    pub(crate) dialog: fn(&UiContext, Option<web_sys::File>) -> Html,
+    /// Renders the open dialog, if any, given the files that were last dropped on the page.
+    pub(crate) dialog: fn(&UiContext, Vec<web_sys::File>) -> Html,
     /// Renders the details of the selection.
     pub(crate) inspector: fn(&UiContext) -> Html,
     /// Renders the sequence diagram.

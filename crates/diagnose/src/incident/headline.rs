@@ -167,7 +167,7 @@ fn explains(incident: &Incident<'_>, found: &Occurrence<'_>, loss: &Loss<'_>) ->
     let concerns_witness = !index.has_majority() && found.members.contains(loss.start.member);
     match found.kind {
         Kind::NoQuorum | Kind::SlowNetwork => found.overlaps(loss.start.at_us, loss.end.at_us),
-        // A member that goes on campaigning under the next leader has a problem of its own.
+        // A member that keeps campaigning under the next leader has a problem of its own.
         Kind::FailedElections => {
             loss.is_gap
                 && found.overlaps(loss.start.at_us, loss.end.at_us)

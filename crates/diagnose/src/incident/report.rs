@@ -38,9 +38,9 @@ pub struct Report {
     pub periods: Vec<Period>,
     /// The campaigns of each member.
     pub elections: Vec<Entry>,
-    /// What to check or change. Unlike the rest of the report, these are not facts.
+    /// Advice. Unlike the rest of the report, these sentences are not facts.
     pub suggestions: Vec<String>,
-    /// What the logs cannot tell.
+    /// The questions that the logs cannot answer.
     pub unknown: Vec<String>,
     #[serde(skip)]
     pub(super) picture: Picture,
@@ -70,7 +70,7 @@ pub struct Quote {
     pub line: u64,
     /// The time on the writer's clock, such as `12:38:49.123`, if the line has one.
     pub time: Option<String>,
-    /// The same time, in microseconds since 1970 or since the start of the run.
+    /// The time in microseconds since 1970 or since the start of the run.
     pub time_us: Option<i64>,
     /// The message, shortened.
     pub text: String,
@@ -91,7 +91,7 @@ impl Quote {
 pub struct Entry {
     /// The time, if it is known.
     pub time: Option<String>,
-    /// What happened.
+    /// The description.
     pub text: String,
     /// The line that shows it. The actions of a scenario have none.
     pub source: Option<Quote>,

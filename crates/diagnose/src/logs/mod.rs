@@ -70,7 +70,7 @@ pub struct LogReader {
     content: Content,
 }
 
-/// What the lines look like, apart from any messages about Raft.
+/// Clues to the kind of log, apart from any messages about Raft.
 #[derive(Debug, Default)]
 struct Content {
     has_text: bool,

@@ -6,6 +6,7 @@ mod book;
 mod build;
 mod challenges;
 mod code;
+mod diagnose;
 mod drawing;
 mod editor;
 mod element;
@@ -104,6 +105,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     editor::TESTS,
     code::TESTS,
     recordings::TESTS,
+    diagnose::TESTS,
     share::TESTS,
     element::TESTS,
     origins::TESTS,

@@ -30,8 +30,14 @@ const SOURCES: [&str; 5] = [
 ];
 /// Extensions of the player's files in the build, apart from `embed.html`.
 const ASSETS: [&str; 4] = ["css", "js", "svg", "wasm"];
-/// Assets that only the full playground loads, apart from those of the Build tab.
-const PLAYGROUND_ONLY: [&str; 3] = ["first.css", "offline.js", "worker.js"];
+/// Name prefixes of the assets that only the full playground loads, apart from those of the Build tab.
+const PLAYGROUND_ONLY: [&str; 5] = [
+    "diagnose",
+    "first.css",
+    "offline.js",
+    "split_diagnose",
+    "worker.js",
+];
 /// The attribute with which `embed.html` links to the playground next to it.
 const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
 
@@ -120,7 +126,9 @@ fn is_asset(path: &Path) -> bool {
     path.parent() == Some(Path::new(DIST))
         && !bundles::belongs_to_build_tab(&name)
         && is_in(&ASSETS, path.extension())
-        && !is_in(&PLAYGROUND_ONLY, path.file_name())
+        && !PLAYGROUND_ONLY
+            .iter()
+            .any(|prefix| name.starts_with(prefix))
 }
 
 /// Points `embed.html` at the hosted playground, or at none.
