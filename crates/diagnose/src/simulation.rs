@@ -5,7 +5,7 @@
 //! but derives its findings without them.
 
 use raftworks_core::{ElectionReason, Note, ServerId, StepDownReason, Term, VoteRefusal, WriteId};
-use raftworks_sim::{Action, Event, EventKind, Host, MessageKind, World};
+use raftworks_sim::{Event, EventKind, Host, MessageKind, World};
 
 use crate::observation::{
     Answer, Kind, MemberId, MemberSet, Observation, Observations, Phase, Precision, System, Time,
@@ -132,7 +132,7 @@ impl RunReader {
                 action,
                 skipped: None,
                 ..
-            } if !is_request(action) => {
+            } if !action.is_request() => {
                 is_prompted = true;
                 self.faults.push((self.now_us, action.to_string()));
             }
@@ -270,17 +270,4 @@ impl RunReader {
 
 fn member(server: ServerId) -> MemberId {
     MemberId(server.0 as u16 - 1)
-}
-
-/// Returns whether a client performs the action.
-fn is_request(action: &Action) -> bool {
-    matches!(
-        action,
-        Action::Write { .. }
-            | Action::WriteOnce { .. }
-            | Action::Read { .. }
-            | Action::CompareAndSet { .. }
-            | Action::SendAgain { .. }
-            | Action::Abandon(_)
-    )
 }
