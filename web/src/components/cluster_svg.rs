@@ -171,6 +171,8 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
     };
     let onkeydown = {
         let (surface, select) = (Rc::clone(&surface), props.select.clone());
+        // Not from `surface`, which an effect updates. A key can arrive before the effects run.
+        let selected = props.options.selection;
         Callback::from(move |event: KeyboardEvent| {
             if !matches!(event.key().as_str(), "Enter" | " ") {
                 return;
@@ -178,7 +180,6 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
             let focused = surface.focused(&event);
             // Enter on the current selection bubbles up to the global shortcut, which opens its
             // controls.
-            let selected = surface.options.borrow().selection;
             if let Some(selection) = focused.filter(|focused| *focused != selected) {
                 event.prevent_default();
                 event.stop_propagation();
