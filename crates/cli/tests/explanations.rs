@@ -1,7 +1,7 @@
 //! Tests that `raftworks run --explain --reports` tells the truth about incidents in which it
 //! once did not.
 
-use crate::common::{raftworks_with_stdin, stdout};
+use crate::common::{raftworks, raftworks_with_stdin, stdout};
 
 /// Explains the scenario whose lines are separated by `;`.
 fn explain(scenario: &str) -> String {
@@ -155,4 +155,28 @@ fn election_loop_is_one_finding() {
     ];
     assert_says(&output, &phrases);
     assert!(!output.contains("\n  2. "), "{output}");
+}
+
+#[test]
+fn scenarios_of_findings_have_those_findings() {
+    for (scenario, headline) in [
+        ("election-loop", ": S3 missed heartbeats, raised its term"),
+        ("forgotten-vote", "The run violated "),
+        ("majority-down", " did not hear from a majority"),
+        ("slow-disk", ": the disk of S2 took 2.0 s"),
+        (
+            "slow-network",
+            " votes arrived after their election had ended",
+        ),
+        ("stalled-leader", ": S1 stalled for 800 ms"),
+    ] {
+        let path = format!(
+            "{}/../../scenarios/{scenario}.raft",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        let output = stdout(&raftworks(&["run", &path, "--explain"]));
+        assert_says(output.lines().nth(3).expect("a headline"), &[headline]);
+        // The scenario caused the faults, so there is no host to examine.
+        assert!(!output.contains("Find out why"), "{output}");
+    }
 }

@@ -131,8 +131,12 @@ pub(crate) enum Kind {
     Launch,
     /// k3s or RKE2 has started an etcd on a copy of the data. The reader leaves out that run.
     TemporaryLaunch,
+    /// Vault has been initialized, by a temporary instance of Raft. The reader leaves out that run.
+    Initialized,
     /// The member has stated its own address, and nothing else of interest.
     Identity,
+    /// Consul or Nomad has discovered a server. The first one after a start is the writer itself.
+    Discovery,
     /// The member has loaded its Raft state.
     Start,
     /// The member was started with `--force-new-cluster`.
@@ -149,6 +153,8 @@ pub(crate) enum Kind {
     Prompted,
     /// The leader `peer` has told the member to campaign.
     Transfer,
+    /// The leader has begun to give up its role on request, in favor of `peer` if that is known.
+    Handover,
     /// The member has won an election.
     Elected,
     /// The member has learned that `peer` leads.
@@ -181,6 +187,8 @@ pub(crate) enum Kind {
     Reachable,
     /// The member has found that entries are missing from its log.
     LostEntries,
+    /// One of the simulator's checks has failed.
+    Violation,
 }
 
 /// The phases of one campaign, in order. A system may skip any of them.

@@ -5,6 +5,7 @@
 //! but derives its findings without them.
 
 use raftworks_core::{ElectionReason, Note, ServerId, StepDownReason, Term, VoteRefusal, WriteId};
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Event, EventKind, Host, MessageKind, World};
 
 use crate::observation::{
@@ -18,7 +19,10 @@ pub struct RunReader {
     list: Vec<Observation>,
     faults: Vec<(i64, String)>,
     voters: Vec<ServerId>,
-    timeout_us: i64,
+    /// The shortest election timeout that the run has used.
+    timeout_us: Option<i64>,
+    /// The number of violations that have been read.
+    violations: usize,
     now_us: i64,
     event: u64,
 }
@@ -36,10 +40,11 @@ struct ServerState {
 
 impl RunReader {
     /// Records the latest event. Call this before the first event and after every event.
-    pub fn observe(&mut self, world: &World) {
+    pub fn observe(&mut self, world: &ScenarioWorld) {
         self.now_us = world.now().0.cast_signed();
         self.event = world.last_event().map_or(0, |event| event.number);
-        self.timeout_us = world.settings().election_timeout.min_us.cast_signed();
+        let timeout_us = world.settings().election_timeout.min_us.cast_signed();
+        self.timeout_us = Some(timeout_us.min(self.timeout_us.unwrap_or(i64::MAX)).max(1));
         self.servers
             .resize_with(world.hosts().len(), ServerState::default);
         let event = world.last_event();
@@ -52,6 +57,7 @@ impl RunReader {
         for host in world.hosts() {
             self.observe_role(host, event);
         }
+        self.observe_violations(world);
     }
 
     /// Returns the observations of a run that has ended at `end`.
@@ -69,7 +75,7 @@ impl RunReader {
             anonymous: MemberSet::default(),
             files: Vec::new(),
             list: self.list,
-            timeout_us: Some(self.timeout_us.max(1)),
+            timeout_us: self.timeout_us,
             faults: self.faults,
             omissions: Vec::new(),
             is_truncated: false,
@@ -119,7 +125,7 @@ impl RunReader {
 
     fn push_delay(&mut self, server: ServerId, kind: Kind, since_us: i64, text: &str) {
         let duration_us = self.now_us - since_us;
-        if 2 * duration_us >= self.timeout_us {
+        if Some(2 * duration_us) >= self.timeout_us {
             let text = format!("{text} for {} ms", duration_us / 1_000);
             self.push(server, kind, &text).duration_us = duration_us;
         }
@@ -250,6 +256,19 @@ impl RunReader {
             StepDownReason::NoQuorum => observation.kind = Kind::QuorumLost,
             _ => {}
         }
+    }
+
+    /// Records the first violation of each property.
+    fn observe_violations(&mut self, world: &ScenarioWorld) {
+        let all = world.violations();
+        for (position, violation) in all.iter().enumerate().skip(self.violations) {
+            let mut earlier = all[..position].iter();
+            if earlier.all(|other| other.property != violation.property) {
+                // A violation concerns the cluster, so it does not matter who logs it.
+                self.push(ServerId(1), Kind::Violation, "").text = violation.to_string().into();
+            }
+        }
+        self.violations = all.len();
     }
 
     fn state(&mut self, server: ServerId) -> &mut ServerState {

@@ -6,7 +6,7 @@ use std::io::Write as _;
 use raftworks_diagnose::incident::{FindingKind, Report, diagnose};
 use raftworks_diagnose::logs::{LogReader, TimeRange};
 
-use crate::common::{Logs, findings, leaders, time_of_day};
+use crate::common::{Logs, findings, fixture_path, leaders, time_of_day};
 
 const INCIDENTS: [&str; 4] = [
     "etcd-cut-link-no-prevote",
@@ -53,7 +53,12 @@ fn interleave(logs: &Logs) -> Logs {
 
 #[test]
 fn newest_line_may_come_first() {
-    assert_unaffected(|logs| map_files(logs, |lines| lines.into_iter().rev().collect()));
+    for folder in std::fs::read_dir(fixture_path("incidents")).expect("a folder") {
+        let logs = Logs::read(&folder.expect("a folder").path());
+        let reversed = map_files(&logs, |lines| lines.into_iter().rev().collect()).report();
+        assert_same(&reversed, &logs.report());
+        assert!(!reversed.to_string().contains("mixes"), "{reversed}");
+    }
 }
 
 #[test]

@@ -7,8 +7,13 @@ use raftworks_diagnose::incident::{Finding, FindingKind, Report};
 
 use crate::common::{Logs, fixture_path, leaders, time_of_day};
 
-/// The incidents whose logs do not show their cause. Two have no line about the fault at all.
-const WITHOUT_CAUSE: [&str; 3] = ["etcd-follower-paused", "nomad-latency", "nomad-slow-disk"];
+/// The incidents whose logs do not show their cause. Some have no line about the fault at all.
+const WITHOUT_CAUSE: [&str; 4] = [
+    "consul-leader-paused",
+    "etcd-follower-paused",
+    "nomad-latency",
+    "nomad-slow-disk",
+];
 
 struct Case {
     name: String,
@@ -27,7 +32,7 @@ fn cases() -> Vec<Case> {
         }
     };
     let cases: Vec<Case> = folders.map(case).collect();
-    assert_eq!(cases.len(), 27);
+    assert_eq!(cases.len(), 36);
     cases
 }
 
@@ -272,6 +277,16 @@ fn planned_stops_and_transfers_are_events() {
     assert!(report.is_healthy);
 }
 
+#[test]
+fn one_log_does_not_blame_a_change_of_leader_on_a_later_stop() {
+    let logs = Logs::fixture("incidents/etcd-rolling-restart");
+    let successor = logs.only(1).report();
+    assert!(!successor.to_string().contains("m1 closed"), "{successor}");
+    let third = logs.only(2).report();
+    assert!(!third.headline.contains("m1 closed"), "{third}");
+    assert!(third.to_string().contains("stopped on purpose"), "{third}");
+}
+
 /// Keeps the lines of the files in `kept` that `is_wanted` selects, given the file and the line.
 fn excerpt(incident: &str, kept: &[usize], is_wanted: impl Fn(usize, &str) -> bool) -> Report {
     let logs = Logs::fixture(&format!("incidents/{incident}"));
@@ -367,4 +382,23 @@ fn files_with_the_same_name_belong_to_different_members() {
         .map(|finding| &*finding.members[0])
         .collect();
     assert_eq!(members, ["a/etcd", "b/etcd"]);
+}
+
+#[test]
+fn leader_that_was_paused_does_not_blame_a_candidate() {
+    let report = Logs::fixture("incidents/consul-leader-paused")
+        .only(1)
+        .report();
+    assert!(!report.to_string().contains("deposed"), "{report}");
+}
+
+#[test]
+fn transfer_is_an_event_in_the_log_of_the_old_leader() {
+    for (incident, index) in [("etcd-transfer", 2), ("vault-step-down", 0)] {
+        let report = Logs::fixture(&format!("incidents/{incident}"))
+            .only(index)
+            .report();
+        assert!(report.findings.is_empty(), "{report}");
+        assert!(report.events[0].text.contains("hand over"), "{report}");
+    }
 }

@@ -1,7 +1,7 @@
 //! Relates the findings to the losses of a leader, and sums up the incident in one sentence.
 //!
 //! The headline gives a finding as the cause only if it coincides with the loss, and concerns that
-//! leader or the whole cluster.
+//! leader, a voter that the election needed, or the whole cluster.
 
 use super::Incident;
 use super::findings::{FindingKind, Occurrence};
@@ -9,6 +9,9 @@ use super::index::window;
 use super::outages::ERROR_INTERVAL_US;
 use super::words::{sentence, times};
 use crate::observation::{Answer, Kind, MemberId, MemberSet, Observation};
+
+/// Number of election timeouts that an undisturbed election rarely takes.
+const LONG_ELECTION_TIMEOUTS: i64 = 4;
 
 /// A period without a leader, or a change of leader that was too quick to be one.
 pub(super) struct Loss<'a> {
@@ -185,11 +188,34 @@ fn explains(incident: &Incident<'_>, found: &Occurrence<'_>, loss: &Loss<'_>) ->
         Kind::CutLink | Kind::NotMember | Kind::NoHeartbeats => {
             concerns_witness && found.overlaps(since_us, until_us)
         }
+        Kind::SlowDisk | Kind::Stalled if delays_election(incident, found, loss) => true,
+        // A leader that stops after its successor was elected has probably handed over its role.
+        Kind::Down if !loss.is_gap && begins_after(found, loss.end) => false,
         Kind::SlowDisk | Kind::Stalled | Kind::Down | Kind::RestartLoop => {
             concerns_leader && found.overlaps(since_us, until_us)
         }
         _ => false,
     }
+}
+
+/// Returns whether the writer of `election` has seen the finding begin only afterwards.
+fn begins_after(found: &Occurrence<'_>, election: &Observation) -> bool {
+    matches!(election.kind, Kind::Elected | Kind::Leader)
+        && found.evidence[0].member == election.member
+        && found.since_us > election.at_us
+}
+
+/// Returns whether the finding lasts for most of a long gap, and concerns a voter without which no
+/// successor can be elected.
+fn delays_election(incident: &Incident<'_>, found: &Occurrence<'_>, loss: &Loss<'_>) -> bool {
+    let (since_us, until_us) = (loss.start.at_us, loss.end.at_us);
+    let overlap_us = found.until_us.min(until_us) - found.since_us.max(since_us);
+    let voters = incident.index.voters(since_us);
+    let others = voters.without(loss.leader.into_iter().collect());
+    loss.is_gap
+        && overlap_us >= LONG_ELECTION_TIMEOUTS * incident.index.timeout_us
+        && 2 * overlap_us > until_us - since_us
+        && others.without(found.members).len() < voters.majority()
 }
 
 /// Returns whether a shutdown, a transfer, a removal or an operator explains the loss.
@@ -201,13 +227,15 @@ fn is_planned(incident: &Incident<'_>, loss: &Loss<'_>) -> bool {
             .leader
             .map_or(0, |leader| index.margin_us(loss.start, leader));
     let first = all.partition_point(|line| line.at_us < loss.start.at_us - slack_us);
-    let mut nearby = all[first..].iter().take_while(|line| {
-        line.at_us <= loss.start.at_us + index.margin_us(loss.start, line.member)
-    });
+    let nearby = all[first..]
+        .iter()
+        .take_while(|line| line.at_us <= loss.start.at_us + slack_us);
+    let mut nearby = nearby
+        .filter(|line| line.at_us <= loss.start.at_us + index.margin_us(loss.start, line.member));
     let has_event = nearby.any(|line| {
         matches!(
             line.kind,
-            Kind::Transfer | Kind::Prompted | Kind::ForcedCluster
+            Kind::Transfer | Kind::Handover | Kind::Prompted | Kind::ForcedCluster
         )
     });
     let Some(leader) = loss.leader else {
@@ -223,10 +251,7 @@ fn is_planned(incident: &Incident<'_>, loss: &Loss<'_>) -> bool {
                 .end
                 .is_none_or(|end| end.at_us >= loss.start.at_us - slack_us)
     });
-    let is_removed = index
-        .listed_voters(loss.end.at_us)
-        .is_some_and(|voters| !voters.contains(leader));
-    has_event || is_stopped || (is_removed && !index.input.anonymous.contains(leader))
+    has_event || is_stopped || index.is_removed(leader, loss.end.at_us)
 }
 
 /// Adds a finding for each loss of a known leader that nothing explains.

@@ -98,6 +98,14 @@ impl<'a> Index<'a> {
         Some(*voters)
     }
 
+    /// Returns whether a configuration that was logged by a time has left out `member`.
+    pub(super) fn is_removed(&self, member: MemberId, at_us: i64) -> bool {
+        let first = self.configurations.first();
+        first.is_some_and(|&(since_us, _)| since_us <= at_us)
+            && !self.input.anonymous.contains(member)
+            && !self.voters(at_us).contains(member)
+    }
+
     /// Returns the voters at a time. If the logs do not list them, any member may be one.
     pub(super) fn voters(&self, at_us: i64) -> MemberSet {
         let named = self.members.without(self.input.anonymous);

@@ -58,7 +58,11 @@ fn from_own_log<'a>(index: &Index<'a>, member: MemberId) -> Vec<Outage<'a>> {
                 stop = Some(line);
             }
             // These also precede the line that reports a start.
-            Kind::Boundary | Kind::Configuration | Kind::Follower | Kind::ForcedCluster => continue,
+            Kind::Boundary
+            | Kind::Identity
+            | Kind::Configuration
+            | Kind::Follower
+            | Kind::ForcedCluster => continue,
             _ => {}
         }
         last = Some(line);
@@ -92,7 +96,9 @@ fn between<'a>(
     let since_us = since_us - if stop.is_some() { SECOND_US } else { 0 };
     let mut signs: Vec<&Observation> = Vec::new();
     for &line in window(index.about(member), since_us, until_us) {
-        let is_after_last = stop.is_some() || index.precedes(last, line);
+        // A process can also be killed within the clocks' uncertainty after its last line.
+        let is_final = restart.is_none() && line.kind == Kind::Unreachable(Closed);
+        let is_after_last = stop.is_some() || is_final || index.precedes(last, line);
         if is_sign_of_life(line) && restart.is_none_or(|restart| index.precedes(line, restart)) {
             signs.clear();
         } else if is_sign_of_life(line) && !signs.is_empty() {

@@ -578,6 +578,7 @@ fn xml(text: &str) -> String {
 
 fn label(kind: FindingKind) -> &'static str {
     match kind {
+        FindingKind::Violation => "violation",
         FindingKind::LostEntries => "entries lost",
         FindingKind::TwoLeaders => "two leaders",
         FindingKind::DoubleVote => "double vote",

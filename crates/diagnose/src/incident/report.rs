@@ -121,8 +121,10 @@ pub(super) fn report(incident: &Incident<'_>) -> Report {
     let headline = headline::headline(incident, &losses, &mut groups);
 
     let mut suggestions: Vec<String> = Vec::new();
-    for suggestion in groups.iter().map(|(_, parts)| escape(&parts[0].suggestion)) {
-        if !suggestions.contains(&suggestion) {
+    for found in groups.iter().map(|(_, parts)| &parts[0]) {
+        let suggestion = escape(&found.suggestion);
+        let is_injected = index.is_simulated() && found.kind.is_fault_of_host();
+        if !is_injected && !suggestion.is_empty() && !suggestions.contains(&suggestion) {
             suggestions.push(suggestion);
         }
     }
@@ -164,7 +166,9 @@ fn fold(mut occurrences: Vec<Occurrence<'_>>) -> Vec<(String, Vec<Occurrence<'_>
             .iter_mut()
             .rev()
             .take_while(|(_, parts)| parts[0].kind == found.kind);
-        match same_kind.find(|(_, parts)| parts[0].members == found.members) {
+        // Each violation of a simulated run is that of another property.
+        let is_repeatable = found.kind != FindingKind::Violation;
+        match same_kind.find(|(_, parts)| is_repeatable && parts[0].members == found.members) {
             Some((_, parts)) => parts.push(found),
             None => groups.push((found.text.clone(), vec![found])),
         }
@@ -226,11 +230,12 @@ fn events(incident: &Incident<'_>) -> Vec<Entry> {
         .iter()
         .flatten()
         .filter_map(|outage| outage.stop);
-    let others = index
-        .input
-        .list
-        .iter()
-        .filter(|line| matches!(line.kind, Kind::Transfer | Kind::ForcedCluster));
+    let others = index.input.list.iter().filter(|line| match line.kind {
+        Kind::Transfer | Kind::ForcedCluster => true,
+        // The successor's own log says more.
+        Kind::Handover => line.peer.is_none_or(|peer| !index.logged.contains(peer)),
+        _ => false,
+    });
     let mut lines: Vec<&Observation> = stops.chain(others).collect();
     lines.sort_by_key(|line| line.order);
     let event = |line: &Observation| {
@@ -239,6 +244,7 @@ fn events(incident: &Incident<'_>) -> Vec<Entry> {
             (Kind::Transfer, Some(leader)) => {
                 format!("{} asked {name} to take over as leader", index.name(leader))
             }
+            (Kind::Handover, _) => format!("{name} began to hand over the leadership"),
             (Kind::ForcedCluster, _) => format!("{name} was started with --force-new-cluster"),
             _ => format!("{name} began an orderly shutdown"),
         };
@@ -407,6 +413,17 @@ fn unknown(incident: &Incident<'_>, groups: &[(String, Vec<Occurrence<'_>>)]) ->
         unknown.push(
             "Why a process ended: see the log of the kernel or the service manager.".to_owned(),
         );
+    }
+    let down = groups
+        .iter()
+        .filter(|(_, parts)| parts[0].kind == FindingKind::Down)
+        .flat_map(|(_, parts)| parts[0].members.without(index.logged).iter());
+    let down: MemberSet = down.collect();
+    if !down.is_empty() {
+        unknown.push(format!(
+            "Whether {} stopped on purpose: only a member's own log shows that.",
+            index.names_were(down)
+        ));
     }
     if has(FindingKind::Stalled) {
         unknown.push("Whether the process, its host or its disk stalled. Lines that are missing from a log can also look like a stall.".to_owned());

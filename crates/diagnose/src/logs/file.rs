@@ -191,13 +191,13 @@ impl Lines<'_> {
         let Some(message) = PARSER.parse(line, raft_id.as_deref()) else {
             return Ok(());
         };
-        let Some(mut observation) = self.interpret(index, &message, line, time)? else {
+        let Some(mut observation) = self.interpret(&message, line, time)? else {
             return Ok(());
         };
         // These explain the lines that follow them.
         let is_context = matches!(
             observation.kind,
-            Kind::TemporaryLaunch | Kind::Launch | Kind::Identity
+            Kind::TemporaryLaunch | Kind::Launch | Kind::Start | Kind::Identity | Kind::Discovery
         );
         if !is_in_range && !is_context {
             return Ok(());
@@ -256,20 +256,18 @@ impl Lines<'_> {
     /// Learns the facts in a message, and returns its observation.
     fn interpret(
         &mut self,
-        stream: usize,
         message: &Message<'_>,
         line: &str,
         time: Time,
     ) -> Result<Option<Observation>, Problem> {
         self.learn_settings(message, line)?;
-        let (names, stream) = (&mut self.reader.names, &mut self.streams[stream]);
+        let names = &mut self.reader.names;
         let introduced = names.learn(message, line);
         let voters = names::voters(message, line);
         let (mut kind, mut member) = (message.kind, message.member);
-        if introduced.is_some() && std::mem::take(&mut stream.expects_identity) {
-            (kind, member) = (Some(Kind::Identity), introduced.as_deref());
+        if introduced.is_some() {
+            (kind, member) = (Some(Kind::Discovery), introduced.as_deref());
         }
-        stream.expects_identity |= kind == Some(Kind::Start);
         let kind = match kind {
             Some(Kind::Configuration) | None if voters.is_empty() => return Ok(None),
             None => Kind::Configuration,

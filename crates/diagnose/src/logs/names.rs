@@ -15,7 +15,7 @@ const MAX_NAMES: usize = 4_096;
 pub(super) struct Names {
     ids: Vec<String>,
     indexes: BTreeMap<String, MemberId>,
-    /// The address of each hashicorp/raft server ID.
+    /// The address for each ID or name of a hashicorp/raft server.
     addresses: BTreeMap<String, String>,
     /// The name for an ID, an address or a peer URL.
     labels: BTreeMap<String, String>,
@@ -55,6 +55,16 @@ impl Names {
         self.stems.entry(member).or_insert_with(|| stem.to_owned());
     }
 
+    /// Returns the member for the address of a server that is known by its ID or name. Any other
+    /// member is returned unchanged.
+    pub(super) fn address(&mut self, member: MemberId) -> Result<MemberId, Problem> {
+        let id = self.ids.get(member.index());
+        match id.and_then(|id| self.addresses.get(id)).cloned() {
+            Some(address) => self.intern(&address),
+            None => Ok(member),
+        }
+    }
+
     /// Returns the address of the server with this name.
     pub(super) fn address_of(&self, name: &str) -> Option<String> {
         let (address, _) = self.labels.iter().find(|(_, label)| *label == name)?;
@@ -69,7 +79,7 @@ impl Names {
             .any(|other| other != id && other.ends_with(id))
     }
 
-    /// Learns the names in a line. Returns the address of the server that the line introduces.
+    /// Learns the names in a line. Returns the address or name of a server that it discovers.
     pub(super) fn learn(&mut self, message: &Message<'_>, line: &str) -> Option<String> {
         if message.system == System::Hashicorp {
             return self.learn_hashicorp(line);
@@ -96,8 +106,16 @@ impl Names {
     }
 
     fn learn_hashicorp(&mut self, line: &str) -> Option<String> {
-        for (id, address) in servers(line) {
+        for (_, id, address) in servers(line) {
             insert(&mut self.addresses, id, address);
+            // Operators often choose the IDs of Vault's servers.
+            if line.contains("storage.raft") && !is_random(id) {
+                insert(&mut self.labels, address, id);
+            }
+        }
+        if line.contains("EventMemberJoin") {
+            let (name, _datacenter) = between(line, "EventMemberJoin: ", " ")?.rsplit_once('.')?;
+            return Some(name.to_owned());
         }
         if !line.contains("dding server") && !line.contains("dding LAN server") {
             return None;
@@ -112,7 +130,9 @@ impl Names {
             (field(line, "name")?, field(line, "addr")?.to_owned())
         };
         insert(&mut self.labels, &address, name.trim_end_matches(".global"));
-        Some(address)
+        insert(&mut self.addresses, name, &address);
+        // Consul adds its servers in any order, but is the first member of its WAN gossip.
+        (!line.contains("LAN server")).then_some(address)
     }
 
     /// Numbers the members in the order of their names, and rewrites `list` to use these numbers.
@@ -213,9 +233,12 @@ impl Names {
         if self.anonymous.iter().any(is_anonymous) {
             return self.shorten(id);
         }
-        let is_random = id.len() > 13 && id.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
-        if is_random { &id[..8] } else { id }
+        if is_random(id) { &id[..8] } else { id }
     }
+}
+
+fn is_random(id: &str) -> bool {
+    id.len() > 13 && id.chars().all(|c| c.is_ascii_hexdigit() || c == '-')
 }
 
 fn file_name(path: &str) -> &str {
@@ -229,19 +252,26 @@ fn insert(table: &mut BTreeMap<String, String>, key: &str, value: &str) {
     }
 }
 
-/// Returns the ID and address of each hashicorp/raft voter in a line.
-fn servers(line: &str) -> impl Iterator<Item = (&str, &str)> {
+/// Returns for each hashicorp/raft server in a line whether it votes, its ID and its address.
+fn servers(line: &str) -> impl Iterator<Item = (bool, &str, &str)> {
     line.split('{').skip(1).filter_map(|rest| {
         let server = rest.split_once('}')?.0;
-        if field(server, "Suffrage") == Some("0") {
-            return field(server, "ID").zip(field(server, "Address"));
+        if let Some(suffrage) = field(server, "Suffrage") {
+            return Some((
+                suffrage == "0",
+                field(server, "ID")?,
+                field(server, "Address")?,
+            ));
         }
-        let server = server.trim_start_matches("Suffrage:");
-        let (id, address) = server.strip_prefix("Voter ")?.split_once(' ')?;
-        Some((
-            id.trim_start_matches("ID:"),
-            address.trim_start_matches("Address:"),
-        ))
+        let (suffrage, server) = server.trim_start_matches("Suffrage:").split_once(' ')?;
+        let (id, address) = server.split_once(' ')?;
+        ["Voter", "Nonvoter"].contains(&suffrage).then(|| {
+            (
+                suffrage == "Voter",
+                id.trim_start_matches("ID:"),
+                address.trim_start_matches("Address:"),
+            )
+        })
     })
 }
 
@@ -260,7 +290,8 @@ pub(super) fn voters(message: &Message<'_>, line: &str) -> Vec<String> {
             peers.map(str::to_owned).collect()
         }
         (System::Hashicorp, None | Some(Kind::Start)) => servers(line)
-            .map(|(_, address)| address.to_owned())
+            .filter(|&(is_voter, ..)| is_voter)
+            .map(|(.., address)| address.to_owned())
             .collect(),
         (_, Some(Kind::Configuration)) if line.contains("voters=(") => {
             let ids = decimal(between(line, "voters=(", ")"));

@@ -158,6 +158,9 @@ fn connection_error(line: &str) -> ConnectionError {
             return ConnectionError::Dns;
         }
         ConnectionError::Refused
+    } else if has(&["tls: internal error"]) {
+        // Vault answers like this while it is sealed.
+        ConnectionError::Other
     } else if has(&["x509", "tls: ", "bad certificate"]) {
         ConnectionError::Tls
     } else if has(&["no such host", "server misbehaving"]) {

@@ -50,6 +50,7 @@ const ETCD: Dialect = Dialect {
         (Kind::Campaign(Phase::Vote), r"MEMBER became candidate at term TERM"),
         (Kind::Campaign(Phase::Timeout), r"MEMBER is starting a new election at term TERM"),
         (Kind::Transfer, r"MEMBER \[term TERM\] received MsgTimeoutNow from PEER"),
+        (Kind::Handover, r"MEMBER \[term \d+\] starts to transfer leadership to PEER"),
         (Kind::Elected, r"MEMBER became leader at term TERM"),
         (Kind::Follower, r"MEMBER became follower at term TERM"),
         (Kind::Leader, r"raft\.node: MEMBER (?:elected leader|changed leader from \w+ to) PEER at term TERM"),
@@ -85,7 +86,10 @@ const HASHICORP: Dialect = Dialect {
     peer_prefix: r#"(?:\{(?:Voter|Nonvoter|Staging) \S+ |\{[^}]*?"Address\W+)?"#,
     messages: &[
         (Kind::Start, r"raft.{0,4}[Ii]nitial configuration|@message\W+initial configuration"),
-        (Kind::Stop, r"Caught(?: signal: |\W+signal\W+|.{0,90}\Wsignal\W+)(?:interrupt|terminated)|agent: [Rr]equesting shutdown|server starting leave|Vault shutdown triggered|core: marked as sealed|removed ourself"),
+        (Kind::Initialized, r"security barrier initialized"),
+        (Kind::Identity, r"Cluster Address: https://MEMBER"),
+        (Kind::Handover, r"stepping down from active operation to standby"),
+        (Kind::Stop, r"Caught(?: signal: |\W+signal\W+|.{0,90}\Wsignal\W+)(?:interrupt|terminated)|agent: [Rr]equesting shutdown|server starting leave|Vault shutdown triggered|marked as sealed|removed ourself"),
         (Kind::Campaign(Phase::Vote), r"Node at MEMBER \[Candidate\](?:.*\bterm\W+TERM)?"),
         (Kind::Campaign(Phase::Vote), r"entering candidate state.*\bterm\W+TERM"),
         (Kind::Campaign(Phase::Timeout), r"[Ee]lection timeout reached, restarting election"),
@@ -100,7 +104,7 @@ const HASHICORP: Dialect = Dialect {
         (Kind::HigherTerm, r"peer has newer term, stopping replication.*\bpeer(?:=|\W\W?:)\\?.??PEER|peer PEER\}? has newer term"),
         (Kind::Vote(HasLeader), r"rejecting (?:pre-)?vote request since we have a leader.*\bfrom\W+?PEER|Rejecting vote (?:request )?from PEER since we have a leader"),
         (Kind::Vote(NotMember), r"rejecting (?:pre-)?vote request since node is not (?:in configuration|a voter).*\bfrom\W+?PEER"),
-        (Kind::Vote(Refused), r"rejecting (?:pre-)?vote request since our last.*\bcandidate\W+?PEER|Rejecting vote (?:request )?from PEER since our last"),
+        (Kind::Vote(Refused), r"rejecting (?:pre-)?vote request since our last.*[^-]\bcandidate\W+?PEER|Rejecting vote (?:request )?from PEER since our last"),
         (Kind::Reply { is_granted: true }, r"pre-vote successful"),
         (Kind::Reply { is_granted: false }, r"pre-vote campaign failed"),
         (Kind::Unreachable(Other), r"failed to (?:heartbeat to|appendEntries to|make requestVote RPC).*\b(?:peer|target)(?:=|\W\W?:)\\?.??PEER"),
@@ -108,7 +112,7 @@ const HASHICORP: Dialect = Dialect {
         (Kind::Unreachable(Timeout), r"failed to contact\W.*server-id\W+PEER(?:.*\Wtime=DURATION)?|Failed to contact PEER in DURATION"),
         (Kind::Reachable, r"pipelining replication(?: to peer |.*\bpeer(?:=|\W\W?:)\\?.??)PEER"),
     ],
-    facts: &[r"[Aa]dding (?:LAN )?server\W", r"attempting to bootstrap cluster", r"updating configuration.*servers"],
+    facts: &[r"[Aa]dding (?:LAN )?server\W", r"serf\.wan: serf: EventMemberJoin|EventMemberJoin.*serf\.wan", r"attempting to bootstrap cluster", r"updating configuration.*servers"],
 };
 
 /// raft-rs 0.6 and later. Each record names its member in a field, `raft_id`.

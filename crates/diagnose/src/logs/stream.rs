@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use super::MAX_OBSERVATIONS;
 use super::error::Problem;
 use super::names::Names;
 use super::timestamp::{DAY_US, Timestamp};
@@ -26,12 +27,12 @@ pub(super) struct Stream {
     pub(super) records: Vec<(System, Observation)>,
     /// The number and time of the first and the last line within the time range.
     pub(super) boundaries: Option<[(u64, Time); 2]>,
-    /// Whether the latest message was a start, after which a server first introduces itself.
-    pub(super) expects_identity: bool,
     pub(super) has_year: bool,
     latest_us: Option<i64>,
     /// The end and the length of the latest silence.
     silence: (i64, i64),
+    /// The silences before records, in case the newest line comes first.
+    reversed_silences: Vec<(i64, i64)>,
     /// The number of steps forward in time, less the number of steps back.
     direction: i64,
     /// The difference between the program's timestamps and those of syslog, which have no year and
@@ -58,6 +59,12 @@ pub(super) fn origin<'a>(line: &'a str, first: Option<&Timestamp>) -> &'a str {
         }
     }
     ""
+}
+
+/// Returns the length of a silence if it ended shortly before `us`, or else zero.
+fn silence_before(us: i64, (end_us, length_us): (i64, i64)) -> i64 {
+    let is_recent = (0..MIN_SILENCE_US).contains(&(us - end_us));
+    if is_recent { length_us } else { 0 }
 }
 
 impl Stream {
@@ -91,6 +98,13 @@ impl Stream {
             self.direction += seconds.signum();
             if time.us - latest_us >= MIN_SILENCE_US {
                 self.silence = (time.us, time.us - latest_us);
+            } else if latest_us - time.us >= MIN_SILENCE_US
+                && let Some((_, record)) = self.records.last()
+                && (0..MIN_SILENCE_US).contains(&(record.time.us - latest_us))
+                && self.reversed_silences.len() < MAX_OBSERVATIONS
+            {
+                self.reversed_silences
+                    .push((latest_us, latest_us - time.us));
             }
         }
         self.latest_us = Some(time.us);
@@ -114,9 +128,7 @@ impl Stream {
 
     /// Returns the length of the silence that ended shortly before the latest line.
     pub(super) fn silence_us(&self) -> i64 {
-        let (end_us, length_us) = self.silence;
-        let is_recent = (0..MIN_SILENCE_US).contains(&(self.latest_us.unwrap_or(0) - end_us));
-        if is_recent { length_us } else { 0 }
+        silence_before(self.latest_us.unwrap_or(0), self.silence)
     }
 
     /// Puts the records in the order in which they were written, and gives each its writer. `stem`
@@ -130,9 +142,17 @@ impl Stream {
         self.add_boundaries();
         if self.is_reversed() {
             self.records.reverse();
+            let silences = &self.reversed_silences;
             for (_, record) in &mut self.records {
-                record.silence_us = 0;
+                let us = record.time.us;
+                let latest = silences.get(silences.partition_point(|&(end_us, _)| end_us > us));
+                record.silence_us = latest.map_or(0, |&silence| silence_before(us, silence));
             }
+        }
+        self.drop_initialization();
+        self.drop_other_servers();
+        for (_, record) in &mut self.records {
+            record.member = names.address(record.member)?;
         }
         self.refine_times();
         if self.drop_temporary_runs() {
@@ -235,6 +255,25 @@ impl Stream {
                 _ => latest_us = time.us,
             }
         }
+    }
+
+    /// Removes the run of Raft with which Vault initializes its storage.
+    fn drop_initialization(&mut self) {
+        let kinds = || self.records.iter().map(|(_, record)| record.kind);
+        let Some(position) = kinds().position(|kind| kind == Kind::Initialized) else {
+            return;
+        };
+        let start = kinds().take(position).rposition(|kind| kind == Kind::Start);
+        self.records.drain(start.unwrap_or(position)..=position);
+    }
+
+    /// Removes the discoveries, except for those by which a server names itself.
+    fn drop_other_servers(&mut self) {
+        let mut has_started = false;
+        self.records.retain(|(_, record)| {
+            has_started |= record.kind == Kind::Start;
+            record.kind != Kind::Discovery || std::mem::take(&mut has_started)
+        });
     }
 
     /// Removes each run of a temporary etcd, and returns whether there was one.

@@ -101,7 +101,9 @@ fn flatten_json(json: &str) -> Option<String> {
         return Some(flatten_json(inner).unwrap_or_else(|| inner.trim().to_owned()));
     }
     let message = record["msg"].as_str().or(record["@message"].as_str())?;
-    let mut text = message.to_owned();
+    // The module names the program, as it does in hashicorp's text format.
+    let module = record["@module"].as_str();
+    let mut text = module.map_or_else(|| message.to_owned(), |name| format!("{name}: {message}"));
     for key in FIELDS {
         let value = record[key].get("Address").unwrap_or(&record[key]);
         match value {

@@ -34,7 +34,10 @@ impl Timestamp {
     pub(super) fn find(line: &str) -> Option<Timestamp> {
         let bytes = line.bytes().take(MAX_PREFIX_BYTES).enumerate();
         let mut starts = bytes.filter(|(_, byte)| *byte == b'2' || byte.is_ascii_uppercase());
-        starts.find_map(|(at, _)| Timestamp::parse(line, at, date_time))
+        let found = starts.find_map(|(at, _)| Timestamp::parse(line, at, date_time))?;
+        // The banners of Consul, Nomad and Vault say when the program was built.
+        let before = &line[..found.span.start];
+        (!before.ends_with(", built ") && !before.ends_with("Build Date: ")).then_some(found)
     }
 
     /// Returns the timestamp that the program itself wrote, if it is a field of a JSON record or

@@ -22,6 +22,8 @@ use crate::observation::{MemberId, MemberSet, Observation};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FindingKind {
+    /// A simulated run has violated one of the properties that the simulator checks.
+    Violation,
     /// A member has lost entries that it had acknowledged.
     LostEntries,
     /// Two members led the same term.
@@ -70,7 +72,7 @@ impl FindingKind {
         use FindingKind as Kind;
         match self {
             Kind::LostEntries | Kind::FallingTerm => "wiped-disk",
-            Kind::TwoLeaders | Kind::DoubleVote => "forgotten-vote",
+            Kind::Violation | Kind::TwoLeaders | Kind::DoubleVote => "forgotten-vote",
             Kind::NotMember => "disruptive-server",
             Kind::NoQuorum => "majority-down",
             Kind::Disruptive | Kind::NoHeartbeats | Kind::CutLink => "election-loop",
@@ -85,6 +87,15 @@ impl FindingKind {
     /// Returns whether the finding is a violation of Raft's guarantees.
     pub fn is_violation(self) -> bool {
         self <= FindingKind::FallingTerm
+    }
+
+    /// Returns whether the advice is to examine a host. A simulated run has none to examine.
+    pub(super) fn is_fault_of_host(self) -> bool {
+        use FindingKind as Kind;
+        matches!(
+            self,
+            Kind::SlowDisk | Kind::Stalled | Kind::RestartLoop | Kind::Down | Kind::Unexplained
+        )
     }
 }
 
@@ -101,6 +112,7 @@ pub(super) struct Occurrence<'a> {
     pub(super) text: String,
     /// At least one line.
     pub(super) evidence: Vec<&'a Observation>,
+    /// Empty if there is none.
     pub(super) suggestion: String,
 }
 
@@ -164,6 +176,7 @@ const NOT_RUNNING: &[FindingKind] = &[FindingKind::SlowDisk, FindingKind::Stalle
 pub(super) fn find<'a>(incident: &Incident<'a>) -> Vec<Occurrence<'a>> {
     let mut findings = Findings::default();
     for rule in [
+        safety::failed_checks,
         safety::lost_entries,
         safety::two_leaders,
         safety::double_votes,

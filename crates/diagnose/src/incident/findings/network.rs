@@ -398,17 +398,10 @@ pub(super) fn disruptions<'a>(incident: &Incident<'a>, findings: &mut Findings<'
         .filter_map(|(step_down, tenure)| deposal(incident, findings, step_down, tenure))
         .collect();
     for member in index.members.iter() {
-        let mut lines = index
-            .own(member)
-            .iter()
-            .filter(|line| line.peer.is_none())
-            .chain(index.about(member));
-        if lines.any(|line| line.is_pre_vote) {
-            continue;
-        }
+        let enabled_us = pre_vote_since_us(index, member);
         let own: Vec<&Deposal<'a>> = deposals
             .iter()
-            .filter(|deposal| deposal.member == member)
+            .filter(|deposal| deposal.member == member && deposal.campaign.at_us < enabled_us)
             .collect();
         let is_related = |earlier: &&Deposal<'_>, later: &&Deposal<'_>| {
             later.step_down.at_us - earlier.step_down.at_us <= 100 * index.timeout_us
@@ -444,6 +437,25 @@ pub(super) fn disruptions<'a>(incident: &Incident<'a>, findings: &mut Findings<'
     }
 }
 
+/// Returns the time from which `member` may have used PreVote.
+fn pre_vote_since_us(index: &Index<'_>, member: MemberId) -> i64 {
+    let own = index.own(member).iter();
+    let lines = own.clone().filter(|line| line.peer.is_none());
+    let pre_votes = lines
+        .chain(index.about(member))
+        .filter(|line| line.is_pre_vote);
+    let Some(first_us) = pre_votes.map(|line| line.at_us).min() else {
+        return i64::MAX;
+    };
+    if index.is_simulated() {
+        return first_us;
+    }
+    // A real member needs a restart to change the setting.
+    let mut starts = own.filter(|line| line.kind == Kind::Start);
+    let start = starts.rfind(|line| line.at_us <= first_us);
+    start.map_or(i64::MIN, |line| line.at_us)
+}
+
 fn deposal<'a>(
     incident: &Incident<'a>,
     findings: &Findings<'a>,
@@ -456,14 +468,16 @@ fn deposal<'a>(
     if findings.has(NOT_RUNNING, step_down.member, since_us, step_down.at_us) {
         return None;
     }
-    let mut recent = window(index.own(step_down.member), since_us, step_down.at_us)
+    let recent = window(index.own(step_down.member), since_us, step_down.at_us)
         .iter()
         .copied();
-    let refusal = recent
-        .rfind(|line| line.kind == Kind::Vote(Answer::HasLeader) && line.peer == Some(member));
+    let refusals = recent.filter(|line| line.kind == Kind::Vote(Answer::HasLeader));
+    let refusal = refusals.clone().rfind(|line| line.peer == Some(member));
     if !index.logged.contains(member) {
-        // The member may only be passing on the term of a new leader.
-        return refusal.map(|campaign| Deposal {
+        // The member may only be passing on the term of a new leader. And if several members have
+        // missed the heartbeats, the leader may have stalled.
+        let is_alone = refusals.clone().all(|line| line.peer == Some(member));
+        return refusal.filter(|_| is_alone).map(|campaign| Deposal {
             member,
             campaign,
             step_down,

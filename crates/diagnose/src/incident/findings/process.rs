@@ -224,6 +224,7 @@ pub(super) fn outages<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) 
         let outages = incident.outages[member.index()].iter();
         let outages: Vec<&Outage<'a>> = outages
             .filter(|outage| outage.stop.is_none() && !is_removed(index, member, outage))
+            .filter(|outage| !follows_transfer(index, member, outage))
             .collect();
         let is_related = |earlier: &&Outage<'_>, later: &&Outage<'_>| {
             earlier
@@ -261,9 +262,18 @@ pub(super) fn outages<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) 
 
 /// Returns whether the outage follows the member's removal.
 fn is_removed(index: &Index<'_>, member: MemberId, outage: &Outage<'_>) -> bool {
-    let voters = index.listed_voters(outage.start.at_us + index.timeout_us);
-    let is_anonymous = index.input.anonymous.contains(member);
-    !index.is_simulated() && !is_anonymous && voters.is_some_and(|voters| !voters.contains(member))
+    let at_us = outage.start.at_us + index.timeout_us.min(SECOND_US);
+    !index.is_simulated() && index.is_removed(member, at_us)
+}
+
+/// Returns whether a member whose log is missing has handed over its role just before the outage,
+/// as etcd does when it shuts down, and has returned.
+fn follows_transfer(index: &Index<'_>, member: MemberId, outage: &Outage<'_>) -> bool {
+    let at_us = outage.start.at_us;
+    let mut recent = window(index.about(member), at_us - index.timeout_us, at_us).iter();
+    !index.logged.contains(member)
+        && outage.end.is_some()
+        && recent.any(|line| line.kind == Kind::Transfer)
 }
 
 fn down<'a>(index: &Index<'a>, member: MemberId, outage: &Outage<'a>) -> Occurrence<'a> {

@@ -61,9 +61,12 @@ fn rounds_in<'b, 'a>(
         .iter()
         .take_while(|streak| streak.start.order <= gap.end.order);
     let rounds = streaks.flat_map(|streak| {
+        // The gap may begin with the first error of a round.
+        let is_error = matches!(gap.start.kind, Kind::Unreachable(_)) && gap.start.member == member;
         let first = streak
             .rounds
-            .partition_point(|round| round.line.order < gap.start.order);
+            .partition_point(|round| round.line.order < gap.start.order)
+            .saturating_sub(usize::from(is_error));
         streak.rounds[first..]
             .iter()
             .take_while(|round| round.line.order <= gap.end.order)

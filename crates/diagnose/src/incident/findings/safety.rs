@@ -14,6 +14,19 @@ use crate::observation::{Answer, Kind, MemberId, MemberSet, Observation, Phase, 
 const CHECK_DATA: &str = "Find out whether a data directory was deleted, restored from a backup or \
     shared, or whether these logs come from two different clusters.";
 
+pub(super) fn failed_checks<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
+    let lines = incident.index.input.list.iter();
+    for line in lines.filter(|line| line.kind == Kind::Violation) {
+        findings.push(Occurrence::new(
+            FindingKind::Violation,
+            MemberSet::default(),
+            vec![line],
+            format!("the run violated {}", line.text),
+            "",
+        ));
+    }
+}
+
 pub(super) fn lost_entries<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
     let index = &incident.index;
     for member in index.logged.iter() {
