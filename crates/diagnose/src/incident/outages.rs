@@ -183,7 +183,10 @@ fn from_signs<'a>(
     let restart = end.filter(|end| matches!(end.kind, Kind::Launch | Kind::Start));
     if refusal.is_none() && restart.is_none() {
         // A running member also closes connections, but then accepts new ones at once.
-        let until = end.or(index.own(start.member).last().copied())?;
+        let last_lines = signs
+            .iter()
+            .filter_map(|sign| index.own(sign.member).last());
+        let until = end.or(last_lines.copied().max_by_key(|line| line.order))?;
         if !index.is_apart(start, until, 2 * index.timeout_us) {
             return None;
         }
