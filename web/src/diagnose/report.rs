@@ -184,7 +184,11 @@ fn Picture(props: &PictureProps) -> Html {
     {
         let (container, width) = (container.clone(), width.setter());
         use_effect_with((), move |()| {
-            let changed = move |new_width: f64, _| width.set(Some(new_width as u32));
+            let changed = move |new_width: f64, _| {
+                // Drawing changes the height, which is an error inside the observer's callback.
+                let width = width.clone();
+                platform::Timeout::new(0, move || width.set(Some(new_width as u32))).forget();
+            };
             let watcher = container
                 .cast::<Element>()
                 .and_then(|element| platform::SizeWatcher::watch(&element, changed));
