@@ -19,6 +19,8 @@
 //! assert_eq!(note, Some(HealthNote::LeavesNo(QuorumKind::Majority)));
 //! ```
 
+use std::collections::BinaryHeap;
+
 use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::rng::MILLION;
@@ -320,11 +322,10 @@ impl<'a> Voters<'a> {
             return None;
         }
         let ids = self.world.hosts().iter().map(Host::id);
-        let mut lags: Vec<_> = ids.map(|id| (entries_behind(self.world, id), id)).collect();
-        lags.sort_unstable();
+        let mut lags: BinaryHeap<_> = ids.map(|id| (entries_behind(self.world, id), id)).collect();
         // Subtract the servers that are furthest behind, until one is needed.
         let mut remaining = self.clone();
-        for (lag, id) in lags.into_iter().rev() {
+        while let Some((lag, id)) = lags.pop() {
             remaining.stopped.push(id);
             if !remaining.has_quorum(Contribution::Store) {
                 return Some((lag, id));

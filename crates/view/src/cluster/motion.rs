@@ -139,7 +139,7 @@ pub fn message_position(
     let endpoints = (message.id.from, message.id.to);
     let [from, to] = message_path(layout, endpoints);
     let own = progress(message, frame);
-    let (mut ahead, mut behind, mut is_older) = (Vec::new(), 0.0, true);
+    let (mut ahead, mut behind, mut is_older) = (Vec::<f64>::new(), 0.0, true);
     for other in world
         .in_flight_messages()
         .filter(|message| (message.id.from, message.id.to) == endpoints)
@@ -148,7 +148,7 @@ pub fn message_position(
         if std::ptr::eq(other, message) {
             is_older = false;
         } else if fraction > own || (is_older && fraction >= own) {
-            ahead.push(fraction);
+            ahead.insert(ahead.partition_point(|&other| other < fraction), fraction);
         } else {
             behind += 1.0;
         }
@@ -156,7 +156,6 @@ pub fn message_position(
     let width = if layout.shows_commands() { 36.0 } else { 23.0 } * layout.scale.max(0.75);
     let spacing =
         (width / from.distance(to).max(1.0)).min(1.0 / (ahead.len() as f64 + behind).max(1.0));
-    ahead.sort_by(f64::total_cmp);
     let limits = ahead
         .iter()
         .zip(1..)

@@ -263,14 +263,16 @@ fn icon_offsets(
     };
     // The leader icon has the color of one term, which would mislead if there are several leaders.
     let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
-    let mut found: Vec<(usize, CaptionIcon)> = icon_words()
+    let icons = icon_words()
         .into_iter()
         .filter(|(_, icon)| !(several_leaders && *icon == CaptionIcon::Leader))
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
-        .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)))
-        .collect();
-    // Words for different icons never end at the same offset.
-    found.sort_unstable_by_key(|&(offset, _)| offset);
+        .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)));
+    let mut found: Vec<(usize, CaptionIcon)> = Vec::new();
+    for (offset, icon) in icons {
+        let position = found.partition_point(|&(other, _)| other < offset);
+        found.insert(position, (offset, icon));
+    }
     found
 }
 

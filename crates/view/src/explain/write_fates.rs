@@ -24,8 +24,9 @@ pub(super) fn write_fates(world: &ScenarioWorld, status: &ClusterStatus) -> Opti
     if !clients.are_latest_news || !world.violations().is_empty() {
         return None;
     }
-    let mut writes: Vec<&SingleWrite> = clients.writes.iter().collect();
-    writes.sort_by_key(|write| !matches!(write.fate, WriteFate::Committed(_)));
+    let is_committed = |write: &&SingleWrite| matches!(write.fate, WriteFate::Committed(_));
+    let (mut writes, others): (Vec<_>, Vec<_>) = clients.writes.iter().partition(is_committed);
+    writes.extend(others);
     let (headlines, mut details): (Vec<_>, Vec<_>) = writes
         .iter()
         .map(|write| describe_fate(world, write))

@@ -181,11 +181,10 @@ fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> 
         let to = from + 7.0 + chars * CHAR_WIDTH + 4.0;
         let is_free = placed.iter().all(|(_, a, b)| to <= *a || from >= *b);
         if is_free && to <= width {
-            placed.push((milestone, from, to));
+            let position = placed.partition_point(|(_, start, _)| *start < from);
+            placed.insert(position, (milestone, from, to));
         }
     }
-    // The labels do not overlap, so no two start at the same position.
-    placed.sort_unstable_by(|(_, left, _), (_, right, _)| left.total_cmp(right));
     placed
         .into_iter()
         .map(|(milestone, x, _)| (milestone, x))
