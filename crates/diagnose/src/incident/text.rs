@@ -29,7 +29,7 @@ impl fmt::Display for Report {
             let link = format!("#v=2&scenario={}", finding.scenario);
             if !suggestions.iter().any(|row| row.ends_with(&link)) {
                 suggestions.push(format!(
-                    "To see a case like {number} simulated, add this to the playground's URL: {link}"
+                    "To see a case like finding {number} simulated, add this to the playground's URL: {link}"
                 ));
             }
         }
