@@ -17,7 +17,7 @@ import zlib
 PROTOCOL = 1
 
 # The fields of each input, in the order in which its handler receives them.
-ARGUMENTS = ("from", "message", "command", "read", "token", "target", "change")
+ARGUMENTS = ("from", "message", "command", "read", "token", "target", "change", "duration_us", "first_point", "last_point")
 
 encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
 
@@ -28,7 +28,7 @@ class Node:
     Define on_start(disk), on_timer(), on_message(sender, message), on_propose(command) and, as
     the capabilities require, on_flushed(token), on_read(read), on_lease_read(read), on_compact(),
     on_election_timeout(), on_transfer_leadership(target), on_change_membership(change),
-    on_pause_apply() and on_resume_apply().
+    on_pause_apply(), on_resume_apply() and on_stall(duration_us, first_point, last_point).
 
     Handlers can use self.setup (the fields of `start`), self.now_us and self.random. With the
     matching capabilities, also define:
@@ -52,6 +52,7 @@ class Node:
     def flush(self, token): self._output("flush", token=token)
     def read_at(self, read, index): self._output("read_at", read=read, index=index)
     def restore(self, index): self._output("restore", index=index)
+    def stalled(self, duration_us, place): self._output("stalled", duration_us=duration_us, place=place)
 
     def _output(self, kind, **fields):
         # Encode at once, so that later changes to a message or record do not affect it.

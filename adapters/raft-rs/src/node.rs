@@ -197,6 +197,7 @@ impl RaftRs {
             Input::Compact => self.write(Record::Compact(self.raw.store().take_snapshot()), io),
             Input::PauseApply => self.is_apply_paused = true,
             Input::ResumeApply => self.is_apply_paused = false,
+            Input::Stall(_) => unreachable!("not declared"),
         }
     }
 

@@ -19,7 +19,7 @@ ODD = {"z": 2**70 + 1, "a": [0.1 + 0.2, None, "\u00e9\n"]}
 class Other(Node):
     capabilities = dict(reports_status=True, reports_log=True, persistence=True, reads=True,
         lease_reads=True, transfers=True, membership="on_apply", learners=True, joint_changes=True,
-        background_apply=True)
+        background_apply=True, stalls=True)
 
     def on_start(self, disk):
         assert all(repr(record) == repr(ODD) for record in disk)
@@ -36,6 +36,7 @@ class Other(Node):
     def on_change_membership(self, change): pass
     def on_pause_apply(self): pass
     def on_resume_apply(self): pass
+    def on_stall(self, duration_us, first, last): self.stalled(duration_us, f"at point {first}")
     def on_transfer_leadership(self, target): raise NotImplementedError
 
     def status(self):
@@ -49,7 +50,7 @@ serve(Other, "other", "1")
 
 const OTHER_SCENARIO: &str = "servers 3\noption lease drift 1%\nuntil 1s\nat 100ms read x lease to 1\n\
     at 200ms remove 3 by 1\nat 210ms add learner 3 by 1\nat 220ms reconfigure 1 2 by 1\n\
-    at 230ms pause-apply 1\nat 240ms resume-apply 1\n\
+    at 230ms pause-apply 1\nat 240ms resume-apply 1\nat 250ms stall 1 5ms points 3 to 9\n\
     at 300ms crash 2\nat 400ms restart 2\nat 500ms transfer 2 by 1\n";
 
 const EXAMPLE_SCENARIO: &str = "servers 3\nuntil 700ms\nat 10ms timeout 1\nat 100ms crash 3\n\

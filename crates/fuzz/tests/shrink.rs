@@ -313,3 +313,13 @@ fn shrinking_preserves_the_failed_liveness_requirement() {
     );
     assert!(shrinker.accepted() > 0);
 }
+
+#[test]
+fn unfinished_search_can_drop_the_steps_after_the_failure() {
+    let (scenario, target) = failing_scenario(&format!("{LOGS}at 2900ms heal\n"));
+    let mut shrinker = Shrinker::new(&scenario, scenario.seed, target).expect("it reproduces");
+    shrinker.truncate();
+    let best = shrinker.best();
+    assert!(!best.to_string().contains("heal"), "{best}");
+    assert!(reproduces(best, target));
+}

@@ -89,7 +89,11 @@ impl Scale {
 
     fn convert(self, mut result: StepResult) -> StepResult {
         for output in &mut result.outputs {
-            if let Output::WakeAt(us) = output {
+            if let Output::WakeAt(us)
+            | Output::Stalled {
+                duration_us: us, ..
+            } = output
+            {
                 *us = self.simulator_time(*us);
             }
         }
@@ -109,7 +113,11 @@ struct ScaledNode {
 
 impl Node for ScaledNode {
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
-        let result = self.inner.step(self.scale.library_time(now_us), input)?;
+        let mut input = input.clone();
+        if let Input::Stall(stall) = &mut input {
+            stall.duration_us = self.scale.library_time(stall.duration_us);
+        }
+        let result = self.inner.step(self.scale.library_time(now_us), &input)?;
         Ok(self.scale.convert(result))
     }
 }

@@ -39,7 +39,7 @@ pub use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 pub use raftworks_scenario::Scenario;
 pub use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Membership, MembershipModel, MessageInfo,
-    NodeRole, Progress, Setup, Status, Timeouts,
+    NodeRole, Progress, Setup, Stall, Status, Timeouts,
 };
 pub use report::{Failure, FailureCount, Report};
 pub use trial::{SeedResult, Trial};

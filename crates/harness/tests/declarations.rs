@@ -1,6 +1,7 @@
-//! Tests what a library can declare about its transport, its cluster sizes and its timeouts.
+//! Tests what a library can declare about its transport, its threads, its cluster sizes and its timeouts.
 
 use std::collections::BTreeMap;
+use std::sync::Mutex;
 
 use raftworks_harness::{Capabilities, FailureKind, Input, Io, RaftNode, Setup, Timeouts, Verdict};
 
@@ -145,4 +146,24 @@ fn a_library_with_its_own_timeouts_is_tested_at_its_own_pace() {
         ..timeouts
     })));
     assert_contains(&invalid.fuzz().error().unwrap(), "`timeouts` must have");
+}
+
+#[test]
+fn stalls_end_before_liveness_is_checked() {
+    /// The server and the duration of each stall.
+    static STALLS: Mutex<Vec<(u64, u64)>> = Mutex::new(Vec::new());
+    let mut adapter = Tampered::new::<Textbook<false>>();
+    adapter.capabilities.stalls = true;
+    adapter.drops = |setup, input| {
+        let Input::Stall(stall) = input else {
+            return false;
+        };
+        let mut stalls = STALLS.lock().expect("no panic");
+        stalls.push((setup.id, stall.duration_us));
+        true
+    };
+    let text = "servers 3\nuntil 3s\nat 100ms stall 2 20ms\nat 1s settle all";
+    harness(adapter).run(&scenario(text)).assert_passed();
+    let stalls = STALLS.lock().expect("no panic");
+    assert_eq!(stalls[..2], [(2, 20_000), (2, 0)]);
 }

@@ -85,6 +85,7 @@ syntax_elements! {
     OccurrenceCount: "a number of occurrences",
     MessageNumber: "a message number, starting at 1",
     SurvivingWrites: "the number of writes that survive, or all",
+    SchedulingPoint: "a number up to 999, the lower one first",
     Bandwidth: "bytes per second, at least 1, or off",
     Capacity: "the maximum number of messages in flight (at least 1), or off",
     // Keywords.

@@ -45,7 +45,7 @@ pub(super) const REPLIES: [(&str, ReplyKind); 3] = [
 
 /// Keywords that start a [`Fault`](raftworks_sim::Fault). `crash` also does if it specifies
 /// which writes survive.
-pub(super) const FAULT_VERBS: [&str; 15] = [
+pub(super) const FAULT_VERBS: [&str; 16] = [
     "clog",
     "unclog",
     "flap",
@@ -61,6 +61,7 @@ pub(super) const FAULT_VERBS: [&str; 15] = [
     "clock",
     "pause-apply",
     "resume-apply",
+    "stall",
 ];
 
 /// Disk fault keywords, each with the tag that the parser matches on.

@@ -17,7 +17,8 @@
 //!
 //! - A change of membership need not take effect on append, so disk writes do not tell when an
 //!   entry is committed. It enters the ghost log when a node *reports* it as committed, which a
-//!   quorum of the membership that the node reports before or after the step must justify.
+//!   quorum must justify: one of the membership that the node reports before or after the step, or
+//!   of the one that precedes the entry in its log.
 //! - A node's records on disk are opaque, so its promises are checked again after a restart.
 //! - Messages may be undescribed, so a match index is compared with the follower's disk, not with
 //!   its acknowledgements.
@@ -506,7 +507,11 @@ impl Checker {
         };
         let holders = self.holders(index, entry);
         let is_own_term = [node.term, record.external.finished.term].contains(&entry.term);
-        record.external.quorums().any(|quorums| {
+        // The configuration that precedes the entry in the log suffices too, since a server that
+        // lacks the entry has no later one. hashicorp/raft may commit a change of membership so.
+        let preceding = record.configurations.at(Index(index.0.saturating_sub(1)));
+        let preceding = self.appends_configurations().then_some(*preceding);
+        record.external.quorums().chain(preceding).any(|quorums| {
             let is_on_all_voters = quorums.voters() & !holders == 0;
             quorums.is_commit_quorum(holders) && (is_own_term || is_on_all_voters)
         })
@@ -849,6 +854,15 @@ impl Checker {
             self.ghost_entries.add_holder(claimed, entry, server);
             return self.results.record_passes(Property::AckTruthful, 1);
         }
+        // A later leader has replaced the entry, possibly before any report showed it.
+        let record = self.record(server);
+        let is_gone = record.durable.get(claimed).is_none_or(|entry| {
+            let leadership = self.elections.won_by(term, leader);
+            leadership.is_none_or(|leadership| !leadership.leader_had(claimed, entry))
+        });
+        if is_gone && self.may_have_missed_term(server, term) {
+            return;
+        }
         self.check_acknowledgement(server, leader, term, claimed);
         let record = self.record_mut(server);
         let promised = &mut record.external.promises.ack;
@@ -861,6 +875,14 @@ impl Checker {
                 entry,
             });
         }
+    }
+
+    /// Returns whether the reports of `server` may lack its last state in `term`. When a stall ends,
+    /// a node handles all the inputs that have waited for it in one step.
+    pub(super) fn may_have_missed_term(&self, server: ServerId, term: Term) -> bool {
+        self.external
+            .is_some_and(|capabilities| capabilities.stalls)
+            && self.record(server).observed.term > term
     }
 
     /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if a later

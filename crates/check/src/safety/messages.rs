@@ -143,7 +143,10 @@ impl Checker {
         previous: Position,
         entries: &[Entry<Command>],
     ) {
-        let violation = if self.elections.leader(term) != Some(server) {
+        let leader = self.elections.leader(term);
+        let violation = if leader.is_none() && self.may_have_missed_term(server, term) {
+            None
+        } else if leader != Some(server) {
             Some(ViolationDetail::AppendFromNonLeader { server, term })
         } else if self.record(server).observed.term > term {
             // With batched inputs, a later leader can overwrite the log while a request awaits the

@@ -90,6 +90,19 @@ impl Shrinker {
         self.search.is_done()
     }
 
+    /// Drops the steps after the failure. Call this before you abandon an unfinished search, since a
+    /// scenario with steps that are never reached cannot pass.
+    pub fn truncate(&mut self) {
+        let (search, target, filter) = (&mut self.search, self.target, &self.filter);
+        if let PassResult::Candidate(candidate) =
+            times::truncate_at_failure(&search.best, &search.failure, 0)
+        {
+            search.try_candidate(&candidate, &mut |candidate, events| {
+                target.reproduce(candidate, filter, events)
+            });
+        }
+    }
+
     /// Returns whether shrinking has finished.
     pub fn is_done(&self) -> bool {
         self.search.done

@@ -36,11 +36,12 @@ type Pass = fn(&Scenario, &FailurePoint, usize) -> PassResult;
 
 /// All passes, in order. Those that shorten the run come first, because they speed up all later
 /// ones.
-pub(super) const PASSES: [Pass; 14] = [
+pub(super) const PASSES: [Pass; 15] = [
     times::truncate_at_failure,
     steps::remove_text,
     steps::remove_chunk,
     steps::remove_step,
+    steps::narrow_stall,
     settings::remove_client,
     servers::remove_server,
     settings::reset_setting,

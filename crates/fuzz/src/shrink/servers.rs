@@ -147,6 +147,7 @@ fn renumber_fault(fault: &mut Fault, removed: ServerId) -> bool {
         | Fault::Slow { target, .. }
         | Fault::PauseApply(target)
         | Fault::ResumeApply(target)
+        | Fault::Stall(target, _)
         | Fault::Backup(target)
         | Fault::RollBack(target)
         | Fault::Disk { target, .. }

@@ -2,6 +2,7 @@
 //! smaller chunks of steps, then single steps, then pairs.
 
 use raftworks_scenario::{Directive, Scenario};
+use raftworks_sim::{Action, Fault, Selector};
 
 use super::passes::PassResult;
 use super::target_failure::FailurePoint;
@@ -78,6 +79,32 @@ pub(super) fn remove_step(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
         return PassResult::Exhausted;
     }
     remove_range(best, cursor, cursor + 1)
+}
+
+/// Proposes each half of the scheduling points and of the servers of each stall, until only the
+/// pause that matters is left.
+pub(super) fn narrow_stall(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    let position = cursor / 4;
+    let Some(step) = best.steps.get(position) else {
+        return PassResult::Exhausted;
+    };
+    let Directive::Act(Action::Fault(Fault::Stall(mut target, mut stall))) = step.directive.clone()
+    else {
+        return PassResult::Skip;
+    };
+    let middle = stall.first_point.midpoint(stall.last_point);
+    let has_range = stall.duration_us > 0 && stall.first_point < stall.last_point;
+    match (cursor % 4, &mut target) {
+        (0, _) if has_range => stall.last_point = middle,
+        (1, _) if has_range => stall.first_point = middle + 1,
+        (2, Selector::Several(servers)) if servers.len() > 1 => servers.truncate(servers.len() / 2),
+        (3, Selector::Several(servers)) => _ = servers.drain(..servers.len() / 2),
+        _ => return PassResult::Skip,
+    }
+    PassResult::change(best, |scenario| {
+        scenario.steps[position].directive =
+            Directive::Act(Action::Fault(Fault::Stall(target, stall)));
+    })
 }
 
 /// Proposes removing each pair of steps, if there are few enough.

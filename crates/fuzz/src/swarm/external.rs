@@ -73,6 +73,8 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
         // A lease relies on election timeouts that do not expire early.
         FaultKind::Election => capabilities.forced_elections && !leases,
         FaultKind::PauseApply => capabilities.background_apply,
+        FaultKind::Stall => capabilities.stalls,
+        FaultKind::Request | FaultKind::Probe => !capabilities.elections_only,
         FaultKind::Transfer => capabilities.transfers,
         FaultKind::Snapshot => capabilities.snapshots,
         FaultKind::MembershipChange => capabilities.membership != MembershipModel::Fixed,
@@ -88,6 +90,10 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
 fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     let [min_servers, max_servers] = capabilities.cluster_sizes.unwrap_or([1, u64::MAX]);
     let servers = rng.choose(SIZES).min(max_servers).max(min_servers);
+    let mut nearest = [servers, servers + 1, servers - 1].into_iter();
+    let servers = nearest
+        .find(|&size| capabilities.supports_size(size))
+        .unwrap_or(servers);
     let max_latency_us = rng.choose([
         1_500, 3_000, 10_000, 10_000, 30_000, 30_000, 60_000, 150_000,
     ]);
@@ -115,6 +121,9 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     };
     if capabilities.ordered_connections {
         (cluster.link.loss_ppm, cluster.link.duplicate_ppm) = (0, 0);
+    }
+    if capabilities.elections_only {
+        cluster.clients.clear();
     }
     if let Some(timeouts) = capabilities.timeouts {
         adopt_proportions(&mut cluster, timeouts);
@@ -182,6 +191,10 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         };
         time = time.after_us(delay_us);
         world.append_step(time, Action::Crash(target));
+    }
+    let capabilities = world.capabilities();
+    if capabilities.is_some_and(|capabilities| capabilities.elections_only) {
+        return time;
     }
     let write = |value: &str| Action::Write {
         key: "x".to_owned(),

@@ -3,6 +3,7 @@
 
 use raftworks_core::ServerId;
 use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::external::Stall;
 use raftworks_sim::host::{NodeInput, NodeReply};
 use raftworks_sim::{
     Action, ClientId, ClockFault, ClusterSettings, DelayDistribution, DeliveryOutcome, DiskFault,
@@ -23,6 +24,7 @@ pub(super) enum FaultKind {
     Pause,
     Slow,
     PauseApply,
+    Stall,
     Election,
     Cut,
     Clog,
@@ -46,7 +48,7 @@ pub(super) enum FaultKind {
 }
 
 /// The types of fault that are chosen at random, each with its relative frequency.
-pub(super) const FAULT_KINDS: [(FaultKind, u64); 20] = [
+pub(super) const FAULT_KINDS: [(FaultKind, u64); 21] = [
     (FaultKind::Crash, 4),
     (FaultKind::Pause, 1),
     (FaultKind::Slow, 1),
@@ -67,6 +69,7 @@ pub(super) const FAULT_KINDS: [(FaultKind, u64); 20] = [
     (FaultKind::MembershipChange, 5),
     (FaultKind::Request, 4),
     (FaultKind::PauseApply, 4),
+    (FaultKind::Stall, 7),
 ];
 
 /// The subject of a recent event. Faults are aimed at it more often than at anything else.
@@ -127,6 +130,7 @@ impl<'a> FaultGenerator<'a> {
                 let pause = Action::Fault(Fault::PauseApply(target));
                 Some(Injection::new(pause, [resume]))
             }
+            FaultKind::Stall => self.stall().map(once),
             FaultKind::Election => self.election().map(once),
             FaultKind::Cut | FaultKind::Clog | FaultKind::Flap | FaultKind::Degrade => {
                 self.link_fault(kind)
@@ -175,6 +179,20 @@ impl<'a> FaultGenerator<'a> {
             FaultKind::Request => self.request(),
             FaultKind::Probe => self.probe(),
         }
+    }
+
+    /// Pauses threads for anything from one message delay to a whole election.
+    fn stall(&mut self) -> Option<Action> {
+        let target = self.group(Host::is_running)?;
+        let parts = self.rng.choose([1, 2, 4]);
+        let width = (Stall::LAST_POINT + 1) / parts;
+        let first_point = width * self.rng.between(0, parts - 1);
+        let stall = Stall {
+            duration_us: 1_000 * self.rng.log_uniform(1, 500),
+            first_point,
+            last_point: first_point + width - 1,
+        };
+        Some(Action::Fault(Fault::Stall(target, stall)))
     }
 
     /// Returns the drift bound that clocks must respect, even while leases are switched off.

@@ -166,7 +166,7 @@ pub fn generate(
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| match kind {
         FaultKind::MembershipChange => profile.membership,
-        FaultKind::PauseApply => false,
+        FaultKind::PauseApply | FaultKind::Stall => false,
         _ => true,
     };
     let mut injector = FaultInjector::new(rng, &world, is_allowed);

@@ -47,6 +47,11 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     if !capabilities.supports_size(3) {
         return Err("the conformance test needs a cluster of three servers".to_owned());
     }
+    if capabilities.elections_only {
+        return Err(
+            "the conformance test needs an implementation that replicates commands".to_owned(),
+        );
+    }
     let harness = harness.clone().shrink_runs(0);
     let applies = |check: &&Check| {
         (check.applies)(&capabilities)

@@ -152,7 +152,8 @@ impl Harness {
     /// Returns whether the run of `trial` has a duplicated or reordered message, and its scenario does
     /// not fail with `kind` over ordered connections.
     fn needs_disorder(&self, trial: &Trial, kind: &FailureKind) -> bool {
-        if !trial.has_disorder {
+        // A race between threads disappears with any change of timing, so passing would prove nothing.
+        if !trial.has_disorder || self.implementation.capabilities().stalls {
             return false;
         }
         let ordered = External::new(Declared {
@@ -298,6 +299,10 @@ impl Harness {
                         "shrinking seed {seed}: {steps} steps left after {runs} runs"
                     );
                 }
+            }
+            if !shrinker.is_done() {
+                shrinker.truncate();
+                *lock(&published) = Some((Arc::clone(shrinker.best()), false));
             }
         });
         lock(&progress).take()

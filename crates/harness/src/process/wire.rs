@@ -7,7 +7,7 @@ use std::fmt;
 
 use raftworks_sim::external::{
     Capabilities, Change, EntryInfo, EntryKind, Input, LogChange, Membership, NodeError,
-    NodeErrorKind, Opaque, Output, Setup, StepResult,
+    NodeErrorKind, Opaque, Output, Setup, Stall, StepResult,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
@@ -20,6 +20,8 @@ const MAX_SAFE_INTEGER: u64 = (1 << 53) - 1;
 const MAX_NAME_CHARS: usize = 100;
 /// The length at which the text of an exception is cut off.
 const MAX_ERROR_CHARS: usize = 1_000;
+/// The number of lines of an exception's stack that are kept.
+const MAX_STACK_LINES: usize = 40;
 
 /// A message or record, exactly as the program wrote it.
 struct Json(Box<RawValue>);
@@ -90,6 +92,7 @@ enum Body<'a> {
     Compact,
     PauseApply,
     ResumeApply,
+    Stall(Stall),
     Drop,
 }
 
@@ -125,6 +128,7 @@ impl<'a> Request<'a> {
             Input::Compact => Body::Compact,
             Input::PauseApply => Body::PauseApply,
             Input::ResumeApply => Body::ResumeApply,
+            Input::Stall(stall) => Body::Stall(stall),
         };
         Request {
             body,
@@ -353,7 +357,14 @@ pub(super) fn step_result(
     capabilities: Capabilities,
 ) -> Result<Result<StepResult, NodeError>, String> {
     if let Some(error) = reply.optional::<String>("error")? {
-        return Ok(Err(exception(&error)));
+        let mut error = exception(&error);
+        let stack: Vec<String> = reply.optional("stack")?.unwrap_or_default();
+        for line in stack.iter().take(MAX_STACK_LINES) {
+            error
+                .message
+                .extend(["\n", &printable(line, MAX_ERROR_CHARS)]);
+        }
+        return Ok(Err(error));
     }
     let outputs: Vec<&RawValue> = reply.optional("outputs")?.unwrap_or_default();
     let outputs = outputs.into_iter().enumerate();
@@ -369,12 +380,15 @@ pub(super) fn step_result(
     Ok(Ok(result))
 }
 
+/// Returns the start of `text`, without control characters.
+fn printable(text: &str, max_chars: usize) -> String {
+    let kept = text.chars().take(max_chars);
+    kept.map(|c| if c.is_control() { ' ' } else { c }).collect()
+}
+
 /// Decodes the `error` field of a reply: a text, optionally followed by ` (file:line)`.
 fn exception(error: &str) -> NodeError {
-    let printable = |text: &str| -> String {
-        let kept = text.chars().take(MAX_ERROR_CHARS);
-        kept.map(|c| if c.is_control() { ' ' } else { c }).collect()
-    };
+    let printable = |text: &str| printable(text, MAX_ERROR_CHARS);
     let error = error.trim();
     if let Some(rest) = error.strip_suffix(')')
         && let Some((text, location)) = rest.rsplit_once(" (")
@@ -398,6 +412,7 @@ enum OutputType {
     Flush,
     ReadAt,
     Restore,
+    Stalled,
 }
 
 fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, String> {
@@ -426,6 +441,10 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
             index: object.required("index")?,
         },
         OutputType::Restore => Output::Restore(object.required("index")?),
+        OutputType::Stalled => Output::Stalled {
+            duration_us: object.required("duration_us")?,
+            place: printable(&object.required::<String>("place")?, MAX_NAME_CHARS),
+        },
     };
     object.finish()?;
     Ok(output)

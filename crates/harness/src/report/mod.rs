@@ -1,5 +1,6 @@
 //! The result of a test. `text` formats it.
 
+mod consequence;
 mod text;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -81,6 +82,8 @@ pub struct Failure {
     pub recording_path: Option<PathBuf>,
     /// The likely mistake in the adapter, if the conformance test failed.
     pub advice: Option<String>,
+    /// The rules of Raft that [`Report::cite_rules`] has added.
+    pub(crate) rules: Vec<&'static str>,
     /// Whether the run has a duplicated or reordered message, and the scenario passed over ordered
     /// connections. This is tested only after shrinking.
     pub needs_disorder: bool,
@@ -128,6 +131,7 @@ impl Failure {
             scenario_path: None,
             recording_path: None,
             advice: None,
+            rules: Vec::new(),
             needs_disorder: false,
             circumstances: trial.circumstances.clone(),
             earlier: ignored.map(|known| known.kind.name()).collect(),
@@ -189,6 +193,13 @@ impl Report {
     /// Returns the failure, if one was found and investigated.
     pub fn failure(&self) -> Option<&Failure> {
         self.failure.as_ref()
+    }
+
+    /// Adds the rules that `rules_for` returns for the violated property to the failure's text.
+    pub fn cite_rules(&mut self, rules_for: fn(Property) -> Vec<&'static str>) {
+        if let Some(failure) = &mut self.failure {
+            failure.rules = failure.kind.property().map(rules_for).unwrap_or_default();
+        }
     }
 
     /// Returns the reason why the test could not run, such as an unreadable scenario file.

@@ -7,6 +7,7 @@ use raftworks_check::{PROPERTIES, Property, Requirement, liveness};
 use raftworks_fuzz::external::{self, FailureKind, PanicOrigin};
 use raftworks_scenario::Scenario;
 
+use super::consequence::consequence;
 use super::{Failure, FailureCount, Report, shorten};
 
 /// The column at which prose is wrapped.
@@ -221,6 +222,16 @@ impl Report {
         for sentence in failure.cause.iter().chain(&failure.circumstances) {
             write_wrapped(f, "  ", sentence)?;
         }
+        if let Some(consequence) = failure.kind.property().and_then(consequence) {
+            writeln!(f)?;
+            write_wrapped(f, "", &format!("Why it matters: {consequence}"))?;
+        }
+        if !failure.rules.is_empty() {
+            writeln!(f, "\nRelated rules:")?;
+        }
+        for rule in &failure.rules {
+            write_wrapped(f, "  ", &format!("- {rule}"))?;
+        }
         if failure.needs_disorder {
             writeln!(f)?;
             write_wrapped(f, "", NEEDS_DISORDER)?;
@@ -315,7 +326,7 @@ fn headline(failure: &Failure) -> String {
         FailureKind::Violation(property) => {
             format!("{} ({}) is violated", property.name(), property.number())
         }
-        FailureKind::Panic(_) => "A server panics".to_owned(),
+        FailureKind::Panic(_) => "A server stops with an error".to_owned(),
         FailureKind::Liveness => "The cluster has not recovered".to_owned(),
         FailureKind::Hang => "A server hangs".to_owned(),
         FailureKind::Expectation => return format!("An expectation is not met (seed {seed}):"),

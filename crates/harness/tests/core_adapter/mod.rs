@@ -101,7 +101,9 @@ impl RaftNode for CoreNode {
             }
             Input::TransferLeadership(to) => _ = server.transfer_leadership(now, ServerId(to)),
             Input::Compact => self.compact(io),
-            Input::PauseApply | Input::ResumeApply => unreachable!("not declared"),
+            Input::PauseApply | Input::ResumeApply | Input::Stall(_) => {
+                unreachable!("not declared")
+            }
         }
         self.poll(io);
     }

@@ -106,6 +106,7 @@ pub(super) enum RecordedInput {
     Compact,
     PauseApply,
     ResumeApply,
+    Stall,
 }
 
 /// An [`Output`].
@@ -125,6 +126,8 @@ pub(super) enum RecordedOutput {
     /// The read and its index.
     ReadAt(u64, u64),
     Reject(u64),
+    /// The duration in microseconds, and the place.
+    Stalled(u64, Text<100>),
 }
 
 impl File {
@@ -302,6 +305,7 @@ impl RecordedInput {
             Some(Input::Compact) => RecordedInput::Compact,
             Some(Input::PauseApply) => RecordedInput::PauseApply,
             Some(Input::ResumeApply) => RecordedInput::ResumeApply,
+            Some(Input::Stall(_)) => RecordedInput::Stall,
         }
     }
 }
@@ -321,6 +325,9 @@ impl RecordedOutput {
             Output::Restore(index) => RecordedOutput::Restore(*index),
             Output::ReadAt { read, index } => RecordedOutput::ReadAt(*read, *index),
             Output::Reject(request) => RecordedOutput::Reject(*request),
+            Output::Stalled { duration_us, place } => {
+                RecordedOutput::Stalled(*duration_us, Text::new(place))
+            }
         }
     }
 }

@@ -120,6 +120,10 @@ fn output(recorded: &RecordedOutput, contents: &Contents) -> Option<Output> {
         RecordedOutput::Restore(index) => Output::Restore(index),
         RecordedOutput::ReadAt(read, index) => Output::ReadAt { read, index },
         RecordedOutput::Reject(request) => Output::Reject(request),
+        RecordedOutput::Stalled(duration_us, ref place) => Output::Stalled {
+            duration_us,
+            place: place.as_str().to_owned(),
+        },
     })
 }
 

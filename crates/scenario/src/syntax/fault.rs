@@ -2,6 +2,7 @@
 //! server, a disk or a clock. Examples are `crash` and `delay`.
 
 use raftworks_core::Index;
+use raftworks_sim::external::Stall;
 use raftworks_sim::{Action, ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 
 use super::Parsed;
@@ -29,6 +30,26 @@ pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         return Ok(Action::Crash(target));
     }
     Ok(Action::Fault(Fault::Crash { target, surviving }))
+}
+
+/// Parses `off`, or a duration and an optional range of scheduling points.
+fn stall(line: &mut TokenCursor<'_>) -> Parsed<Stall> {
+    if line.take_word("off") {
+        return Ok(Stall::OFF);
+    }
+    let mut stall = Stall::everywhere(positive_time_us(line)?);
+    if line.take_word("points") {
+        let point = |line: &mut TokenCursor<'_>, min| {
+            line.require(SyntaxElement::SchedulingPoint, |word| {
+                let point = word.parse().ok()?;
+                (min..=Stall::LAST_POINT).contains(&point).then_some(point)
+            })
+        };
+        stall.first_point = point(line, 0)?;
+        line.require_word("to")?;
+        stall.last_point = point(line, stall.first_point)?;
+    }
+    Ok(stall)
 }
 
 /// Parses the arguments of the fault named by `verb`, other than `crash`.
@@ -63,6 +84,7 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
         }
         "pause-apply" => Fault::PauseApply(selector(line)?),
         "resume-apply" => Fault::ResumeApply(selector(line)?),
+        "stall" => Fault::Stall(selector(line)?, stall(line)?),
         "backup" => Fault::Backup(selector(line)?),
         "rollback" => Fault::RollBack(selector(line)?),
         "disk" => Fault::Disk {

@@ -55,6 +55,17 @@ pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
         (selector(), surviving).prop_map(|(target, surviving)| Fault::Crash { target, surviving }),
         (selector(), 0..9_000_u64).prop_map(|(target, us)| Fault::Slow { target, us }),
         selector().prop_map(Fault::PauseApply),
+        (selector(), 1..9_000_u64, 0..500_u64).prop_map(|(target, duration_us, first_point)| {
+            let last_point = 2 * first_point;
+            Fault::Stall(
+                target,
+                raftworks_sim::external::Stall {
+                    duration_us,
+                    first_point,
+                    last_point,
+                },
+            )
+        }),
         selector().prop_map(Fault::ResumeApply),
         selector().prop_map(Fault::Backup),
         selector().prop_map(Fault::RollBack),

@@ -65,6 +65,8 @@ pub enum Fault {
     PauseApply(Selector),
     /// Undoes [`Fault::PauseApply`], as a restart does too.
     ResumeApply(Selector),
+    /// Pauses single threads of the servers. Only for an external implementation that has several.
+    Stall(Selector, Stall),
     /// Backs up the servers' disks.
     Backup(Selector),
     /// Crashes the servers and restores their disks from backup. This is outside Raft's fault
@@ -165,5 +167,36 @@ impl Fault {
                     ..
                 }
         )
+    }
+}
+
+/// A request to pause threads at their scheduling points, such as before they take a lock.
+///
+/// The node gives each point in its code a number up to [`Stall::LAST_POINT`]. At each point in the
+/// range, the next thread that arrives is paused once.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
+pub struct Stall {
+    /// The length of each pause. Zero ends all pauses, including those in progress.
+    pub duration_us: u64,
+    /// The lowest number of the points.
+    pub first_point: u64,
+    /// The highest number of the points.
+    pub last_point: u64,
+}
+
+impl Stall {
+    /// The highest number that a scheduling point can have.
+    pub const LAST_POINT: u64 = 999;
+
+    /// The request that ends all pauses.
+    pub const OFF: Stall = Stall::everywhere(0);
+
+    /// Returns the request for one pause at every point.
+    pub const fn everywhere(duration_us: u64) -> Stall {
+        Stall {
+            duration_us,
+            first_point: 0,
+            last_point: Stall::LAST_POINT,
+        }
     }
 }

@@ -18,7 +18,7 @@ mod fault;
 use std::fmt;
 
 pub use attack::{Attack, FORGEABLE_KINDS, Forgery, MessageFilter};
-pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
+pub use fault::{ClockFault, DiskFault, DutyCycle, Fault, Stall, SurvivingWrites, Topology};
 use raftworks_core::{
     ChangeRefusal, ConfigError, ConfigurationError, Index, ServerId, TransferRefusal,
 };
@@ -285,6 +285,7 @@ impl Action {
                 | Fault::Slow { target, .. }
                 | Fault::PauseApply(target)
                 | Fault::ResumeApply(target)
+                | Fault::Stall(target, _)
                 | Fault::Backup(target)
                 | Fault::RollBack(target)
                 | Fault::Disk { target, .. }

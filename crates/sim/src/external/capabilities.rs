@@ -49,6 +49,13 @@ pub struct Capabilities {
     /// [`Input::ResumeApply`](super::Input::ResumeApply).
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub background_apply: bool,
+    /// The node has several threads, and pauses them on an [`Input::Stall`](super::Input::Stall).
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub stalls: bool,
+    /// The node elects leaders, but does not replicate commands yet. It gets no requests from the
+    /// fuzzer.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub elections_only: bool,
     /// The servers talk over connections such as TCP. A message is then never duplicated or
     /// overtaken, and is lost only if its link is cut or overflows, or its receiver is down.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -56,6 +63,9 @@ pub struct Capabilities {
     /// The smallest and largest number of servers, if the library limits it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_sizes: Option<[u64; 2]>,
+    /// The library works only with an odd number of servers.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub odd_sizes: bool,
     /// The library's timeouts, if it cannot use those of [`Setup`](super::Setup).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timeouts: Option<Timeouts>,
@@ -108,8 +118,11 @@ impl Capabilities {
         learners: false,
         joint_changes: false,
         background_apply: false,
+        stalls: false,
+        elections_only: false,
         ordered_connections: false,
         cluster_sizes: None,
+        odd_sizes: false,
         timeouts: None,
     };
 
@@ -124,6 +137,7 @@ impl Capabilities {
             Action::TimeOut(_) | Action::Campaign(_) => self.forced_elections,
             Action::Snapshot(_) | Action::Switch(Setting::Snapshots(_)) => self.snapshots,
             Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_)) => self.background_apply,
+            Action::Fault(Fault::Stall(..)) => self.stalls,
             Action::Transfer { .. } => self.transfers,
             Action::Change { change, .. } => self.supports_change(change),
             Action::AddServer => self.membership != MembershipModel::Fixed && self.learners,
@@ -142,6 +156,7 @@ impl Capabilities {
     pub fn supports_size(&self, servers: u64) -> bool {
         self.cluster_sizes
             .is_none_or(|[min, max]| (min..=max).contains(&servers))
+            && (servers % 2 == 1 || !self.odd_sizes)
     }
 
     /// Returns the reason why the declared numbers cannot be used, if there is one.

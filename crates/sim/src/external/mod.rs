@@ -10,10 +10,12 @@
 //!
 //! - `capabilities`: what an implementation can do and report.
 //! - `protocol`: the inputs, outputs and state reports.
+//! - `stalled_thread`: a pause that a node has reported.
 //! - `tape`: the recorded steps of each node, which make a world cloneable and seekable.
 
 mod capabilities;
 mod protocol;
+mod stalled_thread;
 mod tape;
 
 use std::any::Any;
@@ -26,9 +28,11 @@ pub use protocol::{
     Status, StepResult,
 };
 use raftworks_core::ServerId;
+pub use stalled_thread::StalledThread;
 pub use tape::{Tape, TapeStep};
 
 use crate::action::Action;
+pub use crate::action::Stall;
 use crate::digest::Digest;
 pub use crate::message::{ExternalMessage, MessageInfo, Opaque};
 

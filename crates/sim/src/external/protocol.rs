@@ -3,6 +3,7 @@
 //! Everything is a plain number, so that adapters need none of the core's types. Server IDs and log
 //! indexes start at 1, and times are microseconds on the server's own clock.
 
+use crate::action::Stall;
 use crate::message::{MessageInfo, Opaque};
 
 /// The settings that a server starts with.
@@ -75,6 +76,8 @@ pub enum Input<M> {
     PauseApply,
     /// The state machine can apply entries again.
     ResumeApply,
+    /// The node should pause some of its threads. This replaces any earlier request.
+    Stall(Stall),
 }
 
 impl<M> Input<M> {
@@ -96,6 +99,7 @@ impl<M> Input<M> {
             Input::Compact => Input::Compact,
             Input::PauseApply => Input::PauseApply,
             Input::ResumeApply => Input::ResumeApply,
+            Input::Stall(stall) => Input::Stall(*stall),
         }
     }
 }
@@ -175,6 +179,13 @@ pub enum Output {
     /// Refuses the proposal or read with this number. Its client retries, at the leader if this
     /// node knows one.
     Reject(u64),
+    /// Reports that a thread begins a pause that an [`Input::Stall`] has requested.
+    Stalled {
+        /// The length of the pause.
+        duration_us: u64,
+        /// The scheduling point, such as `before the lock at raft.go:149`.
+        place: String,
+    },
 }
 
 /// A node's role.

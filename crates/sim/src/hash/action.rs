@@ -224,6 +224,9 @@ fn add_fault(digest: &mut Digest, fault: &Fault) {
         Fault::Slow { us, .. } => digest.add_all(&[8, us]),
         Fault::PauseApply(_) => digest.add(13),
         Fault::ResumeApply(_) => digest.add(14),
+        Fault::Stall(_, stall) => {
+            digest.add_all(&[15, stall.duration_us, stall.first_point, stall.last_point]);
+        }
         Fault::Backup(_) => digest.add(9),
         Fault::RollBack(_) => digest.add(10),
         Fault::Disk { fault, .. } => add_disk_fault(tagged(digest, 11), fault),

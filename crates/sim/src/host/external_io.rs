@@ -6,7 +6,7 @@ use std::sync::Arc;
 use raftworks_core::{Index, ServerId, Time};
 
 use crate::chunked_vec::ChunkedVec;
-use crate::external::{Capabilities, External, Input, NodeError, StepResult, Tape};
+use crate::external::{Capabilities, External, Input, NodeError, StalledThread, StepResult, Tape};
 use crate::host::external_node::adapter_error;
 use crate::kv::{ClientId, Command};
 use crate::message::{MessageInfo, Opaque};
@@ -35,6 +35,7 @@ pub(crate) struct ExternalCluster {
     pub(crate) delivered: BTreeMap<(ServerId, ServerId), u64>,
     /// The number of deliveries of a duplicate, or of a message that a later one had overtaken.
     pub(crate) disordered: u64,
+    pub(crate) stalls: ChunkedVec<StalledThread>,
 }
 
 /// The inputs and outputs of one node that are in progress. A crash discards them.
@@ -64,6 +65,8 @@ pub(crate) struct NodeIo {
     /// The indexes of the commands that left the log for a snapshot before they were applied.
     pub(crate) compacted_commands: BTreeSet<Index>,
     pub(crate) is_apply_paused: bool,
+    /// Whether the latest [`Input::Stall`] has asked for pauses.
+    pub(crate) may_stall: bool,
 }
 
 impl ExternalCluster {
@@ -82,6 +85,7 @@ impl ExternalCluster {
             sent: 0,
             delivered: BTreeMap::new(),
             disordered: 0,
+            stalls: ChunkedVec::default(),
         }
     }
 

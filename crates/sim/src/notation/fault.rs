@@ -33,6 +33,14 @@ impl Display for Fault {
             Fault::Slow { target, us } => write!(f, "slow {target} {}", DisplayMicros(*us)),
             Fault::PauseApply(target) => write!(f, "pause-apply {target}"),
             Fault::ResumeApply(target) => write!(f, "resume-apply {target}"),
+            Fault::Stall(target, stall) if stall.duration_us == 0 => {
+                write!(f, "stall {target} off")
+            }
+            Fault::Stall(target, stall) => {
+                let (first, last) = (stall.first_point, stall.last_point);
+                let duration = DisplayMicros(stall.duration_us);
+                write!(f, "stall {target} {duration} points {first} to {last}")
+            }
             Fault::Backup(target) => write!(f, "backup {target}"),
             Fault::RollBack(target) => write!(f, "rollback {target}"),
             Fault::Disk { target, fault } => write!(f, "disk {target} {fault}"),

@@ -29,7 +29,7 @@ pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
 pub const DROP_IN_FLIGHT: &str = "drop-in-flight";
 
 /// Keywords that start an action.
-pub const VERBS: [&str; 55] = [
+pub const VERBS: [&str; 56] = [
     "crash",
     "restart",
     "pause",
@@ -85,6 +85,7 @@ pub const VERBS: [&str; 55] = [
     "rotate-keys",
     "pause-apply",
     "resume-apply",
+    "stall",
 ];
 
 /// Returns the index of the action's keyword in [`VERBS`].

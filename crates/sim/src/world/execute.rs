@@ -137,6 +137,7 @@ impl World {
             | Fault::Slow { target, .. }
             | Fault::PauseApply(target)
             | Fault::ResumeApply(target)
+            | Fault::Stall(target, _)
             | Fault::Backup(target)
             | Fault::RollBack(target)
             | Fault::Disk { target, .. }
@@ -365,6 +366,7 @@ impl World {
             Fault::ResumeApply(_) => {
                 self.for_each_host(first, observer, |host| host.set_apply_paused(false))
             }
+            Fault::Stall(_, stall) => self.for_each_host(first, observer, |host| host.stall(stall)),
             Fault::Backup(_) => self.for_each_host(first, observer, |host| host.back_up()),
             Fault::RollBack(_) => self.for_each_host(first, observer, |host| host.roll_back()),
             Fault::Disk { fault, .. } => {

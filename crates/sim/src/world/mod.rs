@@ -337,10 +337,10 @@ impl World {
     pub fn supports(&self, action: &Action) -> bool {
         match &self.external {
             Some(cluster) => cluster.implementation.supports(action),
-            // The core's state machine applies entries at once.
+            // The core has no threads, and its state machine applies entries at once.
             None => !matches!(
                 action,
-                Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_))
+                Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_) | Fault::Stall(..))
             ),
         }
     }
@@ -368,6 +368,13 @@ impl World {
     /// Returns the error of an external node that ended the run, if any.
     pub fn node_error(&self) -> Option<&NodeError> {
         self.external.as_ref()?.error.as_ref()
+    }
+
+    /// Returns the pauses of the external nodes' threads so far, oldest first.
+    pub fn stalls(&self) -> impl Iterator<Item = &crate::external::StalledThread> {
+        self.external
+            .iter()
+            .flat_map(|cluster| cluster.stalls.iter())
     }
 
     /// Returns how often an external node has received a duplicate, or a message that a later one had

@@ -175,6 +175,7 @@ impl World {
             }
             self.driver(id, observer).resume();
             self.driver(id, observer).set_apply_paused(false);
+            self.driver(id, observer).stall(crate::external::Stall::OFF);
             let now = self.cx.now;
             let host = &mut self.hosts[host_index(id)];
             host.slow_us = 0;

@@ -90,6 +90,7 @@ parse-expected-most = a maximum of at least 1
 parse-expected-times = a number of occurrences
 parse-expected-which-message = a message number, starting at 1
 parse-expected-survivors = the number of writes that survive, or all
+parse-expected-point = a number up to 999, the lower one first
 parse-expected-bandwidth = bytes per second, at least 1, or off
 parse-expected-capacity = the maximum number of messages in flight (at least 1), or off
 parse-expected-rule = a rule, such as one-vote

@@ -80,6 +80,7 @@ recording-expectation = An expectation of the scenario was not met.
 recording-expectation-details = “{ $line }” failed ({ $outcome }).
 recording-step-caption = Step { $number }, at { $time }: { $text }
 recording-no-recovery = The cluster did not recover in time.
+recording-pause = At { $time }, a thread of server { $server } paused for { $duration } { $place }.
 recording-violates = { $property } is violated: { $detail }.
 recording-reported = Test failed
 recording-reported-headline = The test reported: { $text }

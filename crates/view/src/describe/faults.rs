@@ -23,6 +23,7 @@ pub(super) fn fault_targets(fault: &Fault) -> [Option<&Selector>; 2] {
         | Fault::Slow { target, .. }
         | Fault::PauseApply(target)
         | Fault::ResumeApply(target)
+        | Fault::Stall(target, _)
         | Fault::Backup(target)
         | Fault::RollBack(target)
         | Fault::Disk { target, .. }
@@ -65,6 +66,8 @@ pub(super) fn server_fault_text(fault: &Fault, servers: &dyn Display) -> String 
         Fault::Slow { us, .. } => t!("fault-slow", servers, by = duration(*us)),
         Fault::PauseApply(_) => t!("fault-pause-apply", servers),
         Fault::ResumeApply(_) => t!("fault-resume-apply", servers),
+        Fault::Stall(_, stall) if stall.duration_us == 0 => t!("fault-stall-off", servers),
+        Fault::Stall(_, stall) => t!("fault-stall", servers, by = duration(stall.duration_us)),
         Fault::Backup(_) => t!("fault-backup", servers),
         Fault::RollBack(_) => t!("fault-rollback", servers),
         Fault::Disk { fault, .. } => match *fault {

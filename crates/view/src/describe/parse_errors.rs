@@ -85,6 +85,7 @@ fn describe_element(element: SyntaxElement) -> &'static str {
         SyntaxElement::OccurrenceCount => t!("parse-expected-times"),
         SyntaxElement::MessageNumber => t!("parse-expected-which-message"),
         SyntaxElement::SurvivingWrites => t!("parse-expected-survivors"),
+        SyntaxElement::SchedulingPoint => t!("parse-expected-point"),
         SyntaxElement::Bandwidth => t!("parse-expected-bandwidth"),
         SyntaxElement::Capacity => t!("parse-expected-capacity"),
         SyntaxElement::Rule => t!("parse-expected-rule"),

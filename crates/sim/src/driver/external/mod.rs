@@ -16,7 +16,9 @@ use raftworks_core::{Configuration, Index, Role, ServerId, Time};
 use crate::driver::Driver;
 use crate::driver::external::notes::{Before, Trigger};
 use crate::event::AbortReason;
-use crate::external::{Input, NodeError, NodeErrorKind, Output, Setup, StepResult, Tape};
+use crate::external::{
+    Input, NodeError, NodeErrorKind, Output, Setup, Stall, StalledThread, StepResult, Tape,
+};
 use crate::host::external_node::{LogDelta, MAX_NUMBER, adapter_error, server_id};
 use crate::host::{ExternalCluster, ExternalNode, ReportedLog, SimNode, host_index};
 use crate::kv::Store;
@@ -166,6 +168,21 @@ impl Driver<'_> {
         };
         self.external_node().io.inbox.push_back((input, sent.info));
         self.drain_external();
+    }
+
+    /// Asks an external node to pause its threads, or to stop that. Returns whether it was asked.
+    pub(crate) fn stall(&mut self, stall: Stall) -> bool {
+        let host = &self.hosts[self.index];
+        let may_stall = host.node.external().is_some_and(|node| node.io.may_stall);
+        if !host.up || (stall.duration_us == 0 && !may_stall) {
+            return false;
+        }
+        self.external_node().io.may_stall = stall.duration_us > 0;
+        self.queue_input(Input::Stall(stall));
+        if self.hosts[self.index].is_running() {
+            self.drain_external();
+        }
+        true
     }
 
     pub(super) fn fire_external_timer(&mut self) {
@@ -345,6 +362,15 @@ impl Driver<'_> {
             Output::Restore(index) => self.restore_external(*index)?,
             Output::ReadAt { read, index } => self.confirm_read(*read, Index(*index)),
             Output::Reject(request) => self.reject_request(*request),
+            Output::Stalled { duration_us, place } => {
+                let stall = StalledThread {
+                    time: self.cx.now,
+                    server: self.hosts[self.index].id,
+                    duration_us: *duration_us,
+                    place: place.clone(),
+                };
+                self.cluster_mut().stalls.push(stall);
+            }
         }
         Ok(())
     }

@@ -12,7 +12,10 @@ use raftworks_sim::{Event, EventKind, Note, ServerId};
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
 use super::text::{headline, to_sentence};
 use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
-use crate::{describe, t};
+use crate::{describe, i18n, t};
+
+/// The number of pauses of threads that an explanation names.
+const MAX_PAUSES: usize = 3;
 
 /// The failure that a run of an external implementation shows.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -76,6 +79,7 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
             Vec::new(),
         ),
     };
+    let details = details + &latest_pauses(run, &servers);
     let last = failure.event();
     let mut earlier = run
         .latest()
@@ -106,6 +110,27 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         steps,
         highlights: vec![(last, Highlights { servers, arrows })],
     }
+}
+
+/// Returns a sentence for each of the last pauses of threads on `servers`, or else on any server.
+fn latest_pauses(run: &Run, servers: &[(ServerId, String)]) -> String {
+    let stalls = run.latest().stalls();
+    let stalls: Vec<_> = stalls
+        .filter(|stall| servers.is_empty() || servers.iter().any(|(id, _)| *id == stall.server))
+        .collect();
+    let mut text = String::new();
+    for stall in &stalls[stalls.len().saturating_sub(MAX_PAUSES)..] {
+        let (time, duration) = (i18n::time(stall.time.0), i18n::duration(stall.duration_us));
+        text.push(' ');
+        text += &t!(
+            "recording-pause",
+            time,
+            server = stall.server,
+            duration,
+            place = stall.place
+        );
+    }
+    text
 }
 
 /// Builds the counterexample for a failure that a test reported, and that violates no property.

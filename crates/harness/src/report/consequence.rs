@@ -1,0 +1,45 @@
+//! Says what each supporting invariant protects.
+//!
+//! A run stops at the first violated invariant, usually long before a client would notice anything.
+//! Tests that look only at the results can pass for years with such a bug.
+
+use raftworks_check::Property;
+
+/// Returns what can follow from a violation of `property`, unless that is the violation itself.
+pub(super) fn consequence(property: Property) -> Option<&'static str> {
+    Some(match property {
+        Property::OneVotePerTerm | Property::LeadershipQuorum => {
+            "Two candidates can then win the same term, and commit different commands at one index."
+        }
+        Property::VoteDurable | Property::TermMonotonicity => {
+            "A server that loses its term or vote can vote twice in one term, or follow a deposed \
+             leader. Two leaders can then commit different commands at one index."
+        }
+        Property::UpToDateVote => {
+            "A candidate that lacks committed entries can then win, and overwrite them."
+        }
+        Property::LeaderAppendOnly | Property::NoCommittedTruncation => {
+            "An entry that was counted toward a majority can then be missing from the next leader's \
+             log, which loses an acknowledged command."
+        }
+        Property::AppendsFromLeaders => {
+            "A follower trusts every AppendEntries of its term. It can then replace the leader's \
+             entries, or store some that the leader never had."
+        }
+        Property::LogMatching => {
+            "AppendEntries compares only one index and term. It can then accept a log that differs \
+             from the leader's, and the servers apply different commands."
+        }
+        Property::CommitJustified | Property::AckTruthful | Property::MatchTruthful => {
+            "An entry can then be applied although a later leader may still overwrite it."
+        }
+        Property::LeaderCompleteness => {
+            "This leader can overwrite a command that a client was told is committed."
+        }
+        Property::SnapshotConsistency => {
+            "The snapshot stands in for the log in votes and in AppendEntries, so both can then \
+             decide on false grounds."
+        }
+        _ => return None,
+    })
+}
